@@ -34,7 +34,7 @@ final class LeadershipTransfer {
         throw new TodoException("1F", "begin to hand the leadership over to the target");
     }
 
-    /** The server to which this leader is handing over. As long as there is one, the leader accepts no commands. */
+    /** The server to which this leader is handing over. During the transfer, the leader accepts no commands. */
     Optional<Address> target() {
         // TODO 1F
         return Optional.empty();
@@ -55,7 +55,7 @@ final class LeadershipTransfer {
         throw new TodoException("1F", "reply to TimeoutNow: start an election at once");
     }
 
-    /** Whether TimeoutNow has started the election of {@code term}. Then voters must not hold on to their leader. */
+    /** Whether TimeoutNow has started the election of {@code term}. Voters then ignore that they have a leader. */
     boolean hasRequested(long term) {
         // TODO 1F
         return false;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 final class MemberHistory {
     private final Storage storage;
 
-    /** By index. Index 0 always has the initial members, which are not saved. */
+    /** The lists of members by their log index. Index 0 always has the initial members, which are not saved. */
     private final NavigableMap<Long, Members> history = new TreeMap<>();
 
     MemberHistory(Storage storage, Members initial) {

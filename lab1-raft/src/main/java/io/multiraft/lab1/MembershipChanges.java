@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * Optional step 1G: adds and removes one server at a time (Raft dissertation, chapter 4). Then every majority of the
- * old voters overlaps with every majority of the new ones, so the servers need not switch at the same time. Each uses
- * the latest members in its log, committed or not.
+ * old voters overlaps with every majority of the new voters, so the servers need not switch at the same time. Each
+ * server uses the latest members in its log, committed or not.
  */
 final class MembershipChanges {
     private final RaftNode node;
@@ -90,7 +90,7 @@ final class MembershipChanges {
         return false;
     }
 
-    /** Adds the members at the end of the snapshot to {@code chunk}. Later ones might never be committed. */
+    /** Adds the members at the end of the snapshot to {@code chunk}. A later change might never be committed. */
     InstallSnapshotRequest withMembers(InstallSnapshotRequest chunk) {
         // TODO 1G
         return chunk;

@@ -59,7 +59,7 @@ final class RaftNode implements Raft {
     private final RoleListener roleListener;
     private NodeContext context;
     private List<Address> peers;
-    private OptionalSteps optional;
+    private OptionalSteps optionalSteps;
 
     // ==== State ======================================================================================================
 
@@ -105,7 +105,7 @@ final class RaftNode implements Raft {
         services.handle(RaftServiceGrpc.getRequestVoteMethod(), this::requestVote);
         services.handle(RaftServiceGrpc.getAppendEntriesMethod(), this::appendEntries);
         services.handle(RaftServiceGrpc.getInstallSnapshotMethod(), this::installSnapshot);
-        optional = new OptionalSteps(this, context, config, services);
+        optionalSteps = new OptionalSteps(this, context, config, services);
         recover();
         resetElectionTimer();
     }
@@ -324,24 +324,25 @@ final class RaftNode implements Raft {
 
     /** The task of the election timer from step 1E on. */
     void electionTimeout() {
-        if (optional.membership.mayCampaign() && !optional.preVote.begin()) {
+        if (optionalSteps.membership.mayCampaign() && !optionalSteps.preVote.begin()) {
             startElection();
         }
     }
 
     @Override
     public ChangeResult transferLeadership(Address target) {
-        return optional.transfer.begin(target);
+        return optionalSteps.transfer.begin(target);
     }
 
     @Override
     public ChangeResult changeMembers(MemberChange change) {
-        return optional.membership.change(change, optional.transfer.target().isPresent());
+        return optionalSteps.membership.change(
+                change, optionalSteps.transfer.target().isPresent());
     }
 
     @Override
     public Optional<Members> members() {
-        return optional.membership.members();
+        return optionalSteps.membership.members();
     }
 
     RoleState role() {

@@ -110,14 +110,15 @@ class TranslatedMessagesTest {
     }
 
     @Test
-    void theCatalogueHasExactlyTheToDoTextsOfTheSkeleton() {
-        Map<String, Catalogue.Entry> todo = Catalogue.area("todo");
-        assertThat(SourceMethods.unwrittenMethods(GraderSources.HOME).stream()
-                        .map(SourceMethods.UnwrittenMethod::instruction)
-                        .filter(instruction -> !instruction.isEmpty())
-                        .distinct())
-                .containsExactlyInAnyOrderElementsOf(
-                        todo.values().stream().map(Catalogue.Entry::pattern).toList());
+    void theToDoTextsAreGeneratedFromTheSkeleton() throws IOException {
+        Path file = GraderSources.files("resources/.*/todo.properties").get(0);
+        String generated = SourceMethods.unwrittenMethods(GraderSources.HOME).stream()
+                .map(method -> "todo." + method.name() + " = " + method.instruction() + "\n")
+                .collect(Collectors.joining("", "# Generated from the reference; see CONTRIBUTING.md.\n", ""));
+        if ("update".equals(System.getProperty("handouts"))) {
+            Files.writeString(file, generated);
+        }
+        assertThat(Files.readString(file)).as("run with -Dhandouts=update").isEqualTo(generated);
         assertThat(Catalogue.translations("todo", Language.CHINESE).values())
                 .as("TodoTexts finds an entry by its words, and puts them into a string literal")
                 .doesNotHaveDuplicates()

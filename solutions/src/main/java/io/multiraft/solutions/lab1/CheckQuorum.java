@@ -18,8 +18,8 @@ final class CheckQuorum {
     // region 1E
     /** The leader, and the followers that have replied since the last check. */
     private final Set<Address> active = new HashSet<>();
-
     // endregion
+
     CheckQuorum(RaftNode node, NodeContext context, RaftOptions options, MemberHistory history) {
         this.node = node;
         this.context = context;
@@ -29,8 +29,8 @@ final class CheckQuorum {
 
     /** Begins a period in which a majority must reply. Called when this server becomes the leader. */
     void beginPeriod() {
-        // region 1E |
-        // the heartbeats of a leader that cannot commit would keep the others from electing one that can
+        // region 1E (empty in the skeleton)
+        // this leader cannot commit, and its heartbeats would keep the followers from electing a new leader
         if (options.preVote()) {
             active.clear();
             active.add(context.self());
@@ -41,7 +41,7 @@ final class CheckQuorum {
 
     /** Records a reply to an AppendEntries of the current term, whether successful or not. */
     void heardFrom(Address follower) {
-        // region 1E |
+        // region 1E (empty in the skeleton)
         active.add(follower);
         // endregion
     }

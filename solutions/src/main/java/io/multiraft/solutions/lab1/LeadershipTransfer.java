@@ -30,8 +30,8 @@ final class LeadershipTransfer {
 
     /** The term of the election that the latest TimeoutNow has started. */
     private long requestedTerm;
-
     // endregion
+
     LeadershipTransfer(RaftNode node, NodeContext context, RaftOptions options, MemberHistory history) {
         this.node = node;
         this.context = context;
@@ -43,7 +43,7 @@ final class LeadershipTransfer {
 
     /** Begins a transfer to {@code target}, which must be another voter. */
     ChangeResult begin(Address target) {
-        // region 1F | throw new TodoException("1F", "begin to hand the leadership over to the target");
+        // region 1F: begin to hand the leadership over to the target
         if (!(node.role() instanceof Leader)) {
             return ChangeResult.NOT_LEADER;
         }
@@ -60,9 +60,9 @@ final class LeadershipTransfer {
         // endregion
     }
 
-    /** The server to which this leader is handing over. As long as there is one, the leader accepts no commands. */
+    /** The server to which this leader is handing over. During the transfer, the leader accepts no commands. */
     Optional<Address> target() {
-        // region 1F | return Optional.empty();
+        // region 1F (in the skeleton: return Optional.empty();)
         return attempt.filter(current -> current.term() == node.status().term())
                 .filter(current -> context.nowMicros() < current.endMicros())
                 .map(Attempt::target);
@@ -74,7 +74,7 @@ final class LeadershipTransfer {
      * AppendEntries, so the heartbeats make the leader repeat a lost TimeoutNow.
      */
     void sendTimeoutNowIfReady(Address follower) {
-        // region 1F |
+        // region 1F (empty in the skeleton)
         if (target().filter(follower::equals).isPresent()
                 && node.role() instanceof Leader leader
                 && leader.follower(follower).matchIndex() == node.log().lastIndex()) {
@@ -93,7 +93,7 @@ final class LeadershipTransfer {
 
     /** Starts an election without a pre-vote, unless the request is stale. */
     TimeoutNowReply handleTimeoutNow(TimeoutNowRequest request) {
-        // region 1F | throw new TodoException("1F", "reply to TimeoutNow: start an election at once");
+        // region 1F: reply to TimeoutNow: start an election at once
         node.observeTerm(request.getTerm());
         if (request.getTerm() == node.status().term()
                 && history.latest().voters().contains(context.self())) {
@@ -104,9 +104,9 @@ final class LeadershipTransfer {
         // endregion
     }
 
-    /** Whether TimeoutNow has started the election of {@code term}. Then voters must not hold on to their leader. */
+    /** Whether TimeoutNow has started the election of {@code term}. Voters then ignore that they have a leader. */
     boolean hasRequested(long term) {
-        // region 1F | return false;
+        // region 1F (in the skeleton: return false;)
         return term == requestedTerm;
         // endregion
     }

@@ -25,11 +25,11 @@ final class MemberHistory {
     private static final ByteString PREFIX = Keys.ofText("members/");
 
     private static final ByteString END = Keys.ofText("members0");
-
     // endregion
+
     private final Storage storage;
 
-    /** By index. Index 0 always has the initial members, which are not saved. */
+    /** The lists of members by their log index. Index 0 always has the initial members, which are not saved. */
     private final NavigableMap<Long, Members> history = new TreeMap<>();
 
     MemberHistory(Storage storage, Members initial) {
@@ -50,7 +50,7 @@ final class MemberHistory {
 
     /** Reads the saved members. */
     void load() {
-        // region 1G |
+        // region 1G (empty in the skeleton)
         try (Cursor stored = storage.scan(KEYSPACE, PREFIX, END)) {
             while (stored.hasNext()) {
                 Members members = Members.of(MemberList.parseFrom(stored.next().value()));
@@ -64,7 +64,7 @@ final class MemberHistory {
 
     /** Adds and saves {@code members}. */
     void add(Members members) {
-        // region 1G | throw new TodoException("1G", "add and save a list of members");
+        // region 1G: add and save a list of members
         history.put(members.index(), members);
         ByteString value = members.toMessage().toByteString();
         storage.write(
@@ -75,7 +75,7 @@ final class MemberHistory {
 
     /** Removes the members whose index is from {@code from} (at least 1) to {@code to} (exclusive), also from the disk. */
     void remove(long from, long to) {
-        // region 1G | throw new TodoException("1G", "remove the lists of members in this range of indices");
+        // region 1G: remove the lists of members in this range of indices
         if (from < to && !history.subMap(from, to).isEmpty()) {
             history.subMap(from, to).clear();
             storage.write(

@@ -17,8 +17,8 @@ import java.util.Set;
 
 /**
  * Optional step 1G: adds and removes one server at a time (Raft dissertation, chapter 4). Then every majority of the
- * old voters overlaps with every majority of the new ones, so the servers need not switch at the same time. Each uses
- * the latest members in its log, committed or not.
+ * old voters overlaps with every majority of the new voters, so the servers need not switch at the same time. Each
+ * server uses the latest members in its log, committed or not.
  */
 final class MembershipChanges {
     private final RaftNode node;
@@ -31,8 +31,8 @@ final class MembershipChanges {
     private record CatchUpRound(long index, long endMicros) {}
 
     private Optional<CatchUpRound> catchUpRound = Optional.empty();
-
     // endregion
+
     MembershipChanges(RaftNode node, NodeContext context, RaftOptions options, MemberHistory history) {
         this.node = node;
         this.context = context;
@@ -42,7 +42,7 @@ final class MembershipChanges {
 
     /** The latest members, as the service gets them. */
     Optional<Members> members() {
-        // region 1G | return Optional.empty();
+        // region 1G (in the skeleton: return Optional.empty();)
         return Optional.of(history.latest());
         // endregion
     }
@@ -51,7 +51,7 @@ final class MembershipChanges {
 
     /** Makes the server count majorities among the latest voters and, if it leads, replicate to all members. */
     void useLatest() {
-        // region 1G |
+        // region 1G (empty in the skeleton)
         node.setVoters(history.latest());
         if (node.role() instanceof Leader leader) {
             updateFollowers(leader);
@@ -65,7 +65,7 @@ final class MembershipChanges {
 
     /** Records that the log now ends with {@code entries}. They may have replaced an entry with other members. */
     void entriesAppended(List<LogEntry> entries) {
-        // region 1G |
+        // region 1G (empty in the skeleton)
         Members before = history.latest();
         history.remove(node.log().lastIndex() - entries.size() + 1, Long.MAX_VALUE);
         for (LogEntry entry : entries) {
@@ -81,7 +81,7 @@ final class MembershipChanges {
 
     /** Takes the members from the snapshot that has just replaced the beginning of the log, or all of it. */
     void snapshotInstalled(InstallSnapshotRequest request) {
-        // region 1G |
+        // region 1G (empty in the skeleton)
         history.remove(1, request.getLastIncludedIndex() + 1);
         history.remove(node.log().lastIndex() + 1, Long.MAX_VALUE);
         if (request.hasMembers()) {
@@ -96,7 +96,7 @@ final class MembershipChanges {
      * could be the only one that the others accept (§4.2.2, Figure 4.6).
      */
     boolean mayCampaign() {
-        // region 1G | return true;
+        // region 1G (in the skeleton: return true;)
         return history.latest().voters().contains(context.self())
                 || (!isLatestCommitted() && previous().voters().contains(context.self()));
         // endregion
@@ -108,12 +108,12 @@ final class MembershipChanges {
         return index == 0 || index <= node.status().commitIndex();
     }
 
-    /** The members before the latest change, which must not be committed. */
+    /** The members before the latest change. Call this only while that change is not committed. */
     private Members previous() {
         return history.at(history.latest().index() - 1);
     }
-
     // endregion
+
     // ---- leader -----------------------------------------------------------------------------------------------------
 
     /**
@@ -122,7 +122,7 @@ final class MembershipChanges {
      * @param isHandingOver whether a leadership transfer is in progress
      */
     ChangeResult change(MemberChange change, boolean isHandingOver) {
-        // region 1G | throw new TodoException("1G", "append an entry with the new members, if the change is safe now");
+        // region 1G: append an entry with the new members, if the change is safe now
         if (!(node.role() instanceof Leader leader)) {
             return ChangeResult.NOT_LEADER;
         }
@@ -159,7 +159,7 @@ final class MembershipChanges {
      * (§4.2.2). Called after each reply to AppendEntries.
      */
     void finishChange() {
-        // region 1G |
+        // region 1G (empty in the skeleton)
         Members latest = history.latest();
         if (!(node.role() instanceof Leader leader) || !isLatestCommitted()) {
             return;
@@ -180,16 +180,16 @@ final class MembershipChanges {
      * requests must wait for the durability barrier.
      */
     boolean mayHaveDecidedAlone() {
-        // region 1G | return false;
-        // what a sole voter has decided may not be on any disk yet
+        // region 1G (in the skeleton: return false;)
+        // a sole voter needs no reply, so its term and its committed entries may not be on any disk yet
         return history.latest().voters().size() == 1
                 || (!isLatestCommitted() && previous().voters().size() == 1);
         // endregion
     }
 
-    /** Adds the members at the end of the snapshot to {@code chunk}. Later ones might never be committed. */
+    /** Adds the members at the end of the snapshot to {@code chunk}. A later change might never be committed. */
     InstallSnapshotRequest withMembers(InstallSnapshotRequest chunk) {
-        // region 1G | return chunk;
+        // region 1G (in the skeleton: return chunk;)
         Members members = history.at(chunk.getLastIncludedIndex());
         return members.index() == 0
                 ? chunk

@@ -35,9 +35,9 @@ final class PendingReads {
 
     /** For each follower: the highest round confirmed by a reply. */
     private final Map<Address, Long> confirmedRounds = new TreeMap<>();
-
     // endregion
-    /** The followers that count for a majority. Only optional step 1G changes them, and whether the leader counts. */
+
+    /** The followers that count for a majority. Without optional step 1G, all followers and the leader count. */
     private List<Address> voters;
 
     private boolean leaderVotes = true;
@@ -45,14 +45,14 @@ final class PendingReads {
     /** The state after an election; {@code peers} are the other servers of the group. */
     PendingReads(List<Address> peers) {
         voters = peers;
-        // region 2D |
+        // region 2D (empty in the skeleton)
         peers.forEach(peer -> confirmedRounds.put(peer, 0L));
         // endregion
     }
 
     /** Number of the latest round. If an AppendEntries is sent now, the reply to it confirms this round. */
     long round() {
-        // region 2D | return 0;
+        // region 2D (in the skeleton: return 0;)
         return round;
         // endregion
     }
@@ -64,7 +64,7 @@ final class PendingReads {
      * @param requestRound {@link #round} when the request was sent
      */
     void confirm(Address peer, long requestRound) {
-        // region 2D |
+        // region 2D (empty in the skeleton)
         // a reply to an earlier request does not prove that this server still led when later reads arrived
         confirmedRounds.merge(peer, requestRound, Math::max);
         completeRoundIfConfirmed();
@@ -109,11 +109,11 @@ final class PendingReads {
             completed.forEach(onResult -> onResult.accept(ready));
         }
     }
-
     // endregion
+
     /** Fails all reads, because this server has stepped down. */
     void failAll(Optional<Address> leaderHint) {
-        // region 2D |
+        // region 2D (empty in the skeleton)
         List<Consumer<ReadIndex>> failed = new ArrayList<>(currentRound);
         failed.addAll(waiting);
         currentRound = List.of();
@@ -124,7 +124,7 @@ final class PendingReads {
 
     /** From now on, a majority of {@code newVoters} confirms a round. Needed only together with optional step 1G. */
     void setVoters(List<Address> newVoters, Address self) {
-        // region 1G |
+        // region 1G (empty in the skeleton)
         voters = newVoters.stream().filter(voter -> !voter.equals(self)).toList();
         leaderVotes = newVoters.contains(self);
         // endregion

@@ -35,8 +35,8 @@ final class PersistentState {
 
     /** End (exclusive) of the keys that start with {@link #ENTRY_PREFIX}: '0' is the character after '/'. */
     private static final ByteString ENTRIES_END = Keys.ofText("entry0");
-
     // endregion
+
     private final Storage storage;
 
     PersistentState(Storage storage) {
@@ -47,7 +47,7 @@ final class PersistentState {
 
     /** Saves currentTerm and votedFor. */
     void saveTermAndVote(long currentTerm, Optional<Address> votedFor) {
-        // region 1C |
+        // region 1C (empty in the skeleton)
         WriteBatch.Builder batch = WriteBatch.builder().put(KEYSPACE, CURRENT_TERM, Keys.ofLong(currentTerm));
         votedFor.ifPresentOrElse(
                 candidate -> batch.put(KEYSPACE, VOTED_FOR, Keys.ofText(candidate.text())),
@@ -58,7 +58,7 @@ final class PersistentState {
 
     /** Saves consecutive {@code entries}, the first of which has {@code firstIndex}. */
     void saveEntries(long firstIndex, List<LogEntry> entries) {
-        // region 1C |
+        // region 1C (empty in the skeleton)
         WriteBatch.Builder batch = WriteBatch.builder();
         long index = firstIndex;
         for (LogEntry entry : entries) {
@@ -70,14 +70,14 @@ final class PersistentState {
 
     /** Removes the entry at {@code index} and all that follow it. */
     void truncateFrom(long index) {
-        // region 1C |
+        // region 1C (empty in the skeleton)
         write(WriteBatch.builder().deleteRange(KEYSPACE, entryKey(index), ENTRIES_END));
         // endregion
     }
 
     /** Removes the entries up to and including the one at {@code index}, which has the given term. */
     void compactTo(long index, long term) {
-        // region 1D |
+        // region 1D (empty in the skeleton)
         write(WriteBatch.builder()
                 .put(KEYSPACE, COMPACTED, Keys.ofLong(index).concat(Keys.ofLong(term)))
                 .deleteRange(KEYSPACE, ENTRY_PREFIX, entryKey(index + 1)));
@@ -86,7 +86,7 @@ final class PersistentState {
 
     /** Removes all entries; the log continues after the entry at {@code index}, which has the given term. */
     void resetTo(long index, long term) {
-        // region 1D |
+        // region 1D (empty in the skeleton)
         write(WriteBatch.builder()
                 .put(KEYSPACE, COMPACTED, Keys.ofLong(index).concat(Keys.ofLong(term)))
                 .deleteRange(KEYSPACE, ENTRY_PREFIX, ENTRIES_END));
@@ -101,7 +101,7 @@ final class PersistentState {
      * @throws IllegalStateException if the stored value is corrupt
      */
     long loadCurrentTerm() {
-        // region 1C | return 0;
+        // region 1C (in the skeleton: return 0;)
         return storage.get(KEYSPACE, CURRENT_TERM)
                 .map(stored -> decodeLong("currentTerm", stored, 0, Long.BYTES))
                 .orElse(0L);
@@ -110,7 +110,7 @@ final class PersistentState {
 
     /** The saved votedFor. */
     Optional<Address> loadVotedFor() {
-        // region 1C | return Optional.empty();
+        // region 1C (in the skeleton: return Optional.empty();)
         return storage.get(KEYSPACE, VOTED_FOR).map(stored -> new Address(stored.toStringUtf8()));
         // endregion
     }
@@ -123,7 +123,7 @@ final class PersistentState {
      *     that it has acknowledged could cause the loss of committed entries
      */
     void loadLog(RaftLog log, long currentTerm) {
-        // region 1C |
+        // region 1C (empty in the skeleton)
         loadCompacted(log); // 1D
         try (Cursor stored = storage.scan(KEYSPACE, ENTRY_PREFIX, ENTRIES_END)) {
             while (stored.hasNext()) {
@@ -139,7 +139,7 @@ final class PersistentState {
 
     /** Loads the index and the term of the last compacted entry into {@code log}, if they are stored. */
     void loadCompacted(RaftLog log) {
-        // region 1D |
+        // region 1D (empty in the skeleton)
         storage.get(KEYSPACE, COMPACTED)
                 .ifPresent(stored -> log.resetTo(
                         decodeLong("record of the last compacted entry", stored, 0, 2 * Long.BYTES),

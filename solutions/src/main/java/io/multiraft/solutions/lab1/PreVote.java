@@ -26,12 +26,12 @@ final class PreVote {
     private final MemberHistory history;
 
     // region 1E
-    /** The servers that would vote for this one. Each round has a set of its own; empty between rounds. */
+    /** The servers that would vote for this server. Each round has a new set; between rounds, it is empty. */
     private Optional<Set<Address>> round = Optional.empty();
 
     private long leaderHeardMicros;
-
     // endregion
+
     PreVote(RaftNode node, NodeContext context, RaftOptions options, MemberHistory history) {
         this.node = node;
         this.context = context;
@@ -43,7 +43,7 @@ final class PreVote {
 
     /** Answers whether this server would vote for the sender. Changes neither term nor vote nor timer. */
     RequestVoteReply handleRequest(RequestVoteRequest request) {
-        // region 1E | throw new TodoException("1E", "reply to PreVote: say whether this server would vote");
+        // region 1E: reply to PreVote: say whether this server would vote
         long currentTerm = node.status().term();
         boolean wouldVote = request.getTerm() > currentTerm
                 && !hasLiveLeader()
@@ -54,7 +54,7 @@ final class PreVote {
 
     /** Whether a RequestVote is rejected without a look at its term, because the leader is alive (§4.2.3). */
     boolean ignores(RequestVoteRequest request) {
-        // region 1E | return false;
+        // region 1E (in the skeleton: return false;)
         // before 1F: return options.preVote() && hasLiveLeader();
         return options.preVote() && hasLiveLeader() && !request.getLeadershipTransfer();
         // endregion
@@ -62,7 +62,7 @@ final class PreVote {
 
     /** Records a request from the leader of the current term. */
     void heardFromLeader() {
-        // region 1E |
+        // region 1E (empty in the skeleton)
         leaderHeardMicros = context.nowMicros();
         round = Optional.empty();
         // endregion
@@ -74,8 +74,8 @@ final class PreVote {
         return node.role() instanceof Leader
                 || (node.role().leader().isPresent() && silence.compareTo(options.electionTimeoutMin()) < 0);
     }
-
     // endregion
+
     // ---- sender -----------------------------------------------------------------------------------------------------
 
     /**
@@ -84,7 +84,7 @@ final class PreVote {
      * @return false if the options do not ask for pre-vote, so that the caller must start the election
      */
     boolean begin() {
-        // region 1E | return false;
+        // region 1E (in the skeleton: return false;)
         if (!options.preVote()) {
             return false;
         }
@@ -111,7 +111,7 @@ final class PreVote {
     }
 
     // region 1E
-    /** A round ends with the next one, with a new term, and when the current term turns out to have a leader. */
+    /** A round ends when the next round begins, when the term changes, or when this server hears from a leader. */
     @SuppressWarnings("ReferenceEquality")
     private boolean isCurrent(Set<Address> supporters, RequestVoteRequest request) {
         return round.filter(current -> current == supporters).isPresent()

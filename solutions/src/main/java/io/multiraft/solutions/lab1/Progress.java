@@ -27,8 +27,8 @@ final class Progress {
         /** The follower needs compacted entries. Invariant: {@code snapshotSender} is present. */
         SNAPSHOT // 1D
     }
-
     // endregion
+
     private final Address peer;
 
     /** Index of the highest entry known to be replicated on the follower. It never decreases within a term. */
@@ -40,19 +40,19 @@ final class Progress {
     // region 1B
     private State state = State.PROBE;
     private final Inflights inflights = new Inflights();
-
     // endregion
+
     // region 1D
     private Optional<SnapshotSender> snapshotSender = Optional.empty();
 
     /** True from {@link #beginSnapshot} until all entries after the snapshot have been sent. */
     private boolean catchingUp;
-
     // endregion
+
     // region 1G
     private boolean removed;
-
     // endregion
+
     /** The state after an election; {@code lastIndex} is the index of the last entry in the leader's log. */
     Progress(Address peer, long lastIndex) {
         this.peer = peer;
@@ -76,7 +76,7 @@ final class Progress {
 
     /** Whether the leader must wait for a reply before it sends more entries. */
     boolean isPaused() {
-        // region 1B | throw new TodoException("1B", "decide whether to wait for a reply before sending more entries");
+        // region 1B: decide whether to wait for a reply before sending more entries
         return switch (state) {
             case PROBE -> !inflights.isEmpty();
             case REPLICATE -> inflights.isFull();
@@ -87,7 +87,7 @@ final class Progress {
 
     /** Records that a request with {@code count} entries is being sent, the first of them at {@code nextIndex}. */
     void recordSent(int count) {
-        // region 1B | throw new TodoException("1B", "record that a request with entries is being sent");
+        // region 1B: record that a request with entries is being sent
         inflights.add(nextIndex + count - 1);
         if (state == State.REPLICATE) {
             nextIndex += count;
@@ -97,7 +97,7 @@ final class Progress {
 
     /** Records that the follower's log matches the leader's log up to and including {@code index}. */
     void recordMatch(long index) {
-        // region 1B | throw new TodoException("1B", "advance matchIndex and nextIndex");
+        // region 1B: advance matchIndex and nextIndex
         matchIndex = Math.max(matchIndex, index);
         inflights.removeUpTo(matchIndex);
         nextIndex = Math.max(matchIndex, inflights.lastIndex()) + 1;
@@ -114,7 +114,7 @@ final class Progress {
      * @param retryIndex the proposed nextIndex. It is adjusted so that {@code matchIndex < nextIndex <= prevLogIndex}.
      */
     void recordRejection(long prevLogIndex, long retryIndex) {
-        // region 1B | throw new TodoException("1B", "decrease nextIndex unless the rejection is stale");
+        // region 1B: decrease nextIndex unless the rejection is stale
         boolean stale = prevLogIndex <= matchIndex
                 || switch (state) {
                     case PROBE -> prevLogIndex != nextIndex - 1;
@@ -131,14 +131,14 @@ final class Progress {
 
     /** The snapshot that is being sent to the follower, if there is one. */
     Optional<SnapshotSender> snapshotSender() {
-        // region 1D | return Optional.empty();
+        // region 1D (in the skeleton: return Optional.empty();)
         return snapshotSender;
         // endregion
     }
 
     /** Records that a snapshot is being sent to the follower; returns {@code sender}. */
     SnapshotSender beginSnapshot(SnapshotSender sender) {
-        // region 1D | throw new TodoException("1D", "record which snapshot is being sent");
+        // region 1D: record which snapshot is being sent
         state = State.SNAPSHOT;
         inflights.clear();
         snapshotSender = Optional.of(sender);
@@ -149,7 +149,7 @@ final class Progress {
 
     /** Closes the snapshot, if one is being sent. Called when it is no longer needed, or when the leader steps down. */
     void endSnapshot() {
-        // region 1D |
+        // region 1D (empty in the skeleton)
         if (state == State.SNAPSHOT) {
             state = State.PROBE;
             snapshotSender.ifPresent(SnapshotSender::close);
@@ -178,19 +178,19 @@ final class Progress {
                 snapshotSender.map(SnapshotSender::lastIncludedIndex).orElse(0L));
         return catchingUp && covered >= compactedIndex ? covered : Long.MAX_VALUE;
     }
-
     // endregion
+
     // region 1G
     /** Records that the follower has left the group. If it joins again, it gets a new object. */
     void remove() {
         removed = true;
         endSnapshot();
     }
-
     // endregion
+
     /** Whether the follower has left the group, so that its late replies must be ignored (optional step 1G). */
     boolean isRemoved() {
-        // region 1G | return false;
+        // region 1G (in the skeleton: return false;)
         return removed;
         // endregion
     }

@@ -9,7 +9,7 @@ final class Quorum {
 
     /** The smallest number of servers that is more than half of {@code members}. */
     static int majority(int members) {
-        // region 1A | throw new TodoException("1A", "return the size of a majority");
+        // region 1A: return the size of a majority
         return members / 2 + 1;
         // endregion
     }
@@ -20,7 +20,7 @@ final class Quorum {
      * @param indices one index per server, for example its matchIndex, in any order; the array is not modified
      */
     static long reachedByMajority(long[] indices) {
-        // region 1B | throw new TodoException("1B", "find the highest index that a majority has reached");
+        // region 1B: find the highest index that a majority has reached
         long[] ascending = indices.clone();
         Arrays.sort(ascending);
         return ascending[ascending.length - majority(ascending.length)];

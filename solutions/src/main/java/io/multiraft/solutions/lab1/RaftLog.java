@@ -74,7 +74,7 @@ final class RaftLog {
      * if {@code index < compactedIndex}, because the terms of these entries are not known any more.
      */
     boolean matches(long index, long term) {
-        // region 1B | throw new TodoException("1B", "tell whether the entry at this index has this term");
+        // region 1B: tell whether the entry at this index has this term
         return index >= compactedIndex && index <= lastIndex() && term(index) == term;
         // endregion
     }
@@ -86,7 +86,7 @@ final class RaftLog {
      * @param leaderEntries the leader's entries after {@code prevLogIndex}
      */
     int countMatching(long prevLogIndex, List<LogEntry> leaderEntries) {
-        // region 1B | throw new TodoException("1B", "count the entries that are already in the log");
+        // region 1B: count the entries that are already in the log
         int matching = 0;
         while (matching < leaderEntries.size()) {
             long index = prevLogIndex + 1 + matching;
@@ -102,7 +102,7 @@ final class RaftLog {
 
     /** The first index in this log whose entry has the same term as the entry at {@code index}. */
     long firstIndexWithSameTerm(long index) {
-        // region 1B | throw new TodoException("1B", "find the first entry with the same term");
+        // region 1B: find the first entry with the same term
         long first = index;
         while (first > compactedIndex + 1 && term(first - 1) == term(index)) {
             first--;
@@ -121,7 +121,7 @@ final class RaftLog {
      *     after the follower's last entry; 0 if the reply has no hint
      */
     long nextIndexAfterConflict(long prevLogIndex, long conflictTerm, long conflictIndex) {
-        // region 1B | throw new TodoException("1B", "choose nextIndex after a rejection");
+        // region 1B: choose nextIndex after a rejection
         if (conflictIndex == 0) {
             return prevLogIndex;
         }
@@ -141,21 +141,21 @@ final class RaftLog {
 
     /** Appends {@code entry} after the last one. */
     void append(LogEntry entry) {
-        // region 1B | throw new TodoException("1B", "append an entry to the log");
+        // region 1B: append an entry to the log
         entries.add(entry);
         // endregion
     }
 
     /** Removes the entry at {@code index} and all that follow it. */
     void truncateFrom(long index) {
-        // region 1B | throw new TodoException("1B", "remove the entry at this index and all that follow it");
+        // region 1B: remove the entry at this index and all that follow it
         entries.subList((int) (index - compactedIndex - 1), entries.size()).clear();
         // endregion
     }
 
     /** Removes all entries up to and including {@code index}, which must be in the log. */
     void compactTo(long index) {
-        // region 1D | throw new TodoException("1D", "remove the entries up to and including this index");
+        // region 1D: remove the entries up to and including this index
         long term = term(index);
         entries.subList(0, (int) (index - compactedIndex)).clear();
         compactedIndex = index;
@@ -165,7 +165,7 @@ final class RaftLog {
 
     /** Removes all entries. The log continues after the entry at {@code index}, which has the given term. */
     void resetTo(long index, long term) {
-        // region 1D | throw new TodoException("1D", "remove all entries; continue after this index");
+        // region 1D: remove all entries; continue after this index
         entries.clear();
         compactedIndex = index;
         compactedTerm = term;
@@ -179,7 +179,7 @@ final class RaftLog {
      * included, whatever its size. Empty if {@code index > lastIndex}.
      */
     List<LogEntry> entriesFrom(long index, long maxBytes) {
-        // region 1B | throw new TodoException("1B", "collect the entries for one AppendEntries");
+        // region 1B: collect the entries for one AppendEntries
         List<LogEntry> batch = new ArrayList<>();
         long bytes = 0;
         for (long i = index; i <= lastIndex(); i++) {

@@ -53,8 +53,8 @@ final class RaftNode implements Raft {
     // region 1D
     /** If more compactions than this are deferred, the oldest one runs even if a follower needs the entries. */
     private static final int MAX_DEFERRED_COMPACTIONS = 8;
-
     // endregion
+
     private static final String ELECTION_TIMER = "election";
     private static final String HEARTBEAT_TIMER = "heartbeat";
 
@@ -67,7 +67,7 @@ final class RaftNode implements Raft {
     private final RoleListener roleListener;
     private NodeContext context;
     private List<Address> peers;
-    private OptionalSteps optional;
+    private OptionalSteps optionalSteps;
 
     // ==== State ======================================================================================================
 
@@ -93,7 +93,6 @@ final class RaftNode implements Raft {
     // region 1D
     /** The indices of requested compactions that have not run yet, in ascending order. */
     private final Deque<Long> deferredCompactions = new ArrayDeque<>();
-
     // endregion
 
     private SnapshotReceiver snapshotReceiver;
@@ -119,14 +118,14 @@ final class RaftNode implements Raft {
         services.handle(RaftServiceGrpc.getRequestVoteMethod(), this::requestVote);
         services.handle(RaftServiceGrpc.getAppendEntriesMethod(), this::appendEntries);
         services.handle(RaftServiceGrpc.getInstallSnapshotMethod(), this::installSnapshot);
-        optional = new OptionalSteps(this, context, config, services);
+        optionalSteps = new OptionalSteps(this, context, config, services);
         recover();
         resetElectionTimer();
     }
 
     /** Restores the saved state when this server starts. */
     void recover() {
-        // region 1C |
+        // region 1C (empty in the skeleton)
         currentTerm = persistent.loadCurrentTerm();
         votedFor = persistent.loadVotedFor();
         persistent.loadLog(log, currentTerm);
@@ -151,8 +150,8 @@ final class RaftNode implements Raft {
     // ==== RequestVote RPC: receiver implementation ===================================================================
 
     RequestVoteReply requestVote(RequestVoteRequest request) {
-        // region 1A | throw new TodoException("1A", "reply to RequestVote: vote for one candidate per term");
-        if (optional.preVote.ignores(request)) { // 1E
+        // region 1A: reply to RequestVote: vote for one candidate per term
+        if (optionalSteps.preVote.ignores(request)) { // 1E
             return rejectVote(new Address(request.getCandidate()), "the leader is alive");
         }
         observeTerm(request.getTerm());
@@ -175,7 +174,7 @@ final class RaftNode implements Raft {
 
     /** Whether the candidate's log is at least as up-to-date as this server's log (end of §5.4.1). */
     boolean isUpToDate(long lastLogIndex, long lastLogTerm) {
-        // region 1B | return true;
+        // region 1B (in the skeleton: return true;)
         return lastLogTerm > log.lastTerm() || (lastLogTerm == log.lastTerm() && lastLogIndex >= log.lastIndex());
         // endregion
     }
@@ -194,12 +193,12 @@ final class RaftNode implements Raft {
         context.trace(new RaftEvent.RejectedVote(currentTerm, candidate, reason));
         return Replies.requestVote(currentTerm, false);
     }
-
     // endregion
+
     // ==== AppendEntries RPC: receiver implementation =================================================================
 
     AppendEntriesReply appendEntries(AppendEntriesRequest request) {
-        // region 1A | throw new TodoException("1A", "reply to AppendEntries: reject older terms, follow the leader");
+        // region 1A: reply to AppendEntries: reject older terms, follow the leader
         // AppendEntries 1: reply false if the request's term is older (§5.1)
         if (request.getTerm() < currentTerm) {
             return Replies.appendEntries(currentTerm, false);
@@ -211,7 +210,7 @@ final class RaftNode implements Raft {
 
     /** AppendEntries 2 to 5, for a request from the leader of the current term. */
     AppendEntriesReply acceptEntries(AppendEntriesRequest request) {
-        // region 1B | return Replies.appendEntries(currentTerm, true);
+        // region 1B (in the skeleton: return Replies.appendEntries(currentTerm, true);)
         long prevLogIndex = request.getPrevLogIndex();
         // AppendEntries 2: reply false unless the entry at prevLogIndex has the term prevLogTerm (§5.3)
         // before 1D: if (!log.matches(prevLogIndex, request.getPrevLogTerm())) {
@@ -232,7 +231,7 @@ final class RaftNode implements Raft {
      * match up to that index.
      */
     void storeEntries(long prevLogIndex, List<LogEntry> entries) {
-        // region 1B | throw new TodoException("1B", "remove conflicting entries and append new ones");
+        // region 1B: remove conflicting entries and append new ones
         int matching = log.countMatching(prevLogIndex, entries);
         if (matching == entries.size()) {
             return; // nothing new: a delayed or duplicated request must not truncate the log
@@ -253,7 +252,7 @@ final class RaftNode implements Raft {
     private void append(List<LogEntry> entries) {
         persistent.saveEntries(log.lastIndex() + 1, entries); // 1C
         entries.forEach(log::append);
-        optional.membership.entriesAppended(entries); // 1G
+        optionalSteps.membership.entriesAppended(entries); // 1G
     }
 
     /** Replies false with a hint (§5.3): the conflicting term and its first index, or where a shorter log ends. */
@@ -264,12 +263,12 @@ final class RaftNode implements Raft {
         return Replies.appendEntriesConflict(
                 currentTerm, log.term(prevLogIndex), log.firstIndexWithSameTerm(prevLogIndex));
     }
-
     // endregion
+
     // ==== InstallSnapshot RPC: receiver implementation (Figure 13) ===================================================
 
     InstallSnapshotReply installSnapshot(InstallSnapshotRequest request) {
-        // region 1D | throw new TodoException("1D", "reply to InstallSnapshot: receive chunks, then restore");
+        // region 1D: reply to InstallSnapshot: receive chunks, then restore
         // InstallSnapshot 1: reply immediately if the request's term is older
         if (request.getTerm() < currentTerm) {
             return Replies.installSnapshot(currentTerm, 0, false);
@@ -280,7 +279,7 @@ final class RaftNode implements Raft {
         // InstallSnapshot 2 to 5: save the chunks in order (deviation: offsets count records, not bytes)
         if (!done && snapshotReceiver.addChunkAndCheckComplete(request)) {
             restoreFromSnapshot(request.getLastIncludedIndex(), request.getLastIncludedTerm());
-            optional.membership.snapshotInstalled(request); // 1G
+            optionalSteps.membership.snapshotInstalled(request); // 1G
             done = true;
         }
         return Replies.installSnapshot(currentTerm, snapshotReceiver.nextOffset(), done);
@@ -289,7 +288,7 @@ final class RaftNode implements Raft {
 
     /** InstallSnapshot 6 to 8, after the last chunk has arrived. */
     void restoreFromSnapshot(long lastIncludedIndex, long lastIncludedTerm) {
-        // region 1D | throw new TodoException("1D", "replace the log and the state machine by the snapshot");
+        // region 1D: replace the log and the state machine by the snapshot
         if (log.matches(lastIncludedIndex, lastIncludedTerm)) {
             // InstallSnapshot 6: the log has the snapshot's last included entry; retain the entries after it
             log.compactTo(lastIncludedIndex);
@@ -313,7 +312,7 @@ final class RaftNode implements Raft {
 
     /** All servers 2: on a request or reply with a higher term, adopt that term and become a follower (§5.1). */
     void observeTerm(long term) {
-        // region 1A | throw new TodoException("1A", "adopt a higher term and become a follower");
+        // region 1A: adopt a higher term and become a follower
         if (term > currentTerm) {
             currentTerm = term;
             votedFor = Optional.empty();
@@ -328,7 +327,7 @@ final class RaftNode implements Raft {
      * heartbeats and snapshots, fails its pending reads and starts its election timer.
      */
     void becomeFollower(String reason) {
-        // region 1A | throw new TodoException("1A", "convert this server to a follower");
+        // region 1A: convert this server to a follower
         RoleState before = role;
         role = new Follower(Optional.empty());
         if (before instanceof Leader leader) {
@@ -350,11 +349,11 @@ final class RaftNode implements Raft {
             applyCommitted();
         }
     }
-
     // endregion
+
     /** All servers 1: while commitIndex > lastApplied, apply the next entry (§5.3). */
     void applyCommitted() {
-        // region 1B | throw new TodoException("1B", "apply committed entries in order");
+        // region 1B: apply committed entries in order
         if (applying) {
             return; // called during StateMachine.apply: the loop below is running and applies the new entries, too
         }
@@ -371,7 +370,7 @@ final class RaftNode implements Raft {
 
     /** Followers 2: AppendEntries and InstallSnapshot from the current leader reset the election timer. */
     void followLeader(long term, Address leader) {
-        // region 1A | throw new TodoException("1A", "follow the leader that sent a request");
+        // region 1A: follow the leader that sent a request
         observeTerm(term);
         // Candidates 3: convert to follower on a request from the leader of this term
         if (role instanceof Candidate) {
@@ -379,7 +378,7 @@ final class RaftNode implements Raft {
         }
         if (role instanceof Follower) {
             role = new Follower(Optional.of(leader));
-            optional.preVote.heardFromLeader(); // 1E
+            optionalSteps.preVote.heardFromLeader(); // 1E
         }
         resetElectionTimer();
         // endregion
@@ -387,7 +386,7 @@ final class RaftNode implements Raft {
 
     /** Restarts the election timer with a new random timeout (§5.2). */
     void resetElectionTimer() {
-        // region 1A | throw new TodoException("1A", "restart the election timer with a new random timeout");
+        // region 1A: restart the election timer with a new random timeout
         long min = options.electionTimeoutMin().toNanos();
         long max = options.electionTimeoutMax().toNanos();
         Duration timeout = Duration.ofNanos(context.random().nextLong(min, max));
@@ -401,7 +400,7 @@ final class RaftNode implements Raft {
 
     /** Candidates 1: increment currentTerm, vote for self, reset the election timer, send RequestVote to all others. */
     void startElection() {
-        // region 1A | throw new TodoException("1A", "start an election in a new term");
+        // region 1A: start an election in a new term
         Candidate candidate = new Candidate();
         role = candidate;
         currentTerm++;
@@ -423,7 +422,7 @@ final class RaftNode implements Raft {
                 .setCandidate(context.self().text())
                 .setLastLogIndex(log.lastIndex())
                 .setLastLogTerm(log.lastTerm())
-                .setLeadershipTransfer(optional.transfer.hasRequested(currentTerm)) // 1F
+                .setLeadershipTransfer(optionalSteps.transfer.hasRequested(currentTerm)) // 1F
                 .build();
         for (Address peer : peers) {
             context.call(peer, RaftServiceGrpc.getRequestVoteMethod(), request, CallOptions.DEFAULT, reply -> {
@@ -431,11 +430,11 @@ final class RaftNode implements Raft {
             });
         }
     }
-
     // endregion
+
     /** Counts the vote, unless this server's term has changed since it sent {@code request}. */
     void handleRequestVoteReply(Address peer, RequestVoteRequest request, RequestVoteReply reply) {
-        // region 1A | throw new TodoException("1A", "count the vote if it is for the current election");
+        // region 1A: count the vote if it is for the current election
         observeTerm(reply.getTerm());
         if (role instanceof Candidate candidate && request.getTerm() == currentTerm && reply.getVoteGranted()) {
             candidate.votes().add(peer);
@@ -446,7 +445,7 @@ final class RaftNode implements Raft {
 
     /** Candidates 2: become leader with the votes of a majority. */
     void becomeLeaderIfElected(Candidate candidate) {
-        // region 1A | throw new TodoException("1A", "become leader with the votes of a majority");
+        // region 1A: become leader with the votes of a majority
         candidate.votes().retainAll(config.members()); // 1G
         if (candidate.votes().size() < Quorum.majority(config.members().size())) {
             return;
@@ -454,7 +453,7 @@ final class RaftNode implements Raft {
         role = Leader.of(context.self(), peers, log.lastIndex());
         context.cancelTimer(ELECTION_TIMER);
         context.trace(new RaftEvent.BecameLeader(currentTerm));
-        optional.becameLeader(); // 1E, 1G
+        optionalSteps.becameLeader(); // 1E, 1G
         sendHeartbeats();
         roleListener.onRoleChange(currentTerm, role.role());
         // endregion
@@ -464,7 +463,7 @@ final class RaftNode implements Raft {
 
     /** Leaders 1: send heartbeats upon election, then in each interval, to prevent election timeouts (§5.2). */
     void sendHeartbeats() {
-        // region 1A | throw new TodoException("1A", "send heartbeats to all followers, now and periodically");
+        // region 1A: send heartbeats to all followers, now and periodically
         if (role instanceof Leader leader) {
             leader.followers().forEach(follower -> sendAppendEntries(follower, heartbeatTo(follower)));
             context.setTimer(HEARTBEAT_TIMER, options.heartbeatInterval(), this::sendHeartbeats);
@@ -496,36 +495,47 @@ final class RaftNode implements Raft {
      * this server is still the leader of the request's term.
      */
     void sendAppendEntries(Progress follower, AppendEntriesRequest request) {
-        // region 1A | throw new TodoException("1A", "send an AppendEntries and handle its reply");
+        // region 1A: send an AppendEntries and handle its reply
         long round = role instanceof Leader leader ? leader.pendingReads().round() : 0; // 2D
-        // before 1G: CallOptions timing = BEFORE_FSYNC;
-        CallOptions timing = optional.membership.mayHaveDecidedAlone() ? CallOptions.DEFAULT : BEFORE_FSYNC; // 1G
-        context.call(follower.peer(), RaftServiceGrpc.getAppendEntriesMethod(), request, timing, reply -> {
-            if (follower.isRemoved()) { // 1G
-                return;
-            }
+        callFollower(follower, request, reply -> {
             observeTerm(reply.getTerm());
             if (role instanceof Leader leader && request.getTerm() == currentTerm) {
                 handleAppendEntriesReply(leader.follower(follower.peer()), request, reply);
                 confirmLeadership(leader, follower.peer(), round); // 2D
-                optional.followerReplied(follower.peer()); // 1E to 1G
+                optionalSteps.followerReplied(follower.peer()); // 1E to 1G
             }
         });
         // endregion
     }
 
+    // region 1A
+    private void callFollower(Progress follower, AppendEntriesRequest request, Consumer<AppendEntriesReply> onReply) {
+        CallOptions timing = BEFORE_FSYNC;
+        // what the leader has decided as the only voter must be on its disk before another server learns of it
+        if (optionalSteps.membership.mayHaveDecidedAlone()) { // 1G
+            timing = CallOptions.DEFAULT;
+        }
+        context.call(follower.peer(), RaftServiceGrpc.getAppendEntriesMethod(), request, timing, reply -> {
+            if (follower.isRemoved()) { // 1G
+                return;
+            }
+            onReply.accept(reply);
+        });
+    }
+    // endregion
+
     /** Leaders 2: append the command to the local log (§5.3), and replicate it. */
     @Override
     public Proposal propose(ByteString command) {
-        // region 1B | throw new TodoException("1B", "append the command to the log and replicate it");
+        // region 1B: append the command to the log and replicate it
         if (command.isEmpty()) {
             throw new IllegalArgumentException("the command must not be empty");
         }
         if (!(role instanceof Leader leader)) {
             return new Proposal.NotLeader(role.leader());
         }
-        if (optional.transfer.target().isPresent()) { // 1F
-            return new Proposal.NotLeader(optional.transfer.target());
+        if (optionalSteps.transfer.target().isPresent()) { // 1F
+            return new Proposal.NotLeader(optionalSteps.transfer.target());
         }
         if (command.size() > options.maxCommandBytes()) {
             return new Proposal.TooLarge(options.maxCommandBytes());
@@ -542,7 +552,7 @@ final class RaftNode implements Raft {
 
     /** Leaders 3, for a reply to a request of the current term. */
     void handleAppendEntriesReply(Progress follower, AppendEntriesRequest request, AppendEntriesReply reply) {
-        // region 1B |
+        // region 1B (empty in the skeleton)
         long prevLogIndex = request.getPrevLogIndex();
         if (reply.getSuccess()) {
             // Leaders 3, success: update nextIndex and matchIndex; the entries of this request are replicated
@@ -581,14 +591,14 @@ final class RaftNode implements Raft {
         sendSnapshotIfNeeded(follower); // 1D
         replicateTo(follower);
     }
-
     // endregion
+
     /**
      * Leaders 3: if last log index >= nextIndex, send the entries from nextIndex on, unless sending to this follower is
      * paused.
      */
     void replicateTo(Progress follower) {
-        // region 1B | throw new TodoException("1B", "send the follower the entries from nextIndex on");
+        // region 1B: send the follower the entries from nextIndex on
         while (log.contains(follower.nextIndex()) && !follower.isPaused()) {
             AppendEntriesRequest request = newAppendEntries(follower.nextIndex() - 1)
                     .addAllEntries(log.entriesFrom(follower.nextIndex(), options.maxPayloadBytes()))
@@ -604,7 +614,7 @@ final class RaftNode implements Raft {
      * Figure 8).
      */
     void advanceCommitIndex() {
-        // region 1B | throw new TodoException("1B", "advance commitIndex to what a majority has replicated");
+        // region 1B: advance commitIndex to what a majority has replicated
         if (role instanceof Leader leader) {
             long index = Quorum.reachedByMajority(leader.matchIndices(log.lastIndex()));
             if (index > commitIndex && log.term(index) == currentTerm) {
@@ -618,7 +628,7 @@ final class RaftNode implements Raft {
 
     @Override
     public void readIndex(Consumer<ReadIndex> onResult) {
-        // region 2D | throw new TodoException("2D", "confirm leadership, then return the commit index");
+        // region 2D: confirm leadership, then return the commit index
         if (!(role instanceof Leader leader)) {
             onResult.accept(new ReadIndex.NotLeader(role.leader()));
             return;
@@ -640,7 +650,7 @@ final class RaftNode implements Raft {
      * (ReadIndex 1), or if another round is in progress.
      */
     void beginReadRound(Leader leader) {
-        // region 2D |
+        // region 2D (empty in the skeleton)
         if (log.term(commitIndex) == currentTerm && leader.pendingReads().beginRound(commitIndex)) {
             leader.followers().forEach(follower -> sendAppendEntries(follower, heartbeatTo(follower)));
         }
@@ -653,7 +663,7 @@ final class RaftNode implements Raft {
      * @param round the number of the ReadIndex round that was current when the request was sent
      */
     void confirmLeadership(Leader leader, Address peer, long round) {
-        // region 2D |
+        // region 2D (empty in the skeleton)
         leader.pendingReads().confirm(peer, round);
         beginReadRound(leader);
         // endregion
@@ -663,7 +673,7 @@ final class RaftNode implements Raft {
 
     @Override
     public void compact(long index) {
-        // region 1D | throw new TodoException("1D", "remove the log entries up to and including this index");
+        // region 1D: remove the log entries up to and including this index
         if (index > lastApplied) {
             throw new IllegalArgumentException(
                     "cannot compact the log up to index " + index + ": lastApplied is " + lastApplied);
@@ -699,14 +709,14 @@ final class RaftNode implements Raft {
             context.trace(new RaftEvent.Compacted(index));
         }
     }
-
     // endregion
+
     /**
      * Sends a snapshot if the follower needs entries that are compacted. Called only after a reply from the follower,
      * so that no chunks are sent to a crashed follower.
      */
     void sendSnapshotIfNeeded(Progress follower) {
-        // region 1D |
+        // region 1D (empty in the skeleton)
         follower.updateCatchingUp(log.lastIndex());
         runDeferredCompactions();
         Optional<SnapshotSender> sender = follower.snapshotSender();
@@ -727,7 +737,7 @@ final class RaftNode implements Raft {
 
     private void sendChunk(Progress follower, SnapshotSender sender) {
         // before 1G: InstallSnapshotRequest chunk = sender.chunkToSend(context.nowMicros());
-        InstallSnapshotRequest chunk = optional.membership.withMembers(sender.chunkToSend(context.nowMicros())); // 1G
+        InstallSnapshotRequest chunk = optionalSteps.membership.withMembers(sender.chunkToSend(context.nowMicros()));
         context.call(follower.peer(), RaftServiceGrpc.getInstallSnapshotMethod(), chunk, CallOptions.DEFAULT, reply -> {
             if (follower.isRemoved()) { // 1G
                 return;
@@ -738,11 +748,11 @@ final class RaftNode implements Raft {
             }
         });
     }
-
     // endregion
+
     /** Sends the next chunk or, if the follower needs no more chunks, the entries after the snapshot. */
     void handleInstallSnapshotReply(Progress follower, InstallSnapshotRequest chunk, InstallSnapshotReply reply) {
-        // region 1D | throw new TodoException("1D", "send the next chunk, or the entries after the snapshot");
+        // region 1D: send the next chunk, or the entries after the snapshot
         Optional<SnapshotSender> current = follower.snapshotSender().filter(sender -> sender.isCurrentChunk(chunk));
         if (reply.getDone()) {
             current.ifPresent(sender -> follower.endSnapshot());
@@ -759,24 +769,25 @@ final class RaftNode implements Raft {
 
     /** The task of the election timer from step 1E on. */
     void electionTimeout() {
-        if (optional.membership.mayCampaign() && !optional.preVote.begin()) {
+        if (optionalSteps.membership.mayCampaign() && !optionalSteps.preVote.begin()) {
             startElection();
         }
     }
 
     @Override
     public ChangeResult transferLeadership(Address target) {
-        return optional.transfer.begin(target);
+        return optionalSteps.transfer.begin(target);
     }
 
     @Override
     public ChangeResult changeMembers(MemberChange change) {
-        return optional.membership.change(change, optional.transfer.target().isPresent());
+        return optionalSteps.membership.change(
+                change, optionalSteps.transfer.target().isPresent());
     }
 
     @Override
     public Optional<Members> members() {
-        return optional.membership.members();
+        return optionalSteps.membership.members();
     }
 
     RoleState role() {

@@ -100,8 +100,8 @@ sealed interface RoleState {
                     .min()
                     .orElse(Long.MAX_VALUE);
         }
-
         // endregion
+
         /** The matchIndex of each voter, including the leader, whose own value is {@code lastIndex}. */
         long[] matchIndices(long lastIndex) {
             LongStream others = followers.stream()

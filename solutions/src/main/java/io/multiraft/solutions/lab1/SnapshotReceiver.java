@@ -24,11 +24,11 @@ final class SnapshotReceiver {
     private final Storage storage;
     private Optional<SnapshotId> currentSnapshot = Optional.empty();
     private long nextOffset;
-
     // endregion
+
     /** Creates a receiver that keeps the chunks in the given storage. */
     SnapshotReceiver(Storage storage) {
-        // region 1D |
+        // region 1D (empty in the skeleton)
         this.storage = storage;
         try (Cursor leftovers = storage.scan(KEYSPACE)) {
             if (leftovers.hasNext()) {
@@ -45,7 +45,7 @@ final class SnapshotReceiver {
      * @return whether the snapshot is complete
      */
     boolean addChunkAndCheckComplete(InstallSnapshotRequest request) {
-        // region 1D | throw new TodoException("1D", "save the chunk if it is the next one");
+        // region 1D: save the chunk if it is the next one
         SnapshotId snapshot = new SnapshotId(request.getLeader(), request.getTerm(), request.getLastIncludedIndex());
         if (currentSnapshot.isEmpty() || !currentSnapshot.get().equals(snapshot)) {
             discard();
@@ -64,14 +64,14 @@ final class SnapshotReceiver {
 
     /** Offset of the next chunk: the number of records received so far. */
     long nextOffset() {
-        // region 1D | throw new TodoException("1D", "return the offset of the next chunk");
+        // region 1D: return the offset of the next chunk
         return nextOffset;
         // endregion
     }
 
     /** Removes the partial snapshot if all entries that it includes have been committed here in the meantime. */
     void discardIfCaughtUp(long commitIndex) {
-        // region 1D |
+        // region 1D (empty in the skeleton)
         if (currentSnapshot.isPresent() && currentSnapshot.get().lastIncludedIndex() <= commitIndex) {
             discard();
         }
@@ -80,7 +80,7 @@ final class SnapshotReceiver {
 
     /** Removes the partial snapshot. */
     void discard() {
-        // region 1D | throw new TodoException("1D", "remove the partial snapshot");
+        // region 1D: remove the partial snapshot
         storage.write(Durability.RELAXED, WriteBatch.builder().clear(KEYSPACE).build());
         currentSnapshot = Optional.empty();
         nextOffset = 0;

@@ -31,8 +31,8 @@ final class SnapshotSender implements AutoCloseable {
     private Optional<SnapshotRecord> nextRecord;
     private InstallSnapshotRequest currentChunk;
     private long sentAtMicros;
-
     // endregion
+
     /**
      * Creates a sender whose current chunk is the first one.
      *
@@ -43,7 +43,7 @@ final class SnapshotSender implements AutoCloseable {
      * @param maxChunkBytes maximum size of the records in a chunk; a single record may be larger
      */
     SnapshotSender(Snapshot snapshot, RaftLog log, long term, Address leader, int maxChunkBytes) {
-        // region 1D | throw new TodoException("1D", "prepare the first chunk of a snapshot");
+        // region 1D: prepare the first chunk of a snapshot
         this.snapshot = snapshot;
         this.header = InstallSnapshotRequest.newBuilder()
                 .setTerm(term)
@@ -60,7 +60,7 @@ final class SnapshotSender implements AutoCloseable {
 
     /** Returns the current chunk, and records that the caller sends it at {@code nowMicros}. */
     InstallSnapshotRequest chunkToSend(long nowMicros) {
-        // region 1D | throw new TodoException("1D", "return the current chunk and record the time");
+        // region 1D: return the current chunk and record the time
         sentAtMicros = nowMicros;
         return currentChunk;
         // endregion
@@ -71,18 +71,18 @@ final class SnapshotSender implements AutoCloseable {
     long lastIncludedIndex() {
         return header.getLastIncludedIndex();
     }
-
     // endregion
+
     /** Whether the current chunk must be sent again, because no reply has arrived in time (for example in 200 ms). */
     boolean isOverdue(long nowMicros) {
-        // region 1D | throw new TodoException("1D", "decide whether the current chunk must be sent again");
+        // region 1D: decide whether the current chunk must be sent again
         return nowMicros - sentAtMicros > CHUNK_TIMEOUT_MICROS;
         // endregion
     }
 
     /** Whether {@code request} is the current chunk. A reply to any other chunk is stale. */
     boolean isCurrentChunk(InstallSnapshotRequest request) {
-        // region 1D | throw new TodoException("1D", "tell whether this is the current chunk");
+        // region 1D: tell whether this is the current chunk
         return request.getLastIncludedIndex() == header.getLastIncludedIndex()
                 && request.getOffset() == currentChunk.getOffset();
         // endregion
@@ -90,7 +90,7 @@ final class SnapshotSender implements AutoCloseable {
 
     /** Continues with the chunk at {@code offset}: usually the next one, or the first one if the follower restarted. */
     void moveTo(long offset) {
-        // region 1D | throw new TodoException("1D", "continue with the chunk at this offset");
+        // region 1D: continue with the chunk at this offset
         if (offset != currentChunk.getOffset() + currentChunk.getRecordsCount()) {
             cursor.close();
             cursor = snapshot.view().scan(StateMachine.KEYSPACE);
@@ -105,7 +105,7 @@ final class SnapshotSender implements AutoCloseable {
 
     @Override
     public void close() {
-        // region 1D | throw new TodoException("1D", "close the snapshot");
+        // region 1D: close the snapshot
         cursor.close();
         snapshot.close();
         // endregion

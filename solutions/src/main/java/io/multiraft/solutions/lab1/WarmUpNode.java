@@ -41,7 +41,7 @@ public final class WarmUpNode implements WarmUp {
 
     /** Task 1: returns the reply to a greeting. */
     private GreetReply replyTo(ByteString name) {
-        // region 0A | return GreetReply.newBuilder().build();
+        // region 0A (in the skeleton: return GreetReply.newBuilder().build();)
         ByteString text = ByteString.copyFromUtf8("hello, " + name.toStringUtf8());
         return GreetReply.newBuilder().setText(text).setCount(count).build();
         // endregion
@@ -57,28 +57,28 @@ public final class WarmUpNode implements WarmUp {
 
     /** Task 2: sets a timer that greets the neighbour again. */
     private void retryLater() {
-        // region 0A |
+        // region 0A (empty in the skeleton)
         context.setTimer("retry", RETRY_INTERVAL, this::greetNeighbour);
         // endregion
     }
 
     /** Task 2: cancels this timer. */
     private void stopRetrying() {
-        // region 0A |
+        // region 0A (empty in the skeleton)
         context.cancelTimer("retry");
         // endregion
     }
 
     /** Task 3: saves the count, with a {@link WriteBatch} and {@link Durability#DURABLE}. */
     private void saveCount() {
-        // region 0A |
+        // region 0A (empty in the skeleton)
         context.storage().write(Durability.DURABLE, WriteBatch.put(KEYSPACE, KEY, Keys.ofLong(count)));
         // endregion
     }
 
     /** Task 3: loads the count, if one was saved. */
     private void loadCount() {
-        // region 0A |
+        // region 0A (empty in the skeleton)
         context.storage().get(KEYSPACE, KEY).ifPresent(stored -> count = Keys.toLong(stored, 0));
         // endregion
     }

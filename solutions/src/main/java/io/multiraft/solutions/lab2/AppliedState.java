@@ -51,7 +51,7 @@ final class AppliedState implements State {
 
     /** Records that the entry at {@code index} has been applied. */
     void markApplied(long index, int entryBytes) {
-        // region 2A | throw new TodoException("2A", "advance the applied index and the number of applied bytes");
+        // region 2A: advance the applied index and the number of applied bytes
         if (index != appliedIndex + 1) {
             throw new IllegalStateException("cannot apply index " + index + " after index " + appliedIndex);
         }
@@ -63,7 +63,7 @@ final class AppliedState implements State {
 
     /** Stores the applied index and the number of applied bytes. */
     void save() {
-        // region 2C |
+        // region 2C (empty in the skeleton)
         ByteString progress = Keys.ofLong(appliedIndex).concat(Keys.ofLong(appliedBytes));
         storage.write(Durability.RELAXED, WriteBatch.put(StateMachine.KEYSPACE, APPLIED_KEY, progress));
         // endregion
@@ -75,7 +75,7 @@ final class AppliedState implements State {
      * @throws IllegalStateException if the stored data is invalid
      */
     void load() {
-        // region 2C |
+        // region 2C (empty in the skeleton)
         Optional<ByteString> progress = storage.get(StateMachine.KEYSPACE, APPLIED_KEY);
         if (progress.isPresent() && progress.get().size() != 2 * Long.BYTES) {
             throw new IllegalStateException("the stored applied index is invalid: " + progress.get());
@@ -90,7 +90,7 @@ final class AppliedState implements State {
      * {@code snapshotKeyspace}.
      */
     void replaceWith(String snapshotKeyspace) {
-        // region 2C | throw new TodoException("2C", "replace the state with the received snapshot");
+        // region 2C: replace the state with the received snapshot
         storage.write(
                 Durability.RELAXED,
                 WriteBatch.builder()

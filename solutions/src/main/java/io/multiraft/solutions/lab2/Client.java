@@ -63,8 +63,8 @@ final class Client implements KvClient {
      * @param followsHint whether it was sent immediately, because the previous reply named this server as the leader
      */
     private record Attempt(int number, Address server, long sentAtMicros, boolean followsHint) {}
-
     // endregion
+
     Client(List<Address> servers, KvClientOptions options) {
         this.servers = List.copyOf(servers);
         this.options = options;
@@ -76,7 +76,7 @@ final class Client implements KvClient {
     /** Keeps the context and chooses the id of this client. */
     @Override
     public void start(NodeContext nodeContext, Services services) {
-        // region 2B |
+        // region 2B (empty in the skeleton)
         context = nodeContext;
         clientId = context.random().nextLong();
         // endregion
@@ -84,7 +84,7 @@ final class Client implements KvClient {
 
     @Override
     public void execute(KvCommand command, Consumer<KvResult> onResult) {
-        // region 2B | throw new TodoException("2B", "send the command, and retry it until there is a result");
+        // region 2B: send the command, and retry it until there is a result
         // all attempts will share one sequence number, because a failed attempt may still have been executed
         queue.add(new PendingCommand(command, onResult));
         startNext();

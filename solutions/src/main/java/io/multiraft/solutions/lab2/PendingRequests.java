@@ -64,19 +64,19 @@ final class PendingRequests {
     private final Map<Long, AppliedEntry> appliedDuringPropose = new HashMap<>();
 
     private int proposalsInProgress;
-
     // endregion
+
     // region 2D
     private final NavigableMap<Long, List<Runnable>> readsByIndex = new TreeMap<>();
-
     // endregion
+
     /**
      * Adds a request.
      *
      * @param deadlineMicros the time at which the request expires; not earlier than that of any previous request
      */
     PendingRequest add(Consumer<Outcome> onOutcome, long deadlineMicros) {
-        // region 2A | throw new TodoException("2A", "store the request with its deadline");
+        // region 2A: store the request with its deadline
         while (!byDeadline.isEmpty() && byDeadline.element().isCompleted()) {
             byDeadline.remove();
         }
@@ -90,7 +90,7 @@ final class PendingRequests {
 
     /** Called before a command is proposed, when its index is not known yet. Paired with {@link #endProposal}. */
     void beginProposal() {
-        // region 2A |
+        // region 2A (empty in the skeleton)
         proposalsInProgress++;
         // endregion
     }
@@ -100,7 +100,7 @@ final class PendingRequests {
      * been applied during the proposal, the request completes immediately.
      */
     void waitForEntry(long index, ByteString entry, PendingRequest request) {
-        // region 2A | throw new TodoException("2A", "remember which request waits for the entry at this index");
+        // region 2A: remember which request waits for the entry at this index
         AppliedEntry applied = appliedDuringPropose.get(index);
         if (applied == null) {
             proposedByIndex.put(index, new ProposedEntry(entry, request));
@@ -112,7 +112,7 @@ final class PendingRequests {
 
     /** Called after the proposed command was passed to {@link #waitForEntry} or rejected. */
     void endProposal() {
-        // region 2A |
+        // region 2A (empty in the skeleton)
         proposalsInProgress--;
         if (proposalsInProgress == 0) {
             appliedDuringPropose.clear();
@@ -125,7 +125,7 @@ final class PendingRequests {
      * {@code outcome} if {@code entry} is the one that was proposed for it, otherwise with {@link Outcome.NotLeader}.
      */
     void entryApplied(long index, ByteString entry, Outcome outcome) {
-        // region 2A | throw new TodoException("2A", "complete the request that waits for this entry");
+        // region 2A: complete the request that waits for this entry
         // after a change of leader, a different entry can be committed at the same index
         AppliedEntry applied = new AppliedEntry(entry, outcome);
         ProposedEntry proposed = proposedByIndex.remove(index);
@@ -142,14 +142,14 @@ final class PendingRequests {
         boolean isSameEntry = proposed.entry().equals(applied.entry());
         proposed.request().complete(isSameEntry ? applied.outcome() : new Outcome.NotLeader(Optional.empty()));
     }
-
     // endregion
+
     /**
      * Called when a snapshot has replaced all entries up to and including {@code lastIncludedIndex}. The outcomes of
      * these entries will never be known here, so their requests complete with {@link Outcome.NotLeader}.
      */
     void snapshotInstalled(long lastIncludedIndex) {
-        // region 2C |
+        // region 2C (empty in the skeleton)
         NavigableMap<Long, ProposedEntry> replaced = proposedByIndex.headMap(lastIncludedIndex, true);
         List<ProposedEntry> affected = List.copyOf(replaced.values());
         replaced.clear();
@@ -164,11 +164,11 @@ final class PendingRequests {
     void addRead(long index, Runnable read) {
         readsByIndex.computeIfAbsent(index, none -> new ArrayList<>()).add(read);
     }
-
     // endregion
+
     /** Runs all reads that wait for {@code appliedIndex} or a lower index. */
     void runReads(long appliedIndex) {
-        // region 2D |
+        // region 2D (empty in the skeleton)
         while (!readsByIndex.isEmpty() && readsByIndex.firstKey() <= appliedIndex) {
             readsByIndex.pollFirstEntry().getValue().forEach(Runnable::run);
         }
@@ -181,7 +181,7 @@ final class PendingRequests {
      * Completes all requests with {@link Outcome.NotLeader}. Their commands may still be committed by the next leader.
      */
     void leadershipLost(Optional<Address> leaderHint) {
-        // region 2A | throw new TodoException("2A", "complete all requests with NotLeader");
+        // region 2A: complete all requests with NotLeader
         Collection<PendingRequest> requests = List.copyOf(byDeadline);
         byDeadline.clear();
         proposedByIndex.clear();
@@ -195,7 +195,7 @@ final class PendingRequests {
      * @return the earliest remaining deadline; empty if there are no more requests
      */
     OptionalLong expire(long nowMicros) {
-        // region 2A | throw new TodoException("2A", "complete the expired requests with TimedOut");
+        // region 2A: complete the expired requests with TimedOut
         while (!byDeadline.isEmpty()
                 && (byDeadline.element().isCompleted() || byDeadline.element().deadlineMicros <= nowMicros)) {
             byDeadline.remove().complete(new Outcome.TimedOut());

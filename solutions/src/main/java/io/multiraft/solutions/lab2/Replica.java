@@ -73,7 +73,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
 
     /** Restores the state that this server had before it stopped. */
     void recover() {
-        // region 2C |
+        // region 2C (empty in the skeleton)
         state.load();
         application.stateReplaced(state);
         // endregion
@@ -93,7 +93,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
 
     @Override
     public void submit(ClientRequest request, Consumer<Outcome> onOutcome) {
-        // region 2A | throw new TodoException("2A", "wrap the client's command in a LoggedCommand and propose it");
+        // region 2A: wrap the client's command in a LoggedCommand and propose it
         LoggedCommand command = LoggedCommand.newBuilder()
                 .setClientId(request.clientId())
                 .setSequence(request.sequence())
@@ -105,14 +105,14 @@ final class Replica<C> implements ReplicatedService, StateMachine {
 
     @Override
     public void proposeInternal(ByteString command, Consumer<Outcome> onOutcome) {
-        // region 2A | throw new TodoException("2A", "wrap the internal command in a LoggedCommand and propose it");
+        // region 2A: wrap the internal command in a LoggedCommand and propose it
         proposeEntry(LoggedCommand.newBuilder().setCommand(command).build().toByteString(), onOutcome);
         // endregion
     }
 
     /** Proposes {@code entry} to Raft. If it is accepted, the request completes when the entry is applied. */
     void proposeEntry(ByteString entry, Consumer<Outcome> onOutcome) {
-        // region 2A | throw new TodoException("2A", "propose the entry to Raft; if accepted, add a pending request");
+        // region 2A: propose the entry to Raft; if accepted, add a pending request
         pendingRequests.beginProposal();
         Proposal proposal = raft.propose(entry);
         if (proposal instanceof Proposal.Accepted accepted) {
@@ -129,7 +129,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
     /** Executes a read without a log entry, once the log is applied up to its read index. */
     @Override
     public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
-        // region 2D | submit(request, onOutcome);
+        // region 2D (in the skeleton: submit(request, onOutcome);)
         PendingRequest pendingRequest = addPendingRequest(onOutcome);
         raft.readIndex(result -> {
             if (result instanceof ReadIndex.Ready ready) {
@@ -148,13 +148,13 @@ final class Replica<C> implements ReplicatedService, StateMachine {
             pendingRequest.complete(new Outcome.Replied(application.read(application.decode(command), state)));
         }
     }
-
     // endregion
+
     // ==== Pending requests ===========================================================================================
 
     /** Adds a request that times out after {@link ServiceOptions#requestTimeout}. */
     PendingRequest addPendingRequest(Consumer<Outcome> onOutcome) {
-        // region 2A | throw new TodoException("2A", "add a pending request that expires after requestTimeout");
+        // region 2A: add a pending request that expires after requestTimeout
         PendingRequest pendingRequest =
                 pendingRequests.add(onOutcome, context.nowMicros() + micros(options.requestTimeout()));
         if (!isTimerSet) {
@@ -178,14 +178,14 @@ final class Replica<C> implements ReplicatedService, StateMachine {
     private static long micros(Duration duration) {
         return duration.toNanos() / 1_000;
     }
-
     // endregion
+
     /**
      * Completes all pending requests when leadership is lost: a deposed leader cannot tell whether the commands that it
      * accepted will be committed.
      */
     void roleChanged(long term, Role role) {
-        // region 2A |
+        // region 2A (empty in the skeleton)
         if (role != Role.LEADER) {
             pendingRequests.leadershipLost(raft.status().leader());
         }
@@ -201,8 +201,8 @@ final class Replica<C> implements ReplicatedService, StateMachine {
 
     @Override
     public void apply(long index, ByteString entry) {
-        // region 2A | throw new TodoException("2A", "execute the committed command and complete its pending request");
-        // only now are all earlier commands known, so that every server reaches the same result
+        // region 2A: execute the committed command and complete its pending request
+        // every server has executed the same commands before this entry, so all servers reach the same result
         Outcome outcome = entry.isEmpty() ? NO_OP_OUTCOME : execute(decode(entry));
         state.markApplied(index, entry.size());
         compactIfNeeded(entry.size()); // 2C
@@ -214,7 +214,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
     /** Executes a committed command, unless the client's session shows that it is a duplicate. */
     Outcome execute(LoggedCommand logged) {
         C command = application.decode(logged.getCommand());
-        // region 2B | return new Outcome.Replied(executeWithoutDedup(command).reply());
+        // region 2B (in the skeleton: return new Outcome.Replied(executeWithoutDedup(command).reply());)
         if (logged.getSequence() == 0) {
             return new Outcome.Replied(executeWithoutDedup(command).reply());
         }
@@ -227,7 +227,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
 
     /** Executes a command without checking whether it is a duplicate. */
     ExecutionResult executeWithoutDedup(C command) {
-        // region 2A | throw new TodoException("2A", "let the application execute the command");
+        // region 2A: let the application execute the command
         return application.execute(command, state);
         // endregion
     }
@@ -240,8 +240,8 @@ final class Replica<C> implements ReplicatedService, StateMachine {
         }
         return new Outcome.Replied(result.reply());
     }
-
     // endregion
+
     // region 2A
     private static LoggedCommand decode(ByteString entry) {
         try {
@@ -250,8 +250,8 @@ final class Replica<C> implements ReplicatedService, StateMachine {
             throw new IllegalStateException("a log entry is not an encoded LoggedCommand: " + entry, e);
         }
     }
-
     // endregion
+
     // ==== Snapshots ==================================================================================================
 
     /**
@@ -262,7 +262,7 @@ final class Replica<C> implements ReplicatedService, StateMachine {
      * @param entryBytes the size of the entry that has just been applied
      */
     void compactIfNeeded(int entryBytes) {
-        // region 2C |
+        // region 2C (empty in the skeleton)
         long limit = options.compactAfterBytes();
         if (state.appliedBytes() / limit > (state.appliedBytes() - entryBytes) / limit) {
             raft.compact(state.appliedIndex());
@@ -272,14 +272,14 @@ final class Replica<C> implements ReplicatedService, StateMachine {
 
     @Override
     public Snapshot snapshot() {
-        // region 2C | throw new TodoException("2C", "return a snapshot of the state");
+        // region 2C: return a snapshot of the state
         return new Snapshot(state.appliedIndex(), context.storage().view());
         // endregion
     }
 
     @Override
     public void install(long lastIncludedIndex, String keyspace) {
-        // region 2C | throw new TodoException("2C", "replace the state with that of the snapshot");
+        // region 2C: replace the state with that of the snapshot
         state.replaceWith(keyspace);
         if (state.appliedIndex() != lastIncludedIndex) {
             throw new IllegalStateException("the snapshot's last included index is " + lastIncludedIndex

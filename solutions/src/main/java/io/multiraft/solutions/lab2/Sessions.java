@@ -21,11 +21,11 @@ import java.util.Optional;
 final class Sessions {
     // region 2B
     private final PrefixedStorage records;
-
     // endregion
+
     /** Stores the sessions in {@code records}, which must contain nothing else. */
     Sessions(PrefixedStorage records) {
-        // region 2B |
+        // region 2B (empty in the skeleton)
         this.records = records;
         // endregion
     }
@@ -57,11 +57,11 @@ final class Sessions {
                 Session.newBuilder().setSequence(sequence).setReply(reply).build();
         records.put(key(scope, clientId), session.toByteString());
     }
-
     // endregion
+
     /** Scans the sessions of {@code scope}, starting at the key {@code from}. The keys are the encoded client ids. */
     Cursor scan(long scope, ByteString from) {
-        // region 2B | throw new TodoException("2B", "return a cursor over the sessions of the scope");
+        // region 2B: return a cursor over the sessions of the scope
         return records.withSubPrefix(Keys.ofLong(scope)).scan(from, ByteString.EMPTY);
         // endregion
     }
@@ -71,7 +71,7 @@ final class Sessions {
      * the one with the higher sequence number is kept.
      */
     void merge(long scope, StoredRecord session) {
-        // region 2B | throw new TodoException("2B", "add the session, unless the existing one is newer");
+        // region 2B: add the session, unless the existing one is newer
         PrefixedStorage sessionsInScope = records.withSubPrefix(Keys.ofLong(scope));
         Optional<Session> existing = sessionsInScope.get(session.key()).map(Sessions::decode);
         if (existing.isEmpty()
@@ -83,7 +83,7 @@ final class Sessions {
 
     /** Deletes all sessions of {@code scope}. */
     void drop(long scope) {
-        // region 2B | throw new TodoException("2B", "delete all sessions of the scope");
+        // region 2B: delete all sessions of the scope
         records.withSubPrefix(Keys.ofLong(scope)).deleteRange(ByteString.EMPTY, ByteString.EMPTY);
         // endregion
     }

@@ -43,7 +43,7 @@ final class Store implements Application<KvCommand> {
 
     @Override
     public ExecutionResult execute(KvCommand command, State state) {
-        // region 2A | throw new TodoException("2A", "execute a Get, Put, Append or Delete and return the reply");
+        // region 2A: execute a Get, Put, Append or Delete and return the reply
         // errors are recorded, too: a failed command must not succeed when a delayed duplicate arrives
         KvReply reply = checkKeySize(command).orElseGet(() -> executeOperation(command, state));
         return ExecutionResult.recorded(reply.toByteString());
@@ -52,7 +52,7 @@ final class Store implements Application<KvCommand> {
 
     @Override
     public ByteString read(KvCommand command, StateReader state) {
-        // region 2D | throw new TodoException("2D", "execute a Get on the current state and return the reply");
+        // region 2D: execute a Get on the current state and return the reply
         KvReply reply = command.getOperation() == Operation.GET
                 ? checkKeySize(command).orElseGet(() -> get(command.getKey(), state))
                 : BAD_COMMAND;

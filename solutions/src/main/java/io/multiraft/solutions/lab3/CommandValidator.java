@@ -22,7 +22,7 @@ final class CommandValidator {
 
     /** The reason why this Join must be refused; empty if it is valid. */
     static Optional<String> checkJoin(Config config, Join join) {
-        // region 3B | return Optional.empty();
+        // region 3B (in the skeleton: return Optional.empty();)
         if (join.getGroupsCount() == 0) {
             return Optional.of("a join must name at least one group");
         }
@@ -38,7 +38,7 @@ final class CommandValidator {
 
     /** The reason why this Leave must be refused; empty if it is valid. */
     static Optional<String> checkLeave(Config config, Leave leave) {
-        // region 3B | return Optional.empty();
+        // region 3B (in the skeleton: return Optional.empty();)
         if (leave.getGidsCount() == 0) {
             return Optional.of("a leave must name at least one group");
         }
@@ -57,7 +57,7 @@ final class CommandValidator {
 
     /** The reason why this Move must be refused; empty if it is valid. */
     static Optional<String> checkMove(Config config, Move move) {
-        // region 3B | return Optional.empty();
+        // region 3B (in the skeleton: return Optional.empty();)
         int nBuckets = config.buckets().size();
         if (move.getBucket() < 0 || move.getBucket() >= nBuckets) {
             return Optional.of("there is no bucket " + move.getBucket() + "; the buckets are 0 to " + (nBuckets - 1));

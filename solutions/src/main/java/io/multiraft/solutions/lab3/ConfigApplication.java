@@ -48,7 +48,7 @@ final class ConfigApplication implements Application<ConfigCommand> {
 
     @Override
     public ExecutionResult execute(ConfigCommand command, State state) {
-        // region 3B | throw new TodoException("3B", "execute the command: create the next version, or refuse it");
+        // region 3B: execute the command: create the next version, or refuse it
         if (command.hasQuery()) {
             // a query can be executed again, so its reply, which can be large, does not have to be in the session
             return ExecutionResult.notRecorded(query(command.getQuery(), state).toByteString());
@@ -60,7 +60,7 @@ final class ConfigApplication implements Application<ConfigCommand> {
 
     @Override
     public ByteString read(ConfigCommand command, StateReader state) {
-        // region 3B | throw new TodoException("3B", "execute the query and return the reply");
+        // region 3B: execute the query and return the reply
         ConfigReply reply = command.hasQuery()
                 ? query(command.getQuery(), state)
                 : ConfigReplies.refused("only a query can be answered without the log");
@@ -71,14 +71,14 @@ final class ConfigApplication implements Application<ConfigCommand> {
     /** Reloads what this object caches, after a start or a snapshot. */
     @Override
     public void stateReplaced(StateReader state) {
-        // region 3C |
+        // region 3C (empty in the skeleton)
         latest = history.latest(state);
         // endregion
     }
 
     /** Finds the configuration with the number {@code version}, which can be {@link ConfigCommands#LATEST}. */
     Optional<Config> find(long version, StateReader state) {
-        // region 3B | throw new TodoException("3B", "return this version of the configuration, if it exists");
+        // region 3B: return this version of the configuration, if it exists
         return version == ConfigCommands.LATEST || version == latest.version()
                 ? Optional.of(latest)
                 : history.find(version, state);

@@ -21,8 +21,8 @@ final class ConfigHistory {
     private static final ByteString BUCKET_COUNT_KEY = Keys.ofText("buckets");
     private static final ByteString LATEST_VERSION_KEY = Keys.ofText("latest");
     private static final ByteString VERSION_PREFIX = Keys.ofText("version/");
-
     // endregion
+
     private final int nBuckets;
 
     ConfigHistory(int nBuckets) {
@@ -39,7 +39,7 @@ final class ConfigHistory {
      * @throws WrongNumberOfBucketsException if this server was started with a different number than the cluster has
      */
     Optional<String> checkBucketCount(int commandBuckets, State state) {
-        // region 3C | return Optional.empty();
+        // region 3C (in the skeleton: return Optional.empty();)
         if (storedBucketCount(state).isEmpty() && commandBuckets > 0) {
             state.put(BUCKET_COUNT_KEY, Keys.ofLong(commandBuckets));
         }
@@ -50,7 +50,7 @@ final class ConfigHistory {
 
     /** Stores {@code config} as the new latest version. */
     void add(Config config, State state) {
-        // region 3C |
+        // region 3C (empty in the skeleton)
         state.put(versionKey(config.version()), ConfigEncoding.encode(config).toByteString());
         state.put(LATEST_VERSION_KEY, Keys.ofLong(config.version()));
         // endregion
@@ -58,7 +58,7 @@ final class ConfigHistory {
 
     /** Finds the configuration with the number {@code version}. */
     Optional<Config> find(long version, StateReader state) {
-        // region 3C | return Optional.empty();
+        // region 3C (in the skeleton: return Optional.empty();)
         return version == 0
                 ? Optional.of(Config.initial(nBuckets))
                 : state.get(versionKey(version)).map(stored -> decode(version, stored));
@@ -71,7 +71,7 @@ final class ConfigHistory {
      * @throws WrongNumberOfBucketsException if this server was started with a different number than the cluster has
      */
     Config latest(StateReader state) {
-        // region 3C | return Config.initial(nBuckets);
+        // region 3C (in the skeleton: return Config.initial(nBuckets);)
         requireMatchingBucketCount(state);
         long version = state.get(LATEST_VERSION_KEY)
                 .map(stored -> Keys.toLong(stored, 0))

@@ -33,7 +33,7 @@ final class ConfigRules {
 
     /** Join: adds groups, and rebalances the buckets unless the command disables this. */
     ConfigChange join(Config config, Join join) {
-        // region 3B | throw new TodoException("3B", "add the groups, and rebalance unless no_rebalance is set");
+        // region 3B: add the groups, and rebalance unless no_rebalance is set
         Optional<String> refusal = CommandValidator.checkJoin(config, join);
         if (refusal.isPresent()) {
             return new Refused(refusal.get());
@@ -48,7 +48,7 @@ final class ConfigRules {
 
     /** Leave: removes groups, and rebalances the buckets over the remaining groups. */
     ConfigChange leave(Config config, Leave leave) {
-        // region 3B | throw new TodoException("3B", "remove all named groups, then rebalance once");
+        // region 3B: remove all named groups, then rebalance once
         Optional<String> refusal = CommandValidator.checkLeave(config, leave);
         if (refusal.isPresent()) {
             return new Refused(refusal.get());
@@ -61,7 +61,7 @@ final class ConfigRules {
 
     /** Move: assigns one bucket to a group. It does not rebalance, as that could move the bucket back immediately. */
     ConfigChange move(Config config, Move move) {
-        // region 3B | throw new TodoException("3B", "assign the bucket to the group");
+        // region 3B: assign the bucket to the group
         Optional<String> refusal = CommandValidator.checkMove(config, move);
         if (refusal.isPresent()) {
             return new Refused(refusal.get());

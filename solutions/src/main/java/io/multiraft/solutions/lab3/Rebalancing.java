@@ -19,7 +19,7 @@ final class Rebalancing implements Rebalancer {
 
     @Override
     public List<Long> rebalance(List<Long> buckets, Set<Long> gids) {
-        // region 3A | throw new TodoException("3A", "distribute the buckets evenly, with the fewest moves");
+        // region 3A: distribute the buckets evenly, with the fewest moves
         if (gids.isEmpty()) {
             return Collections.nCopies(buckets.size(), Config.UNASSIGNED);
         }

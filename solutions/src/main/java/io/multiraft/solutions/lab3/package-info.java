@@ -2,7 +2,6 @@
 /**
  * The reference solution of lab 3: the config server, which the first half of the book's chapter 6 describes.
  *
- * <p>The lines {@code // region 3B | …} and {@code // endregion} enclose the code of a step. In the skeleton for
- * students, the text after the bar, if there is any, takes the place of this code.
+ * <p>The lines {@code // region 3B} and {@code // endregion} enclose what students write in step 3B.
  */
 package io.multiraft.solutions.lab3;

@@ -56,7 +56,7 @@ record BucketMetadata(
      * {@code PULLING}.
      */
     BucketMetadata afterOwnerChange(OwnerChange move, long gid) {
-        // region 4B | return move.to() == gid ? serving(id, move.version()) : absent(id);
+        // region 4B (in the skeleton: return move.to() == gid ? serving(id, move.version()) : absent(id);)
         if (is(BucketStatus.PULLING)) {
             throw new IllegalStateException("bucket " + id + " cannot change its owner while it is pulled: " + move);
         }
@@ -95,13 +95,13 @@ record BucketMetadata(
                 move.to() == Config.UNASSIGNED ? Optional.of(move.previousOwner()) : Optional.empty();
         return new BucketMetadata(id, status, version, copy, lastOwner, cursor);
     }
-
     // endregion
+
     // ---- transfer of the data -----------------------------------------------------------------------------------
 
     /** Whether {@code chunk} is the next one to install, not a duplicate or a chunk of another handover. */
     boolean isNextChunk(Chunk chunk) {
-        // region 4B | throw new TodoException("4B", "check that the chunk is the next one of this handover");
+        // region 4B: check that the chunk is the next one of this handover
         return is(BucketStatus.PULLING)
                 && previousOwner.orElseThrow().version() == chunk.getVersion()
                 && cursor.equals(chunk.getCursor());
@@ -110,7 +110,7 @@ record BucketMetadata(
 
     /** The metadata after {@code chunk} has been installed, which must be the {@linkplain #isNextChunk next} one. */
     BucketMetadata afterInstalling(Chunk chunk) {
-        // region 4B | throw new TodoException("4B", "record that the chunk has been installed");
+        // region 4B: record that the chunk has been installed
         return chunk.getDone()
                 ? serving(id, version)
                 : new BucketMetadata(id, status, version, Optional.empty(), previousOwner, chunk.getNextCursor());

@@ -48,7 +48,7 @@ final class BucketPuller {
      * of concurrent requests to the previous owner has been reached.
      */
     void sendRequests() {
-        // region 4B |
+        // region 4B (empty in the skeleton)
         for (long gid : group.bucketsToPull().gids()) {
             for (int id : requests.inRoundRobinOrder(group.bucketsToPull().get(gid))) {
                 if (requests.isAtLimit(gid)) {

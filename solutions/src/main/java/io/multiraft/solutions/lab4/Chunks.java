@@ -20,8 +20,8 @@ final class Chunks {
     // region 4B
     private static final ByteString RECORDS = ByteString.copyFromUtf8("r");
     private static final ByteString SESSIONS = ByteString.copyFromUtf8("s");
-
     // endregion
+
     private Chunks() {}
 
     /**
@@ -31,7 +31,7 @@ final class Chunks {
      *     own
      */
     static Chunk read(Handover handover, ByteString cursor, StateReader state, int maxBytes) {
-        // region 4B | throw new TodoException("4B", "read the chunk at the cursor: first records, then sessions");
+        // region 4B: read the chunk at the cursor: first records, then sessions
         Chunk.Builder chunk = Chunk.newBuilder()
                 .setBucket(handover.bucket())
                 .setVersion(handover.version())
@@ -68,7 +68,7 @@ final class Chunks {
      * this bucket.
      */
     static void write(Chunk chunk, State state) {
-        // region 4B | throw new TodoException("4B", "write a chunk; the first one replaces the bucket");
+        // region 4B: write a chunk; the first one replaces the bucket
         BucketView bucket = new BucketView(state, chunk.getBucket());
         if (chunk.getCursor().isEmpty()) {
             bucket.clear();

@@ -46,7 +46,7 @@ final class DeletionRequester {
      * requests to the previous owner has been reached.
      */
     void sendRequests() {
-        // region 4D |
+        // region 4D (empty in the skeleton)
         GroupMultimap<Handover> deletions = group.pendingDeletions().byGroup();
         for (long gid : deletions.gids()) {
             for (Handover handover : requests.inRoundRobinOrder(deletions.get(gid))) {

@@ -56,7 +56,7 @@ final class GroupState {
 
     /** Fills the cache from {@code state}, after a start or after a snapshot has replaced the state. */
     void load(StateReader state) {
-        // region 4A | throw new TodoException("4A", "load the configuration and the bucket metadata");
+        // region 4A: load the configuration and the bucket metadata
         curConfig = state.get(CONFIG_KEY).map(GroupState::decodeConfig).orElse(NO_CONFIG);
         buckets.clear();
         bucketsToPull.clear(); // 4B
@@ -107,7 +107,7 @@ final class GroupState {
 
     /** Whether the group executes commands on a bucket. */
     boolean serves(int id) {
-        // region 4C | return bucket(id).is(BucketStatus.SERVING) && bucketsToPull().isEmpty();
+        // region 4C (in the skeleton: return bucket(id).is(BucketStatus.SERVING) && bucketsToPull().isEmpty();)
         return bucket(id).is(BucketStatus.SERVING);
         // endregion
     }
@@ -138,7 +138,7 @@ final class GroupState {
      * pulling buckets for the previous one.
      */
     boolean accepts(Config next) {
-        // region 4B | return curConfig.version() == 0 && next.version() > 0;
+        // region 4B (in the skeleton: return curConfig.version() == 0 && next.version() > 0;)
         return next.version() == curConfig.version() + 1 && bucketsToPull().isEmpty();
         // endregion
     }
@@ -148,7 +148,7 @@ final class GroupState {
      * configuration, no bucket had an owner.
      */
     void adopt(Config next, State state) {
-        // region 4A | throw new TodoException("4A", "adopt the configuration and store it");
+        // region 4A: adopt the configuration and store it
         Config previous =
                 curConfig.version() == 0 ? Config.initial(next.buckets().size()) : curConfig;
         curConfig = next;
@@ -188,7 +188,7 @@ final class GroupState {
 
     /** Installs a received chunk if it is the next one of its bucket. Otherwise, nothing changes. */
     void install(Chunk chunk, State state) {
-        // region 4B |
+        // region 4B (empty in the skeleton)
         BucketMetadata before = bucket(chunk.getBucket());
         if (before.isNextChunk(chunk)) {
             Chunks.write(chunk, state);
@@ -204,7 +204,7 @@ final class GroupState {
 
     /** Adds a pending deletion for a bucket that the group has received completely. */
     void scheduleDeletion(BucketMetadata pulled, State state) {
-        // region 4D |
+        // region 4D (empty in the skeleton)
         PreviousOwner owner = pulled.previousOwner().orElseThrow();
         pendingDeletions.add(new Handover(pulled.id(), owner.version()), owner, state);
         // endregion
@@ -215,7 +215,7 @@ final class GroupState {
      * any more.
      */
     void deleteFrozenCopy(Handover handover, State state) {
-        // region 4D | throw new TodoException("4D", "delete the frozen copy of this handover only");
+        // region 4D: delete the frozen copy of this handover only
         BucketMetadata bucket = bucket(handover.bucket());
         if (bucket.hasFrozenCopyForHandover(handover.version())) {
             new BucketView(state, bucket.id()).clear();
@@ -226,7 +226,7 @@ final class GroupState {
 
     /** Removes a pending deletion: the previous owner has deleted its frozen copy. */
     void confirmDeletion(Handover handover, State state) {
-        // region 4D | throw new TodoException("4D", "remove the pending deletion");
+        // region 4D: remove the pending deletion
         pendingDeletions.remove(handover, state);
         // endregion
     }

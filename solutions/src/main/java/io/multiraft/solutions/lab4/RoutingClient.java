@@ -85,8 +85,8 @@ final class RoutingClient implements KvClient {
      * @param followsHint whether it was sent immediately, because the previous reply named this server as the leader
      */
     private record Attempt(int number, Route route, long sentAtMicros, boolean followsHint) {}
-
     // endregion
+
     RoutingClient(ConfigClient configClient, KvClientOptions options) {
         this.configClient = configClient;
         this.options = options;
@@ -95,7 +95,7 @@ final class RoutingClient implements KvClient {
     /** Keeps the context, chooses the id of this client and starts the config client. */
     @Override
     public void start(NodeContext nodeContext, Services services) {
-        // region 4A |
+        // region 4A (empty in the skeleton)
         context = nodeContext;
         clientId = context.random().nextLong();
         configClient.start(context, services);
@@ -104,7 +104,7 @@ final class RoutingClient implements KvClient {
 
     @Override
     public void execute(KvCommand command, Consumer<KvResult> onResult) {
-        // region 4A | throw new TodoException("4A", "have the bucket's group execute the command exactly once");
+        // region 4A: have the bucket's group execute the command exactly once
         queue.add(new PendingCommand(command, onResult));
         startNext();
         // endregion

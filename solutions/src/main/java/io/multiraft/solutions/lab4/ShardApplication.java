@@ -37,7 +37,7 @@ final class ShardApplication implements Application<GroupCommand> {
 
     @Override
     public ExecutionResult execute(GroupCommand command, State state) {
-        // region 4A | throw new TodoException("4A", "execute a command from the group's log");
+        // region 4A: execute a command from the group's log
         // the log decides for all servers whether a client's command comes before the loss of its bucket
         switch (command.getCommandCase()) {
             case CLIENT -> {
@@ -57,7 +57,7 @@ final class ShardApplication implements Application<GroupCommand> {
 
     @Override
     public ByteString read(GroupCommand command, StateReader state) {
-        // region 4A | throw new TodoException("4A", "execute a Get if the group serves the bucket");
+        // region 4A: execute a Get if the group serves the bucket
         KvCommand get = command.getClient();
         int bucket = group.bucketOf(get.getKey());
         return group.serves(bucket) ? store.read(get, new BucketReader(state, bucket)) : WRONG_GROUP;
@@ -67,7 +67,7 @@ final class ShardApplication implements Application<GroupCommand> {
     /** A client has one session for each bucket. The sessions are transferred with the bucket. */
     @Override
     public long sessionScope(GroupCommand command) {
-        // region 4A | throw new TodoException("4A", "return the bucket of the command's key");
+        // region 4A: return the bucket of the command's key
         return group.bucketOf(command.getClient().getKey());
         // endregion
     }

@@ -110,7 +110,7 @@ final class ShardKv implements ShardMember {
 
     @Override
     public void doCommand(ShardRequest request, Reply<KvReply> reply) {
-        // region 4A | throw new TodoException("4A", "pass the command to the replicated service");
+        // region 4A: pass the command to the replicated service
         ByteString command = GroupCommands.clientCommand(request.getCommand());
         ClientRequest forwarded = new ClientRequest(request.getClientId(), request.getSequence(), command);
         if (request.getCommand().getOperation() == Operation.GET) {
@@ -128,7 +128,7 @@ final class ShardKv implements ShardMember {
      * the group is still pulling buckets.
      */
     void pollConfig() {
-        // region 4A | throw new TodoException("4A", "query the configuration, and propose it to the group");
+        // region 4A: query the configuration, and propose it to the group
         // before 4B: if (!isPolling) {
         if (!isPolling && group.bucketsToPull().isEmpty()) {
             isPolling = true;
@@ -139,7 +139,7 @@ final class ShardKv implements ShardMember {
 
     /** The version of the configuration that the group adopts next. */
     long versionToQuery() {
-        // region 4B | return ConfigCommands.LATEST;
+        // region 4B (in the skeleton: return ConfigCommands.LATEST;)
         return group.curConfig().version() + 1;
         // endregion
     }
@@ -172,15 +172,15 @@ final class ShardKv implements ShardMember {
                         version,
                         bucket.frozenCopyInfo().orElseThrow().nextGid())));
     }
-
     // endregion
+
     /**
      * Proposes a no-op, at most once per term, if the log contains entries that have not been applied. A leader commits
      * entries of earlier terms only together with an entry of its own term (Raft §5.4.2). Without the no-op, these
      * entries would stay uncommitted until a client happens to send a command.
      */
     void proposeNoOpIfNeeded() {
-        // region 4B |
+        // region 4B (empty in the skeleton)
         RaftStatus status = service.status();
         if (lastNoOpTerm != status.term() && status.lastApplied() < status.lastIndex()) {
             lastNoOpTerm = status.term();
@@ -193,7 +193,7 @@ final class ShardKv implements ShardMember {
 
     @Override
     public void pull(PullRequest request, Reply<PullReply> reply) {
-        // region 4B | throw new TodoException("4B", "reply with a chunk of the frozen copy");
+        // region 4B: reply with a chunk of the frozen copy
         // reply even while this group pulls; otherwise, groups that exchange buckets would wait for each other forever
         Handover handover = new Handover(request.getBucket(), request.getVersion());
         TransferError error = group.transferStatus(handover);
@@ -207,7 +207,7 @@ final class ShardKv implements ShardMember {
 
     @Override
     public void delete(DeleteRequest request, Reply<DeleteReply> reply) {
-        // region 4D | throw new TodoException("4D", "delete the frozen copy of this handover, through the log");
+        // region 4D: delete the frozen copy of this handover, through the log
         Handover handover = new Handover(request.getBucket(), request.getVersion());
         TransferError status = group.transferStatus(handover);
         if (status == TransferError.OK) {
@@ -235,8 +235,8 @@ final class ShardKv implements ShardMember {
         }
         reply.send(deleteReply.build());
     }
-
     // endregion
+
     // ==== Status =====================================================================================================
 
     @Override

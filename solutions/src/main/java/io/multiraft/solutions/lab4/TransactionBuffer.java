@@ -19,7 +19,7 @@ final class TransactionBuffer {
     private final Bucket bucket;
     private final KvLimits limits;
 
-    /** The last value of each written key; empty for a deleted one. */
+    /** The last value of each written key; an empty Optional if the key is deleted. */
     private final Map<ByteString, Optional<ByteString>> writes = new LinkedHashMap<>();
 
     TransactionBuffer(Bucket bucket, KvLimits limits) {
@@ -33,7 +33,7 @@ final class TransactionBuffer {
 
     /** Returns {@code OK} with the reads, or the reply for the first operation that fails. */
     TxnReply execute(List<TxnOperation> operations) {
-        // region 4E | throw new TodoException("4E", "execute the operations, and collect their writes");
+        // region 4E: execute the operations, and collect their writes
         List<TxnOperation> reads = new ArrayList<>();
         for (TxnOperation operation : operations) {
             ByteString key = operation.getKey();
@@ -51,7 +51,7 @@ final class TransactionBuffer {
                 }
                 case UNRECOGNIZED -> {} // never enters the log
             }
-            // everything that could fail later must fail now, while nothing has been written or promised
+            // check the limits now, because a bucket that has promised to commit must not fail later
             if (writtenBytes(key) > limits.maxValueBytes()) {
                 return TxnMessages.tooLarge(limits.maxValueBytes());
             } else if (writes.keySet().stream().mapToInt(this::writtenBytes).sum() > Transaction.MAX_WRITTEN_BYTES) {

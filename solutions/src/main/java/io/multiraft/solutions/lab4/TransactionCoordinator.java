@@ -25,7 +25,7 @@ import java.util.function.IntFunction;
 
 /**
  * Drives transactions (book, chapter 7: coordinator). It stores nothing. The decision lies in the transaction's lowest
- * bucket, the <em>primary</em>, so anybody can complete what a dead client has begun.
+ * bucket, the <em>primary</em>, so a server can complete the transaction of a client that has crashed.
  *
  * <p>The sections of this class follow an attempt through two-phase commit: prepare, decide, finish and forget.
  */
@@ -90,7 +90,7 @@ final class TransactionCoordinator implements TxnCoordinator {
 
     /** Executes a transaction whose keys are all in {@code bucket}. */
     void run(Call call, int bucket) {
-        // region 4E | throw new TodoException("4E", "send the transaction to its bucket, and report the result");
+        // region 4E: send the transaction to its bucket, and report the result
         buckets.send(bucket, TxnMessages.run(call.parts().get(bucket)), reply -> {
             if (reply.getStatus() == Status.LOCKED && hasTime(call)) { // 4F
                 pauseBefore(() -> run(call, bucket));
@@ -110,10 +110,10 @@ final class TransactionCoordinator implements TxnCoordinator {
 
     /** Begins an attempt to commit a transaction over several buckets. */
     void begin(Call call) {
-        // region 4F | throw new TodoException("4F", "prepare each bucket, decide at the primary, and finish");
+        // region 4F: prepare each bucket, decide at the primary, and finish
         Attempt attempt =
                 new Attempt(call, buckets.newId(), List.copyOf(call.parts().keySet()), new TreeMap<>());
-        // the primary comes first, because recovery takes a primary without a record for an abort
+        // prepare the primary first: if the primary has no record, recovery treats the attempt as aborted
         prepare(attempt, List.of(attempt.primary()));
         // endregion
     }
@@ -167,8 +167,8 @@ final class TransactionCoordinator implements TxnCoordinator {
     }
 
     /**
-     * Ends an attempt before its DECIDE. Only this client can ask for a commit, so the abort is certain without the
-     * primary. A bucket whose vote is missing may have locked its keys, and is left to recovery.
+     * Ends an attempt before its DECIDE. Only this client can ask for a commit, so the attempt can never commit, and
+     * the primary need not decide. A bucket whose vote is missing may have locked its keys, and is left to recovery.
      */
     private void abort(Attempt attempt, TxnResult result) {
         finish(attempt.id(), attempt.promises().keySet(), Status.ABORTED, replies -> report(attempt, result));
@@ -192,7 +192,7 @@ final class TransactionCoordinator implements TxnCoordinator {
 
     private void finishAndForget(long id, List<Integer> order, Status decision, Runnable onDone) {
         finish(id, order.subList(1, order.size()), decision, replies -> {
-            // a bucket that has not finished will ask the primary, and would take a missing record for an abort
+            // a bucket that has not finished will ask the primary, and would abort if the record were missing
             if (decision == Status.COMMITTED && areAllOk(replies)) { // 4G
                 forget(id, order.get(0), onDone);
                 return;
@@ -221,9 +221,9 @@ final class TransactionCoordinator implements TxnCoordinator {
 
     @Override
     public void recover(int bucket, TxnRecord record) {
-        // region 4G | throw new TodoException("4G", "ask the primary to abort, and act on its reply");
+        // region 4G: ask the primary to abort, and act on its reply
         int primary = record.getBuckets(0);
-        // the client may be alive and ask for a commit; the primary's log decides who comes first
+        // the client may be alive and ask for a commit; the first DECIDE in the primary's log wins
         buckets.send(primary, TxnMessages.decide(record.getId(), /* commit= */ false), decision -> {
             if (decision.getStatus() == Status.NO_REPLY) {
                 return; // the record stays, so this method is called again
@@ -260,7 +260,7 @@ final class TransactionCoordinator implements TxnCoordinator {
 
     // region 4F
     private void reportOrRetry(Attempt attempt, TxnReply decision) {
-        // the reads have lost their locks, and requests about the old id may still be on their way
+        // retry with a new id: the values that were read are no longer locked, and old requests may still arrive
         if (decision.getStatus() != Status.COMMITTED && hasTime(attempt.call())) { // 4G
             begin(attempt.call());
             return;

@@ -42,7 +42,7 @@ final class TransactionParticipant implements TxnParticipant {
 
     /** Executes a whole transaction whose keys are all in this bucket. */
     TxnReply run(TxnRequest request, Bucket bucket) {
-        // region 4E | throw new TodoException("4E", "store all writes of the transaction, or none");
+        // region 4E: store all writes of the transaction, or none
         if (meetsLock(request, bucket)) { // 4F
             return TxnMessages.reply(Status.LOCKED);
         }
@@ -55,9 +55,9 @@ final class TransactionParticipant implements TxnParticipant {
         // endregion
     }
 
-    /** The first phase. With {@code OK}, the bucket promises that it can commit, and that its reads stay true. */
+    /** The first phase. {@code OK} promises that the bucket can commit, and that the values it has read stay valid. */
     TxnReply prepare(TxnRequest request, Bucket bucket) {
-        // region 4F | throw new TodoException("4F", "lock all keys or none, and keep the writes in the locks");
+        // region 4F: lock all keys or none, and keep the writes in the locks
         if (meetsLock(request, bucket) || bucket.getRecord(request.getId()).isPresent()) {
             return TxnMessages.reply(Status.LOCKED);
         }
@@ -77,9 +77,9 @@ final class TransactionParticipant implements TxnParticipant {
         // endregion
     }
 
-    /** At the primary: makes the decision unless there is one, finishes, and replies with the decision that holds. */
+    /** At the primary: decides and finishes, unless the attempt is decided already. Replies with the decision. */
     TxnReply decide(TxnRequest request, Bucket bucket) {
-        // region 4F | throw new TodoException("4F", "commit or abort, and keep the record of a commit");
+        // region 4F: commit or abort, and keep the record of a commit
         Optional<TxnRecord> record = bucket.getRecord(request.getId());
         // an abort leaves no record, so a missing record must never become a commit
         if (record.isEmpty()) { // 4G
@@ -100,7 +100,7 @@ final class TransactionParticipant implements TxnParticipant {
 
     /** The second phase: applies or discards the writes, and unlocks. It cannot fail, and may be repeated. */
     TxnReply finish(TxnRequest request, Bucket bucket) {
-        // region 4F | throw new TodoException("4F", "apply or discard the writes, and remove locks and record");
+        // region 4F: apply or discard the writes, and remove locks and record
         bucket.getRecord(request.getId()).ifPresent(record -> {
             record.getKeysList().forEach(key -> unlock(key, request.getCommit(), bucket));
             bucket.deleteRecord(record.getId());
@@ -111,7 +111,7 @@ final class TransactionParticipant implements TxnParticipant {
 
     /** At the primary: deletes the record of a commit, for which no bucket will ask any more. */
     TxnReply forget(TxnRequest request, Bucket bucket) {
-        // region 4G | throw new TodoException("4G", "delete the record of the commit");
+        // region 4G: delete the record of the commit
         if (bucket.getRecord(request.getId()).filter(TxnRecord::getCommitted).isPresent()) {
             bucket.deleteRecord(request.getId());
         }
@@ -121,7 +121,7 @@ final class TransactionParticipant implements TxnParticipant {
 
     @Override
     public boolean mustWait(KvCommand command, Lock lock) {
-        // region 4F | throw new TodoException("4F", "decide whether a plain command must wait for the lock");
+        // region 4F: decide whether a plain command must wait for the lock
         // the stored value may be outdated: the transaction may have committed, and be visible in another bucket
         return lock.getWrites() || command.getOperation() != Operation.GET;
         // endregion

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -70,11 +69,6 @@ public final class SkeletonFolder {
                 FileAccess.runUnchecked(() -> Files.delete(file));
             }
         });
-    }
-
-    /** Paths, relative to {@code module}, of the files of the skeleton that was written there. */
-    public static Set<String> fileNames(Path module) {
-        return readHashes(module.resolve(HASHES)).keySet();
     }
 
     private static Map<String, String> readHashes(Path file) {

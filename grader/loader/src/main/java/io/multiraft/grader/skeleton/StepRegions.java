@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.skeleton;
 
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -14,18 +16,20 @@ import java.util.regex.Pattern;
  * begins and ends:
  *
  * <pre>
- * // region 1B | return true;
+ * // region 1B: append an entry to the log
  * …
  * // endregion
  * </pre>
  *
- * <p>If the marker contains the character {@code |}, the region is the body of a method. When such a region is removed,
- * the code after the {@code |} takes its place. Unless that code throws a {@code TodoException}, a TODO comment is
- * added above it. A region whose marker has no {@code |} consists of whole fields or methods, and is removed without
- * replacement. Regions must not be nested. Within a region, {@link LaterLines} handles what later steps add.
+ * <p>A region with such a title is the body of a method, and a {@code TodoException} with the title takes its place.
+ * A body whose marker ends with {@code (in the skeleton: CODE)} or {@code (empty in the skeleton)} is replaced by a TODO
+ * comment and that code; up to release 1.2.0, this was written {@code | CODE}. A region whose marker names only the step
+ * consists of whole fields or methods, and is removed without replacement. Regions must not be nested. Within a region,
+ * {@link LaterLines} handles what later steps add.
  */
 final class StepRegions {
-    private static final Pattern BEGIN = Pattern.compile("( *)// region (\\d[A-Z])(?: (\\|)(.*))?");
+    private static final Pattern BEGIN = Pattern.compile("( *)// region (\\d[A-Z])(?<body>: (?<title>[^\"\\\\]+)"
+            + "| \\(in the skeleton: (?<code>.+)\\)| \\(empty in the skeleton\\)| \\|(?<oldCode>.*))?");
     private static final Pattern END = Pattern.compile(" *// endregion");
 
     private final String fileName;
@@ -33,6 +37,7 @@ final class StepRegions {
     private final List<String> outputLines = new ArrayList<>();
     private final List<String> regionLines = new ArrayList<>();
     private String step; // step of the current region, or null
+    private boolean hasRemovedFirstMembers; // of a class; then the blank line after them is removed, too
 
     private StepRegions(String fileName, Predicate<String> isOmitted) {
         this.fileName = fileName;
@@ -95,11 +100,14 @@ final class StepRegions {
         } else if (line.contains("// region") || line.contains("// endregion")) {
             throw syntaxError(
                     number,
-                    "invalid marker; write \"// region 1A\", \"// region 1A | REPLACEMENT\" or \"// endregion\"");
-        } else {
+                    "invalid marker; write \"// region 1A\", \"// region 1A: TITLE\" without quotes or backslashes,"
+                            + " \"// region 1A (in the skeleton: CODE)\" or \"// endregion\"");
+        } else if (!line.isEmpty() || !hasRemovedFirstMembers) {
             checkLaterLine(number, line);
             (step == null ? outputLines : regionLines).add(line);
         }
+        hasRemovedFirstMembers = END.matcher(line).matches()
+                && Iterables.getLast(outputLines, "").endsWith("{");
     }
 
     private void checkLaterLine(int number, String line) {
@@ -117,9 +125,13 @@ final class StepRegions {
             throw syntaxError(number, "the region of step " + step + " is still open; regions must not be nested");
         }
         step = marker.group(2);
-        boolean isMethodBody = marker.group(3) != null;
+        boolean isMethodBody = marker.group("body") != null;
         if (isOmitted.test(step) && isMethodBody) {
-            String replacement = marker.group(4).strip();
+            String replacement = marker.group("title") != null
+                    ? "throw new TodoException(\"" + step + "\", \"" + marker.group("title") + "\");"
+                    : Objects.toString(
+                            marker.group("code"),
+                            Objects.toString(marker.group("oldCode"), "").strip());
             if (!replacement.contains("TodoException")) {
                 outputLines.add(marker.group(1) + "// TODO " + step);
             }

@@ -16,17 +16,17 @@ class StepRegionsTest {
             class A {
                 // region 1B
                 private final List<String> names = List.of();
-
                 // endregion
+
                 /** Sees {@link Set}. */
                 int one() {
-                    // region 1A | throw new TodoException("1A", "count");
+                    // region 1A: count
                     return 1;
                     // endregion
                 }
 
                 boolean two() {
-                    // region 1B | return true;
+                    // region 1B (in the skeleton: return true;)
                     return names.isEmpty();
                     // endregion
                 }
@@ -69,6 +69,13 @@ class StepRegionsTest {
                 .contains("import io.multiraft.node.TodoException;\nimport java.util.Set;\n")
                 .contains("        throw new TodoException(\"1A\", \"count\");\n    }")
                 .doesNotContain("names");
+    }
+
+    @Test
+    void theMarkersOfEarlierReleasesGiveTheSameSkeleton() {
+        String source = SOURCE.replace(": count", " | throw new TodoException(\"1A\", \"count\");")
+                .replace("(in the skeleton: return true;)", "| return true;");
+        assertThat(Skeleton.sourceWithout(step -> true, "A.java", source)).isEqualTo(upTo(""));
     }
 
     @Test

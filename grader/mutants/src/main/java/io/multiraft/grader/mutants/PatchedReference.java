@@ -174,8 +174,7 @@ public final class PatchedReference {
                         "changes " + change.name() + ", which " + (isNewFile ? "exists already" : "does not exist"));
             }
             String before = isNewFile ? "" : TextFile.read(file);
-            String after = change.applyTo(originals.computeIfAbsent(before, SourceText::of))
-                    .text();
+            String after = apply(change, before).text();
             if (after.equals(before)) {
                 throw new BadPatchException("changes nothing in " + change.name());
             }
@@ -184,6 +183,24 @@ public final class PatchedReference {
             }
         }
         return changed;
+    }
+
+    /** If the change does not match, tries the form that the file had in release 1.2.0. */
+    private SourceText apply(FileChange change, String source) throws BadPatchException {
+        SourceText file = originals.computeIfAbsent(source, SourceText::of);
+        FileChange updated = change.inNotationOf(source);
+        try {
+            return updated.applyTo(file);
+        } catch (BadPatchException mismatch) {
+            try {
+                String name =
+                        "solutions/src/main/earlier/" + Path.of(change.name()).getFileName() + ".patch";
+                PatchFile undo = PatchFile.read(home.resolve(name), PatchFile.Kind.VARIANT);
+                return updated.applyTo(FileChange.of(undo.changes().get(0)).applyTo(file));
+            } catch (BadPatchException e) {
+                throw mismatch;
+            }
+        }
     }
 
     private Path fileOf(String name, String lab) throws BadPatchException {

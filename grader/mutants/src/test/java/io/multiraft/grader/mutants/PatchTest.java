@@ -66,6 +66,13 @@ class PatchTest {
     }
 
     @Test
+    void aPatchOfAnEarlierReleaseStillCompiles() throws Exception {
+        Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/release-1.2.0.patch");
+        PatchFile patch = PatchFile.read(file, PatchFile.Kind.MUTANT);
+        assertThat(reference.compile(patch, "lab4", folder)).hasSize(2);
+    }
+
+    @Test
     void anIncompleteHeaderIsRejected() throws IOException {
         assertRejected(majorityDiff(), "has no header line \"bug:\"");
         assertRejected("bug: x\n" + majorityDiff(), "has no header line \"expected:\"");
