@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the site in target/site. With --keep-examples, the pages that ./lab has written for an earlier build are used again.
+// Builds the site in target/site. With --keep-examples, what ./lab has written for an earlier build is used again.
 /// <reference path="modules.d.ts" />
 import fs from "node:fs";
 import path from "node:path";
 import { build } from "vitepress";
 import { writeExamples } from "./examples.mjs";
 import { writePages } from "./pages.mjs";
-import { EXAMPLES, OUTPUT, PAGES, SITE } from "./settings.mjs";
+import { EXAMPLES, OUTPUT, PAGES, SITE, SOURCE_URL, STAGES } from "./settings.mjs";
+import { readStages } from "./stages.mjs";
+import { writeSteps } from "./steps.mjs";
 
 try {
   const unknown = process.argv.slice(2).find((argument) => argument !== "--keep-examples");
@@ -14,9 +16,14 @@ try {
     throw new Error(`unknown option ${unknown}; the only one is --keep-examples`);
   }
   fs.rmSync(PAGES, { recursive: true, force: true });
-  writePages();
   if (!process.argv.includes("--keep-examples")) {
     fs.rmSync(EXAMPLES, { recursive: true, force: true });
+    fs.rmSync(STAGES, { recursive: true, force: true });
+  }
+  const stages = SOURCE_URL ? [] : readStages();
+  writePages(stages);
+  if (stages.length > 0) {
+    await writeSteps(stages);
   }
   writeExamples();
   fs.cpSync(EXAMPLES, path.join(PAGES, "public/examples"), { recursive: true });

@@ -9,7 +9,7 @@ import { EXAMPLES, HOME } from "./settings.mjs";
 const MUTANT = "lab1/rp-01-votedfor-not-persisted";
 
 /** @param {string[]} parameters */
-function lab(parameters) {
+export function lab(parameters) {
   console.log(`./lab ${parameters.join(" ")}`);
   const launcher = process.platform === "win32" ? ["cmd", "/c", ".\\lab.cmd"] : ["./lab"];
   const { status, error } = spawnSync(launcher[0], [...launcher.slice(1), ...parameters], { cwd: HOME, stdio: "inherit" });

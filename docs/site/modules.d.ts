@@ -19,6 +19,16 @@ declare module "vue" {
   export function watch<T>(source: { value: T }, action: () => void): void;
 }
 
+declare module "shiki" {
+  type Token = { content: string; variants: Record<string, { color: string }> };
+  export function createHighlighter(options: object): Promise<{ codeToTokensWithThemes(code: string, options: object): Token[][] }>;
+}
+
+declare module "smol-toml" {
+  /** The site reads only the files lab.toml. */
+  export function parse(text: string): { handout: string; steps: { name: string; section: string }[] };
+}
+
 declare module "*.css";
 
 interface Window {

@@ -4,13 +4,19 @@
 import fs from "node:fs";
 import path from "node:path";
 import { HOME, PAGES, SOURCE_URL } from "./settings.mjs";
+import { locate } from "./stages.mjs";
+
+export const REFERENCE = "solutions/src/main/java/io/multiraft/solutions/";
 
 const FENCED = /(^```[^]*?^```$)/m;
 const LINK = /(!?)\[((?:[^\]`]|`[^`]*`)*)\]\(([^)\s]+)\)/g;
 const ENGLISH_ONLY = "---\nsearch: false\n---\n\n::: info 本页只有英文版。\n:::\n\n";
 
 /** @param {string} file */
-const read = (file) => fs.readFileSync(path.join(HOME, file), "utf8").replaceAll("\r\n", "\n");
+export const read = (file) => fs.readFileSync(path.join(HOME, file), "utf8").replaceAll("\r\n", "\n");
+
+/** @param {string} raw */
+export const escape = (raw) => raw.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
 
 /** @param {string} file */
 const isChinese = (file) => file === "README.zh-CN.md" || file.startsWith("docs/zh/");
@@ -19,7 +25,7 @@ const isChinese = (file) => file === "README.zh-CN.md" || file.startsWith("docs/
  * The Chinese version of an English file, if there is one.
  * @param {string} file
  */
-function translationOf(file) {
+export function translationOf(file) {
   const translation = file === "README.md" ? "README.zh-CN.md" : file.replace(/^docs\//, "docs/zh/");
   return translation !== file && fs.existsSync(path.join(HOME, translation)) ? translation : undefined;
 }
@@ -29,7 +35,7 @@ function translationOf(file) {
  * @param {string} file
  * @param {boolean} chinese whether the reader comes from a Chinese page
  */
-function pageOf(file, chinese) {
+export function pageOf(file, chinese) {
   const folder = isChinese(file) || (chinese && !translationOf(file)) ? "zh/" : "";
   const name = file
     .replace(/^docs\/(zh\/)?README.md$/, "contents.md")
@@ -42,7 +48,7 @@ function pageOf(file, chinese) {
  * @param {string} name path in the folder of the pages
  * @param {string | Buffer} content
  */
-function write(name, content) {
+export function write(name, content) {
   fs.mkdirSync(path.dirname(path.join(PAGES, name)), { recursive: true });
   fs.writeFileSync(path.join(PAGES, name), content);
 }
@@ -51,10 +57,9 @@ function write(name, content) {
  * Writes a page that shows a source file, or the names of the files in a folder, and returns its path.
  * @param {string} file
  */
-function writeSource(file) {
+export function writeSource(file) {
   const location = path.join(HOME, file);
   const text = fs.statSync(location).isDirectory() ? fs.readdirSync(location).sort().join("\n") : read(file);
-  const escape = (/** @type {string} */ raw) => raw.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
   // GitHub Pages leaves out folders whose names begin with a dot.
   const page = `source/${file.replace(/(^|\/)\./g, "$1dot-")}.html`;
   write(
@@ -69,8 +74,9 @@ function writeSource(file) {
  * Writes the page of a file, and returns the Markdown files to which it links.
  * @param {string} file
  * @param {boolean} chinese whether the page belongs to the Chinese part of the site
+ * @param {import("./stages.mjs").Stage[]} stages
  */
-function writePage(file, chinese) {
+function writePage(file, chinese, stages) {
   const page = pageOf(file, chinese);
   /** @type {string[]} */
   const linked = [];
@@ -95,6 +101,10 @@ function writePage(file, chinese) {
       return `![${text}](${relative(target)})`;
     }
     // With a target, the link is left to the browser: VitePress would look for a page of its own.
+    const place = target.startsWith(REFERENCE) && locate(stages, target.slice(REFERENCE.length), text.match(/\.(\w+)`$/)?.[1]);
+    if (place) {
+      return `[${text}](${relative(`${chinese ? "zh/" : ""}steps`)}/${place}){target=_self}`;
+    }
     return SOURCE_URL ? `[${text}](${SOURCE_URL}${target})` : `[${text}](${relative(writeSource(target))}){target=_self}`;
   };
 
@@ -114,13 +124,16 @@ function writePage(file, chinese) {
   return linked;
 }
 
-/** Writes the pages of all Markdown files that can be reached from the README. */
-export function writePages() {
+/**
+ * Writes the pages of all Markdown files that can be reached from the README.
+ * @param {import("./stages.mjs").Stage[]} stages where links to the reference lead
+ */
+export function writePages(stages) {
   const files = new Set(["README.md", "README.zh-CN.md"]);
   for (const file of files) {
-    writePage(file, isChinese(file)).forEach((linked) => files.add(linked));
+    writePage(file, isChinese(file), stages).forEach((linked) => files.add(linked));
     if (!isChinese(file) && !translationOf(file)) {
-      writePage(file, true);
+      writePage(file, true, stages);
     }
   }
 }

@@ -12,10 +12,13 @@ export const PAGES = path.join(SITE, "target/pages");
 /** The pages that `./lab` has written. */
 export const EXAMPLES = path.join(SITE, "target/examples");
 
+/** The reference after each step, as `./lab` has written it. */
+export const STAGES = path.join(SITE, "target/stages");
+
 export const OUTPUT = path.join(SITE, "target/site");
 
 /** The path under which the site is published, with a slash at both ends. */
 export const BASE = `/${process.env.SITE_BASE ?? ""}/`.replace(/\/+/g, "/");
 
-/** The address to which the path of a source file is appended. Without it, the site contains the linked files. */
+/** The address to which the path of a source file is appended. Without it, the site contains the linked files and the reference. */
 export const SOURCE_URL = process.env.SITE_SOURCE_URL?.replace(/\/*$/, "/");

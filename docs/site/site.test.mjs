@@ -6,7 +6,7 @@ import http from "node:http";
 import path from "node:path";
 import { after, before, test } from "node:test";
 import { chromium } from "playwright-core";
-import { BASE, OUTPUT } from "./settings.mjs";
+import { BASE, OUTPUT, SOURCE_URL } from "./settings.mjs";
 
 const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
 const problems = [];
@@ -124,6 +124,41 @@ for (const folder of ["", "zh/"]) {
       assert.deepEqual(problems.splice(0), []);
     });
   }
+}
+
+if (SOURCE_URL) {
+  test("the site has no copy of the reference", () => {
+    assert.deepEqual(["source", "steps", "zh/steps"].filter((folder) => fs.existsSync(path.join(OUTPUT, folder))), []);
+  });
+} else {
+  for (const [step, added, earlier, absent] of [
+    ["1B", "log.truncateFrom(index);", "currentTerm++;", "persistent.truncateFrom"],
+    ["2D", "leader.pendingReads().add(onResult);", "currentTerm++;", "preVote.ignores"],
+    ["4B", "bucket.clear();", "final class GroupState", "pendingDeletions.remove"],
+    ["4F", "decide(attempt);", "TxnMessages.run(", "areAllOk"],
+  ]) {
+    test(`the page of step ${step} highlights its lines, and has neither markers nor other steps`, async () => {
+      await open(`steps/${step}.html`);
+      const all = await page.locator("body").textContent();
+      const highlighted = (await page.locator("ins").allTextContents()).join("");
+      assert.ok(highlighted.includes(added));
+      assert.ok(all.includes(earlier) && !highlighted.includes(earlier));
+      assert.ok(!all.includes(absent));
+      assert.doesNotMatch(all, /\/\/ (region|endregion|(before )?\d[A-Z]\b)/);
+      await screenshot(`step-${step}`);
+      await page.locator("ins", { hasText: added }).first().scrollIntoViewIfNeeded();
+      await screenshot(`step-${step}-code`);
+    });
+  }
+
+  test("the code tour leads to a method in the step that writes it, in the reader's language", async () => {
+    for (const folder of ["", "zh/"]) {
+      await open(`${folder}code-tour.html`);
+      await page.getByRole("link", { name: "RaftNode.propose" }).click();
+      await page.waitForURL((url) => url.href.startsWith(`${root}${folder}steps/1B.html#`));
+      assert.match(await page.locator(":target").textContent(), /Proposal propose\(/);
+    }
+  });
 }
 
 test("the language switch leads to the same page, which has the anchors of the English one", async () => {
