@@ -2,6 +2,7 @@
 package io.multiraft.grader.sim;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
 import com.google.protobuf.MessageLite;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -16,7 +17,12 @@ public sealed interface Scripted {
      * @param client the name of the client's lane
      * @param content the message that a real client would have sent
      */
-    record Request(Object id, String client, Text command, MessageLite content) implements Scripted {}
+    record Request(Object id, String client, Text command, MessageLite content) implements Scripted {
+        /** A request of which only the words are known. */
+        public Request(Object id, String client, Text command) {
+            this(id, client, command, Empty.getDefaultInstance());
+        }
+    }
 
     /** The node completes the request {@code id}. */
     record Result(Object id, Text command, Text outcome) implements Scripted {}
@@ -32,5 +38,10 @@ public sealed interface Scripted {
             boolean isLeader, long term, long commitIndex, long lastApplied, long snapshotIndex, List<Entry> log) {}
 
     /** An entry of such a log, with its command in words and as bytes. */
-    record Entry(long term, Text command, ByteString bytes) {}
+    record Entry(long term, Text command, ByteString bytes) {
+        /** An entry of which only the words are known. */
+        public Entry(long term, Text command) {
+            this(term, command, ByteString.EMPTY);
+        }
+    }
 }
