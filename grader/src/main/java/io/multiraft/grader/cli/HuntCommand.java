@@ -177,7 +177,7 @@ final class HuntCommand extends Subcommand {
             out.println(Text.format("hunt.no-key"));
             return;
         }
-        out.println(Text.format("hunt.change", bug.file(), Integer.toString(bug.line())) + "\n");
+        out.println(bug.place() + "\n");
         bug.change().forEach(out::println);
         out.println();
         TextReport.printParagraph(

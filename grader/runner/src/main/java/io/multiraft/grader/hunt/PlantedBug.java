@@ -23,6 +23,7 @@ public record PlantedBug(
         String id,
         String file,
         int line,
+        String method,
         String content,
         List<String> change,
         GradeReport.Test test,
@@ -36,6 +37,11 @@ public record PlantedBug(
      */
     public record Request(
             String step, long seed, Set<String> excluded, Set<String> avoided, int minutes, Sandbox.Mode sandbox) {}
+
+    /** Where the bug is, and how to read the {@link #change}. */
+    public String place() {
+        return Text.format("hunt.change", method, file.replaceAll(".*/", ""), Integer.toString(line));
+    }
 
     /** The failed test, its finding and its story, in the reader's language. */
     public List<String> failureLines() {

@@ -23,8 +23,7 @@ public final class MeetingPage {
                 Text.format(
                         "hunt.page-start", bug.step(), LabStep.named(bug.step()).titleText())));
         html.append(element("h2", Text.format("hunt.page-change")));
-        html.append(element("p", Text.format("hunt.change", bug.file(), Integer.toString(bug.line()))))
-                .append("<pre>");
+        html.append(element("p", bug.place())).append("<pre>");
         bug.change().forEach(line -> html.append(element(line.matches("[+-].*") ? "mark" : "span", line)));
         html.append("</pre>").append(element("h2", Text.format("hunt.page-failure")));
         bug.failureLines().forEach(line -> html.append(element("p", line)));

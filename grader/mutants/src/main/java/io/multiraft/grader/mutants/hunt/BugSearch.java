@@ -161,6 +161,7 @@ public final class BugSearch implements AutoCloseable {
                             change.place(),
                             change.file().path(),
                             change.line(),
+                            change.method(),
                             Base64.getEncoder().encodeToString(change.content()),
                             change.diff(),
                             test,
