@@ -61,6 +61,19 @@ public final class PatchedReference {
     public synchronized List<CompiledPackage> compile(
             PatchFile patch, String lab, Path folder, BinaryOperator<String> edit) throws BadPatchException {
         Map<Path, String> changed = changedFiles(patch, lab);
+        try {
+            return compile(changed, lab, folder, edit);
+        } catch (BadPatchException errors) {
+            try { // a patch of release 1.2.0 can still match, although it calls a method that has changed
+                return compile(changedFiles(patch, lab, /* asEarlier= */ true), lab, folder, edit);
+            } catch (BadPatchException e) {
+                throw errors;
+            }
+        }
+    }
+
+    private List<CompiledPackage> compile(
+            Map<Path, String> changed, String lab, Path folder, BinaryOperator<String> edit) throws BadPatchException {
         Map<String, String> givenCode = givenCode(changed);
         List<CompiledPackage> classes = new ArrayList<>();
         for (SourceTree original : originals(lab)) {
@@ -164,6 +177,18 @@ public final class PatchedReference {
 
     /** The new content of each file that {@code patch} changes; empty if the file is deleted. */
     public Map<Path, String> changedFiles(PatchFile patch, String lab) throws BadPatchException {
+        try {
+            return changedFiles(patch, lab, /* asEarlier= */ false);
+        } catch (BadPatchException mismatch) {
+            try {
+                return changedFiles(patch, lab, /* asEarlier= */ true);
+            } catch (BadPatchException e) {
+                throw mismatch;
+            }
+        }
+    }
+
+    private Map<Path, String> changedFiles(PatchFile patch, String lab, boolean asEarlier) throws BadPatchException {
         Map<Path, String> changed = new HashMap<>();
         for (UnifiedDiffFile diff : patch.changes()) {
             FileChange change = FileChange.of(diff);
@@ -174,7 +199,7 @@ public final class PatchedReference {
                         "changes " + change.name() + ", which " + (isNewFile ? "exists already" : "does not exist"));
             }
             String before = isNewFile ? "" : TextFile.read(file);
-            String after = apply(change, before).text();
+            String after = apply(change, before, asEarlier).text();
             if (after.equals(before)) {
                 throw new BadPatchException("changes nothing in " + change.name());
             }
@@ -185,22 +210,18 @@ public final class PatchedReference {
         return changed;
     }
 
-    /** If the change does not match, tries the form that the file had in release 1.2.0. */
-    private SourceText apply(FileChange change, String source) throws BadPatchException {
+    /** With {@code asEarlier}, first restores the form that the file had in release 1.2.0. */
+    private SourceText apply(FileChange change, String source, boolean asEarlier) throws BadPatchException {
         SourceText file = originals.computeIfAbsent(source, SourceText::of);
-        FileChange updated = change.inNotationOf(source);
-        try {
-            return updated.applyTo(file);
-        } catch (BadPatchException mismatch) {
-            try {
-                String name =
-                        "solutions/src/main/earlier/" + Path.of(change.name()).getFileName() + ".patch";
-                PatchFile undo = PatchFile.read(home.resolve(name), PatchFile.Kind.VARIANT);
-                return updated.applyTo(FileChange.of(undo.changes().get(0)).applyTo(file));
-            } catch (BadPatchException e) {
-                throw mismatch;
-            }
+        Path undo = home.resolve(
+                "solutions/src/main/earlier/" + Path.of(change.name()).getFileName() + ".patch");
+        if (asEarlier && Files.exists(undo)) {
+            file = FileChange.of(PatchFile.read(undo, PatchFile.Kind.VARIANT)
+                            .changes()
+                            .get(0))
+                    .applyTo(file);
         }
+        return change.inNotationOf(source).applyTo(file);
     }
 
     private Path fileOf(String name, String lab) throws BadPatchException {

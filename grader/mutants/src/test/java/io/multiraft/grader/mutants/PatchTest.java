@@ -70,6 +70,12 @@ class PatchTest {
         Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/release-1.2.0.patch");
         PatchFile patch = PatchFile.read(file, PatchFile.Kind.MUTANT);
         assertThat(reference.compile(patch, "lab4", folder)).hasSize(2);
+        String oldCall = diffOfPath(
+                QUORUM.replace("lab1/Quorum", "lab4/TransactionCoordinator"),
+                "int primary = record.getBuckets(0);",
+                "int primary = 0; finish(List.of(0), 1, false, done -> {});");
+        assertThat(reference.compile(read(HEADER + oldCall), "lab4", folder.resolve("call")))
+                .hasSize(1);
     }
 
     @Test
