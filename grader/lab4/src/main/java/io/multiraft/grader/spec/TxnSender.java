@@ -2,6 +2,8 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ControlledNode;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.TxnRequestText;
@@ -34,6 +36,9 @@ final class TxnSender implements Buckets {
     private static final TxnReply NO_REPLY = TxnCommands.noReply("timeout");
     private static final int MAX_TOLD = 6;
 
+    /** A client may have decided on an attempt in time, and then have been held up. */
+    private static final int MAX_LATE_ATTEMPTS = 2;
+
     final ControlledNode node;
     private final ScriptedBuckets buckets;
     private final List<Runnable> held = new ArrayList<>();
@@ -46,6 +51,8 @@ final class TxnSender implements Buckets {
     private Mishap mishap = Mishap.NONE;
     private String transaction = "T?";
     private int attemptCount;
+    private int lateAttemptCount;
+    private long lateFromMicros = Long.MAX_VALUE;
     private int requestCount;
     private boolean hasMissedReply;
     private boolean hasCrashed;
@@ -71,6 +78,9 @@ final class TxnSender implements Buckets {
     void beginTransaction(String name) {
         transaction = name;
         attemptCount = 0;
+        lateAttemptCount = 0;
+        lateFromMicros = buckets.simulation.nowMicros()
+                + OPTIONS.deadline().plusSeconds(2).toNanos() / 1_000;
     }
 
     /** Begins to count requests. */
@@ -129,6 +139,9 @@ final class TxnSender implements Buckets {
 
     @Override
     public long newId() {
+        if (buckets.simulation.nowMicros() > lateFromMicros && ++lateAttemptCount > MAX_LATE_ATTEMPTS) {
+            throw new Violation(Property.LIVENESS, Text.of("txn.late-attempts", node.address(), transaction));
+        }
         return buckets.newId(TxnRequestText.nameOfAttempt(transaction, attemptCount++));
     }
 

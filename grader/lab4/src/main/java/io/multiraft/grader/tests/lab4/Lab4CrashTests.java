@@ -74,9 +74,8 @@ final class Lab4CrashTests {
             cluster.append(client, cluster.keyOf(cluster.bucketsOf(1).get(0)));
             long committed = group.commitIndex();
             group.crashAll();
-            if (round
-                    == 5) { // from now on, elections are so slow that the timers of the next leader fire while it is a
-                // candidate
+            if (round == 5) {
+                // from now on, elections are so slow that timers fire while the next leader is a candidate
                 IntStream.of(group.others()).forEach(node -> group.setDiskSyncTime(node, Duration.ofMillis(55)));
             }
             cluster.runMillis(300);

@@ -86,6 +86,9 @@ final class Lab4OneBucketTaskTests {
                 large,
                 txn().get("d0").get("d0")));
         // only the last value of a key is a new value, and what a condition or an append looks at is not a read
+        trial.run(List.of(
+                begin(txn().put("d0", bytes(MAX_VALUE))),
+                begin(txn().append("d0", "").put("k0", bytes(MAX_VALUE)).delete("z0"))));
         Transaction almostFull = txn().put("d0", bytes(MAX_VALUE - 3));
         trial.runInTurn(
                 almostFull,

@@ -84,6 +84,8 @@ final class Lab4RecoveryTaskTests {
                 List.of(begin(txn().put("k0", bytes(MAX_VALUE / 2))), begin(TWO_BUCKETS.get("k0"), Fate.DELAYED, 2)));
         Collections.nCopies(50, List.of(recover(0), advance(1))).forEach(steps::addAll);
         trial.run(steps);
+        steps.add(2, minutes(1)); // but the time has one
+        trial.run(steps);
     }
 
     @Order(3)
