@@ -57,7 +57,7 @@ final class SkeletonCommand extends Subcommand {
                             + "; add --keep-edited to write only the other files, or choose another folder");
         }
         skeletons.forEach(skeleton -> {
-            target.write(skeleton);
+            target.writeUnmodified(skeleton);
             int written =
                     skeleton.files().size() - target.modifiedFiles(skeleton).size();
             printLine("wrote " + written + " files to " + folder.resolve(skeleton.module()));

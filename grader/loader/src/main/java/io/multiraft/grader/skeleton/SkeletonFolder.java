@@ -43,11 +43,20 @@ public final class SkeletonFolder {
         return modified;
     }
 
-    /** Writes {@code skeleton}, but keeps the {@link #modifiedFiles}. */
+    /** Writes {@code skeleton}, also over edited files. */
     public void write(Skeleton skeleton) {
+        write(skeleton, List.of());
+    }
+
+    /** Writes {@code skeleton}, but keeps the {@link #modifiedFiles}. */
+    public void writeUnmodified(Skeleton skeleton) {
+        write(skeleton, modifiedFiles(skeleton));
+    }
+
+    private void write(Skeleton skeleton, List<String> modified) {
         Path module = root.resolve(skeleton.module());
         StringBuilder hashes = new StringBuilder();
-        List<String> modified = modifiedFiles(skeleton);
+
         skeleton.files().forEach((name, text) -> {
             if (!modified.contains(root.relativize(module.resolve(name)).toString())) {
                 FileAccess.write(module.resolve(name), text);

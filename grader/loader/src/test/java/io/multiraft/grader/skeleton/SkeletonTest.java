@@ -59,7 +59,7 @@ class SkeletonTest {
         SkeletonFolder target = new SkeletonFolder(folder);
         target.write(skeleton());
         Files.writeString(folder.resolve(RAFT_NODE), "// mine");
-        target.write(Skeleton.upTo("1B", HOME, "lab1"));
+        target.writeUnmodified(Skeleton.upTo("1B", HOME, "lab1"));
         assertThat(folder.resolve(RAFT_NODE)).hasContent("// mine");
         assertThat(folder.resolve(RAFT_NODE).resolveSibling("Quorum.java"))
                 .content()
