@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.AbstractStub;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.HostListener;
@@ -77,7 +78,8 @@ public final class LayerCompiler {
     /** Creates a compiler that leaves the actual work to {@code compilation}. */
     public LayerCompiler(Path home, Compilation compilation) {
         this.home = home;
-        this.cache = home.resolve(".lab/classes");
+        // a hunt shares the cache, because it also holds the results of earlier labs, which take long to compute
+        this.cache = LabHome.repositoryOf(home).resolve(".lab/classes");
         this.compilation = compilation;
     }
 

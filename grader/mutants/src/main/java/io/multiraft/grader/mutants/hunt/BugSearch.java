@@ -69,6 +69,7 @@ public final class BugSearch implements AutoCloseable {
     private final List<TestCase> earlierTests;
     private final QuickRuns runs;
     private final Stopwatch time;
+    private final List<Candidate> candidates = new ArrayList<>();
 
     /** Prepares the search in the repository {@code submission}, with the tests and the skeleton of {@code home}. */
     public BugSearch(Path home, Path submission, PlantedBug.Request request) {
@@ -107,7 +108,6 @@ public final class BugSearch implements AutoCloseable {
     /** The bug for the request; empty if there is no good one, or if the time {@link #isOver}. */
     public Optional<PlantedBug> find() {
         double start = Math.floorMod(request.seed(), 1L << 32) * GOLDEN_RATIO;
-        List<Candidate> candidates = new ArrayList<>();
         for (Change change :
                 Iterables.filter(stepCode.changes(), each -> !request.excluded().contains(each.place()))) {
             double position = position(change, start);
@@ -151,7 +151,7 @@ public final class BugSearch implements AutoCloseable {
             // where the skeleton does not tell, code belongs to the step if the earlier steps do not depend on it
             boolean isOfStep = stepCode.isInMethodOfStep(change) && lab.equals(step.lab());
             return runs.compile(SourceTree.ofStudent(copy.path(), Layer.firstOf(lab)))
-                    .flatMap(layers -> goodFailure(layers, lastKind)
+                    .flatMap(layers -> goodFailure(change, layers, lastKind)
                             .filter(any -> isOfStep
                                     || earlierTests.parallelStream()
                                             .allMatch(test -> failure(test, layers, QUICK_RUNS)
@@ -170,7 +170,7 @@ public final class BugSearch implements AutoCloseable {
     }
 
     /** The failure that a report would show first, if it is good. No test may end in an exception, which names a line. */
-    private Optional<GradeReport.Test> goodFailure(CompiledLayers layers, TestKind lastKind) {
+    private Optional<GradeReport.Test> goodFailure(Change change, CompiledLayers layers, TestKind lastKind) {
         List<GradeReport.Test> failed = new ArrayList<>();
         for (TestKind kind : TestKind.values()) {
             for (List<TestCase> batch :
@@ -185,6 +185,7 @@ public final class BugSearch implements AutoCloseable {
                         .toList());
                 if (failed.stream().anyMatch(BugSearch::hasCrashed)
                         || !PrimaryFailure.among(failed).stream().allMatch(this::isGood)) {
+                    candidates.removeIf(each -> each.change().equals(change)); // more tests would not make it better
                     return Optional.empty();
                 }
             }
