@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lets the grader write the reference as it is after each step, and finds the lines that the step has added.
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
 import { parse } from "smol-toml";
@@ -29,15 +29,17 @@ function readSteps() {
 /**
  * Returns the folder with the code of exactly these steps. Writes it, unless an earlier build has.
  * @param {Step[]} included
- * @param {Step[]} all
  */
-function writeCode(included, all) {
-  const last = included.at(-1)?.name;
-  const folder = path.join(STAGES, last ?? "skeleton");
+function writeCode(included) {
+  const steps = included.map((step) => step.name);
+  const folder = path.join(STAGES, steps.at(-1) ?? "skeleton");
   if (!fs.existsSync(folder)) {
-    const without = all.filter((step) => last && step.name < last && !included.includes(step));
-    const options = last ? ["--up-to", last, ...without.flatMap((step) => ["--without", step.name])] : [];
-    lab(["skeleton", folder, "--lang", "en", ...options]);
+    if (!fs.existsSync(STAGES)) {
+      lab(["--version"]); // builds the grader
+    }
+    const java = process.env.JAVA_HOME ? path.join(process.env.JAVA_HOME, "bin/java") : "java";
+    const options = [`-Dlab.home=${HOME}`, "-cp", path.join(HOME, "grader/target/lab/grader.jar")];
+    execFileSync(java, [...options, "io.multiraft.grader.skeleton.SkeletonFolder", folder, ...steps]);
   }
   return folder;
 }
@@ -87,7 +89,7 @@ export function readStages() {
   const steps = readSteps();
   return steps.map((step, index) => {
     const earlier = steps.slice(0, index).filter((each, at) => !each.optional || steps.slice(at, index + 1).every((next) => next.optional));
-    return { ...step, sources: changedSources(writeCode(earlier, steps), writeCode([...earlier, step], steps)) };
+    return { ...step, sources: changedSources(writeCode(earlier), writeCode([...earlier, step])) };
   });
 }
 

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,9 +25,6 @@ final class SkeletonCommand extends Subcommand {
     @Option(names = "--up-to", paramLabel = "STEP")
     private String lastFinishedStep;
 
-    @Option(names = "--without", paramLabel = "STEP", split = ",")
-    private List<String> omittedSteps = new ArrayList<>();
-
     @Option(names = "--keep-edited")
     private boolean keepsEdited;
 
@@ -39,11 +35,9 @@ final class SkeletonCommand extends Subcommand {
         }
         String lastStep =
                 lastFinishedStep == null ? "" : LabStep.named(lastFinishedStep).name();
-        omittedSteps.replaceAll(step -> LabStep.named(step).name());
-        Predicate<String> isOmitted = step -> step.compareTo(lastStep) > 0 || omittedSteps.contains(step);
         SkeletonFolder target = new SkeletonFolder(folder);
         List<Skeleton> skeletons = Skeleton.labs(LabHome.path()).stream()
-                .map(lab -> Skeleton.without(isOmitted, LabHome.path(), lab).in(Language.current()))
+                .map(lab -> Skeleton.upTo(lastStep, LabHome.path(), lab).in(Language.current()))
                 .toList();
         if (skeletons.isEmpty()) {
             throw new IllegalArgumentException(

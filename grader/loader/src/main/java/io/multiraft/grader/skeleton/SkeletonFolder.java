@@ -4,6 +4,7 @@ package io.multiraft.grader.skeleton;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.launcher.LabHome;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,14 @@ public final class SkeletonFolder {
     /** Uses the folder {@code root}, which does not have to exist. */
     public SkeletonFolder(Path root) {
         this.root = root;
+    }
+
+    /** Writes the reference for a page of the site. The arguments are the folder and the steps to include. */
+    public static void main(String[] args) {
+        List<String> steps = List.of(args).subList(1, args.length);
+        Skeleton.labs(LabHome.path()).stream()
+                .map(lab -> Skeleton.without(step -> !steps.contains(step), LabHome.path(), lab))
+                .forEach(new SkeletonFolder(Path.of(args[0]))::write);
     }
 
     /** Paths, relative to the folder, of the edited files that {@code skeleton} would overwrite. */
