@@ -47,6 +47,7 @@ class RulesTest {
         assertThat(new Rule("1A.9").wording(HOME))
                 .contains("at most one candidate", "[1A.9]")
                 .doesNotContain("*", "[1A.4]");
+        assertThat(new Rule("1A.4").wording(HOME)).contains("[1A.4]").doesNotContain("[1A.5]");
         assertThat(new Rule("1B.16").wording(HOME)).contains("1 MiB").doesNotContain("|");
     }
 

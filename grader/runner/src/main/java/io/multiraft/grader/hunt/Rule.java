@@ -40,8 +40,10 @@ public record Rule(String id) {
         Path page = repository.resolve(
                 Text.page(LabStep.named(id.substring(0, 2)).page()).shown());
         List<String> items = List.of(NEXT_ITEM.split(Files.exists(page) ? TextFile.read(page) : ""));
+        String label = "<sub>" + id + "</sub>";
         String words = items.stream()
-                .filter(item -> item.contains("<sub>" + id + "</sub>"))
+                .filter(item -> item.contains(label))
+                .map(item -> item.substring(0, item.lastIndexOf(label)) + label) // other rules may follow
                 .findFirst()
                 .orElseGet(() -> items.stream()
                         .filter(row -> row.startsWith("| " + id + " |"))
