@@ -12,8 +12,12 @@ public final class EnglishPhrases {
     private static final Pattern PHRASE =
             Pattern.compile("(?<![\\w./=-])[A-Za-z][a-z]*(?:[,;]? [a-z]+){2,}(?![\\w=(/-]|\\.\\w)");
 
-    /** Values in quotation marks, which may be wrapped, and commands with their arguments. */
-    private static final Pattern CODE = Pattern.compile("\"[\\s!#-~]*\"|`[^`]*`|(\\./lab|\\bgit|\\bmvn)( [\\w./-]+)+");
+    /** Values in quotation marks, which may be wrapped or shortened, and commands with their arguments. */
+    private static final Pattern CODE =
+            Pattern.compile("\"…?[\\s!#-~]*\"|`[^`]*`|(\\./lab|\\bgit|\\bmvn)( [\\w./-]+)+");
+
+    /** A command of the store, such as {@code put k v}, is the same in all languages. */
+    private static final Pattern WRITE = Pattern.compile("(put|append) (?!the )\\w+ \\w+");
 
     private EnglishPhrases() {}
 
@@ -27,6 +31,7 @@ public final class EnglishPhrases {
         return PHRASE.matcher(CODE.matcher(output).replaceAll("|"))
                 .results()
                 .map(MatchResult::group)
+                .filter(WRITE.asMatchPredicate().negate())
                 .distinct()
                 .toList();
     }
