@@ -38,6 +38,8 @@ class TransactionsOnVariantsTest {
         }
 
         assertThat(variants).isNotEmpty();
-        assertThat(failures).isEmpty();
+        // this design is correct in lab 2 only: its cache is stale when a bucket returns (4A.8)
+        assertThat(failures).containsOnlyKeys("values-cached-in-memory");
+        assertThat(failures.get("values-cached-in-memory")).startsWith("Stale read");
     }
 }
