@@ -4,7 +4,9 @@ package io.multiraft.host.storage;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Stops a storage before its disk is full. LevelDB writes its files through memory mappings, partly on a thread of its
@@ -14,8 +16,14 @@ final class FreeSpace {
     /** Room for a segment of the write-ahead log, and for LevelDB's log and the table that it turns into. */
     private static final long BASE_BYTES = 12 << 20;
 
-    /** A compaction of LevelDB rewrites at most about this much. */
-    private static final long MAX_COMPACTION_BYTES = 64 << 20;
+    /** A compaction of small tables rewrites at most about this much. */
+    private static final long SMALL_COMPACTION_BYTES = 64 << 20;
+
+    /** LevelDB stops writes at so many tables in level 0. Each is as large as the write buffer. */
+    private static final int MAX_LARGE_TABLES = 12;
+
+    /** More than any data directory needs. */
+    private static final long AMPLE_BYTES = 1 << 30;
 
     /** Replicas compact at the same time, and often share a disk. */
     private static final int CONCURRENT_COMPACTIONS = 2;
@@ -36,22 +44,35 @@ final class FreeSpace {
 
     /** How much space is missing, if any. */
     static Optional<DiskFullException> shortage(Path directory) {
-        long free = directory.toFile().getUsableSpace();
         // Some network file systems report no sizes at all.
-        if (free >= neededFor(MAX_COMPACTION_BYTES) || directory.toFile().getTotalSpace() == 0) {
+        if (isAmple(directory) || directory.toFile().getTotalSpace() == 0) {
             return Optional.empty();
         }
-        long needed = neededFor(databaseBytes(directory));
+        long free = directory.toFile().getUsableSpace();
+        long needed = neededFor(directory);
         return free < needed ? Optional.of(new DiskFullException(directory, free, needed)) : Optional.empty();
     }
 
     /** The size of LevelDB's files in a data directory. */
     static long databaseBytes(Path directory) {
-        File[] files = directory.resolve(DataDirectory.DATABASE).toFile().listFiles();
-        return files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum();
+        return fileSizes(directory).getSum();
     }
 
-    private static long neededFor(long databaseBytes) {
-        return BASE_BYTES + CONCURRENT_COMPACTIONS * Math.min(databaseBytes, MAX_COMPACTION_BYTES);
+    static boolean isAmple(Path directory) {
+        return directory.toFile().getUsableSpace() >= AMPLE_BYTES;
+    }
+
+    static long neededFor(Path directory) {
+        LongSummaryStatistics sizes = fileSizes(directory);
+        long compaction = Math.max(SMALL_COMPACTION_BYTES, MAX_LARGE_TABLES * Math.max(0, sizes.getMax()));
+        return BASE_BYTES + CONCURRENT_COMPACTIONS * Math.min(sizes.getSum(), compaction);
+    }
+
+    private static LongSummaryStatistics fileSizes(Path directory) {
+        File[] files = directory.resolve(DataDirectory.DATABASE).toFile().listFiles();
+        return Stream.ofNullable(files)
+                .flatMap(Arrays::stream)
+                .mapToLong(File::length)
+                .summaryStatistics();
     }
 }

@@ -38,7 +38,12 @@ import org.iq80.leveldb.util.Slice;
  * snapshot.
  */
 final class LevelDb implements AutoCloseable {
-    private static final int WRITE_BUFFER_BYTES = 4 << 20;
+    /** With a smaller buffer, compactions fall behind large writes, until followers need snapshots and leaders change. */
+    private static final int WRITE_BUFFER_BYTES = 32 << 20;
+
+    /** For the pure-Java LevelDB, whose buffer is on the heap, and for a disk without room for large compactions. */
+    private static final int SMALL_WRITE_BUFFER_BYTES = 4 << 20;
+
     private static final int CACHE_BYTES = 16 << 20;
 
     private final DB db;
@@ -61,12 +66,13 @@ final class LevelDb implements AutoCloseable {
      * @throws IOException if the database cannot be opened
      */
     static LevelDb open(DBFactory factory, Path folder, boolean createIfMissing) throws IOException {
+        boolean isSmall = factory instanceof Iq80DBFactory || !FreeSpace.isAmple(folder.getParent());
         Options options = new Options()
                 .createIfMissing(createIfMissing)
                 .paranoidChecks(true)
                 .verifyChecksums(true)
                 .compressionType(CompressionType.NONE)
-                .writeBufferSize(WRITE_BUFFER_BYTES)
+                .writeBufferSize(isSmall ? SMALL_WRITE_BUFFER_BYTES : WRITE_BUFFER_BYTES)
                 .cacheSize(CACHE_BYTES);
         try {
             return new LevelDb(factory.open(folder.toFile(), options));
@@ -149,16 +155,27 @@ final class LevelDb implements AutoCloseable {
         return !openSnapshots.isEmpty();
     }
 
-    /** Rewrites the tables that contain keys of {@code range}, without their deleted records. */
+    /** Rewrites the tables that contain keys of {@code range}, without their deleted records. No other thread may write. */
     void compact(KeyRange range) {
         withLock("cannot compact LevelDB", () -> {
             if (db instanceof DbImpl pureJava) {
                 compactLevels(pureJava, range);
             } else {
-                db.compactRange(range.first().bytes(), range.endExclusive().bytes());
+                compactNatively(range);
             }
             return true;
         });
+    }
+
+    /**
+     * The write buffer can become a table of the deepest level, with both records and their deletions. LevelDB rewrites
+     * such a table only if a newer one overlaps it, so this method writes one key of the range again, unchanged.
+     */
+    private void compactNatively(KeyRange range) {
+        byte[] afterAllKeys = KeyRange.ALL.endExclusive().bytes();
+        db.compactRange(afterAllKeys, afterAllKeys); // only turns the write buffer into a table
+        write(Map.of(range.first(), get(range.first())));
+        db.compactRange(range.first().bytes(), range.endExclusive().bytes());
     }
 
     /**
