@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.cli.ClassCommand;
+import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.plan.GradedWork;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.testing.SampleFiles;
@@ -74,11 +77,13 @@ final class Instructor {
         write("results/class.toml", lines);
     }
 
-    private static String packageOf(String assignment) {
-        return assignment.startsWith("lab") ? assignment : "lab3";
+    private String packageOf(String assignment) {
+        return assignment.startsWith("lab")
+                ? assignment
+                : Scope.of(folder, assignment).lastLab();
     }
 
-    private static String source(String lab, int points) {
+    private String source(String lab, int points) {
         return "package io.multiraft." + packageOf(lab) + "; class A {} // " + points + " points";
     }
 
@@ -147,7 +152,7 @@ final class Instructor {
         return GradeTable.of(
                 results.read(),
                 Files.exists(results.rulesFile())
-                        ? GradingRules.read(results.rulesFile(), results.read().order())
+                        ? GradingRules.read(results.rulesFile(), results.assignmentNames(Course.of(folder)))
                         : GradingRules.NONE);
     }
 
@@ -163,9 +168,11 @@ final class Instructor {
 
     private final class StandIn implements CodeGrader {
         private final String lab;
+        private final long max;
 
         StandIn(String lab) {
             this.lab = lab;
+            max = Course.of(folder).hasFile() ? GradedWork.of(folder, lab).maxPoints() : 100;
         }
 
         @Override
@@ -175,7 +182,7 @@ final class Instructor {
 
         @Override
         public long maxPoints() {
-            return 100;
+            return max;
         }
 
         @Override
@@ -209,7 +216,7 @@ final class Instructor {
                     lab,
                     StudentCode.hash(code),
                     options.settings(version()),
-                    new GradeReport(score, 100, options.seed(), Map.of(), List.of(), List.of()));
+                    new GradeReport(score, max, options.seed(), Map.of(), List.of(), List.of()));
         }
     }
 }

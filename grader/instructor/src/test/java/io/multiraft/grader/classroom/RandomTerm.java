@@ -3,7 +3,12 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.RandomCourse;
+import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,7 +27,9 @@ final class RandomTerm {
     private final Random random;
     private final TermModel model;
 
-    /** The two assignments, the earlier one first. With a course file, both have steps of lab 3. */
+    private final Map<String, Integer> maxima;
+
+    /** The two assignments that are graded, the earlier one first. */
     private final List<String> names;
 
     private final Map<String, List<TermModel.Upload>> downloads = new HashMap<>();
@@ -37,18 +44,40 @@ final class RandomTerm {
         you = new Instructor(folder);
         random = new Random(seed);
         Collections.shuffle(unusedCode, random);
-        names = random.nextInt(3) == 0 ? List.of("lab3", "lab4") : List.of("week9", "week10");
-        model = new TermModel(names);
-        if (names.contains("week9")) {
-            String steps = random.nextBoolean() ? "steps" : "bonus";
-            you.write(
-                    "grader/course.toml",
-                    "given = ['lab1', 'lab2']",
-                    "assignments = [{ name = 'week9', steps = '3A' }, { name = 'week10', " + steps + " = '3B' }]");
+        maxima = random.nextInt(4) == 0 ? ImmutableMap.of("lab3", 100, "lab4", 100) : drawCourse();
+        names = new ArrayList<>(maxima.keySet());
+        while (names.size() > 2) {
+            names.remove(random.nextInt(names.size()));
         }
+        model = new TermModel(names);
         you.rules(
                 "deadlines = { %s = '2027-03-01 UTC', %s = '2027-03-01 UTC' }".formatted(names.get(0), names.get(1)),
                 "late = { percent-per-day = 10, free-days = 1, max-days = 3 }");
+    }
+
+    private Map<String, Integer> drawCourse() {
+        List<RandomCourse> courses = RandomCourse.all();
+        RandomCourse course = courses.get(random.nextInt(courses.size()));
+        you.write(Course.PATH, course.file());
+        FileAccess.writeAll(
+                you.path("grader/puzzles"), SampleFiles.filesIn(SampleFiles.HOME.resolve("grader/puzzles")));
+        // a repository has only the tests and puzzles of the labs whose folders exist
+        List.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv")
+                .forEach(lab -> you.write(lab + "/pom.xml"));
+        return course.maxima();
+    }
+
+    /** Ends the term: completes the gradings, and compares the maxima of the results with those of the course. */
+    void end() {
+        names.forEach(lab -> assertNoGaps(lab, complete(lab, grade(lab))));
+        you.run("export --format prairielearn");
+        for (String lab : names) {
+            assertThat(you.table().rows())
+                    .allSatisfy(row -> assertThat(row.grades().get(lab).max()).isEqualTo((long) maxima.get(lab)));
+            assertThat(you.files("results/exports/prairielearn/" + lab).values())
+                    .isNotEmpty()
+                    .allSatisfy(export -> assertThat(export).contains(" of " + maxima.get(lab) + " points"));
+        }
     }
 
     void step() {

@@ -12,7 +12,8 @@ import net.jqwik.api.Tag;
 
 /**
  * In a {@link RandomTerm}, the table is that of a simple model, each changed grade is reported, repeating a command
- * changes nothing, and a command for one lab changes nothing of another.
+ * changes nothing, and a command for one lab changes nothing of another. Most terms have a random course file.
+ * {@code TranscriptsTest} checks the maxima of the same courses with real gradings, and in the commands of students.
  */
 class TermPropertyTest {
     @Property(tries = 1, seed = "1", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
@@ -38,6 +39,7 @@ class TermPropertyTest {
             System.setProperty("lab.home", folder.path().toString());
             RandomTerm term = new RandomTerm(folder.path(), seed);
             IntStream.range(0, commands).forEach(command -> term.step());
+            term.end();
         } finally {
             System.setProperty("lab.home", home);
         }

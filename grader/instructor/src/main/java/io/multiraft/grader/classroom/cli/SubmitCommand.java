@@ -167,7 +167,8 @@ public final class SubmitCommand extends Subcommand {
                     .distinct()
                     .forEach(this::printLine);
         }
-        printLine(Text.format("feedback.archive-scores", archive, report.score(), report.max(), chosen));
+        Text total = GradeReport.scoreText(report.score(), report.max(), report.bonus());
+        printLine(Text.format("feedback.archive-scores", archive, total, chosen));
         printLine(Text.format("feedback.nothing-sent"));
         return report.hasErrors() ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
     }
