@@ -16,8 +16,8 @@ public final class EnglishPhrases {
     private static final Pattern CODE =
             Pattern.compile("\"…?[\\s!#-~]*\"|`[^`]*`|(\\./lab|\\bgit|\\bmvn)( [\\w./-]+)+");
 
-    /** A command of the store, such as {@code put k v}, is the same in all languages. */
-    private static final Pattern WRITE = Pattern.compile("(put|append) (?!the )\\w+ \\w+");
+    /** A command of the store, such as {@code put k v}, is the same in all languages. Its value is no word. */
+    private static final Pattern WRITE = Pattern.compile("(put|append) \\w+ (\\w)\\2*");
 
     private EnglishPhrases() {}
 

@@ -100,8 +100,9 @@ class HintEvaluationTest {
     void sentencesAreEnglishButCodeAndNamesAreNot() {
         assertThat(EnglishPhrases.in("节点 n1 votes for itself。The log is empty."))
                 .containsExactly("votes for itself", "The log is empty");
-        assertThat(EnglishPhrases.in("条目 put k v，值 \"…b c d e\"，append the entry，put it into effect"))
-                .containsExactly("append the entry", "put it into effect");
+        assertThat(EnglishPhrases.in(
+                        "条目 put k v，append x vv，put it back，值 \"…b c d e\"，append the entry，put it into effect"))
+                .containsExactly("put it back", "append the entry", "put it into effect");
         assertThat(EnglishPhrases.in("运行 ./lab course new --lang zh；term=1 granted=true done，"
                         + "任期（election timeout）见 RaftNode.requestVote 和 docs/zh/lab1-raft.md：\"a b c\""))
                 .isEmpty();

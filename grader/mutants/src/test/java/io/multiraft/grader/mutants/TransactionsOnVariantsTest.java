@@ -38,8 +38,9 @@ class TransactionsOnVariantsTest {
         }
 
         assertThat(variants).isNotEmpty();
-        // this design is correct in lab 2 only: its cache is stale when a bucket returns (4A.8)
-        assertThat(failures).containsOnlyKeys("values-cached-in-memory");
-        assertThat(failures.get("values-cached-in-memory")).startsWith("Stale read");
+        // this design is correct in lab 2 only: if a bucket returns in one of the runs, its cache is stale (4A.8)
+        assertThat(failures)
+                .allSatisfy((id, message) ->
+                        assertThat(id + ": " + message).startsWith("values-cached-in-memory: Stale read"));
     }
 }

@@ -35,8 +35,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -69,7 +71,9 @@ public final class BugSearch implements AutoCloseable {
     private final List<TestCase> earlierTests;
     private final QuickRuns runs;
     private final Stopwatch time;
-    private final List<Candidate> candidates = new ArrayList<>();
+
+    /** Changes that have failed in a bad way. More tests would not make them better. */
+    private final Set<Change> rejected = new HashSet<>();
 
     /** Prepares the search in the repository {@code submission}, with the tests and the skeleton of {@code home}. */
     public BugSearch(Path home, Path submission, PlantedBug.Request request) {
@@ -107,6 +111,7 @@ public final class BugSearch implements AutoCloseable {
 
     /** The bug for the request; empty if there is no good one, or if the time {@link #isOver}. */
     public Optional<PlantedBug> find() {
+        List<Candidate> candidates = new ArrayList<>();
         double start = Math.floorMod(request.seed(), 1L << 32) * GOLDEN_RATIO;
         for (Change change :
                 Iterables.filter(stepCode.changes(), each -> !request.excluded().contains(each.place()))) {
@@ -126,6 +131,7 @@ public final class BugSearch implements AutoCloseable {
                             + DELAY * Math.min(3, useless.count(each.change().method()))));
             candidates.remove(next);
             bug = judge(next.change(), next.lastKind());
+            candidates.removeIf(each -> rejected.contains(each.change()));
             useless.add(next.change().method());
         }
         return bug;
@@ -169,7 +175,10 @@ public final class BugSearch implements AutoCloseable {
         }
     }
 
-    /** The failure that a report would show first, if it is good. No test may end in an exception, which names a line. */
+    /**
+     * The failure that a report would show first, if it is good. No test may end in an exception, which names a line.
+     * A change with a bad failure is added to {@link #rejected}.
+     */
     private Optional<GradeReport.Test> goodFailure(Change change, CompiledLayers layers, TestKind lastKind) {
         List<GradeReport.Test> failed = new ArrayList<>();
         for (TestKind kind : TestKind.values()) {
@@ -185,7 +194,7 @@ public final class BugSearch implements AutoCloseable {
                         .toList());
                 if (failed.stream().anyMatch(BugSearch::hasCrashed)
                         || !PrimaryFailure.among(failed).stream().allMatch(this::isGood)) {
-                    candidates.removeIf(each -> each.change().equals(change)); // more tests would not make it better
+                    rejected.add(change);
                     return Optional.empty();
                 }
             }
