@@ -78,7 +78,7 @@ public final class LayerCompiler {
     /** Creates a compiler that leaves the actual work to {@code compilation}. */
     public LayerCompiler(Path home, Compilation compilation) {
         this.home = home;
-        // a hunt shares the cache, because it also holds the results of earlier labs, which take long to compute
+        // a hunt uses the repository's cache, which also holds the slowly computed results of earlier labs
         this.cache = LabHome.repositoryOf(home).resolve(".lab/classes");
         this.compilation = compilation;
     }
