@@ -19,10 +19,10 @@ final class FreeSpace {
     /** A compaction of small tables rewrites at most about this much. */
     private static final long SMALL_COMPACTION_BYTES = 64 << 20;
 
-    /** LevelDB stops writes at so many tables in level 0. Each is as large as the write buffer. */
-    private static final int MAX_LARGE_TABLES = 12;
+    /** LevelDB stalls writes when level 0 has this many tables. Each is as large as the write buffer. */
+    private static final int MAX_LEVEL_0_TABLES = 12;
 
-    /** More than any data directory needs. */
+    /** More free space than any data directory needs. */
     private static final long AMPLE_BYTES = 1 << 30;
 
     /** Replicas compact at the same time, and often share a disk. */
@@ -64,7 +64,7 @@ final class FreeSpace {
 
     static long neededFor(Path directory) {
         LongSummaryStatistics sizes = fileSizes(directory);
-        long compaction = Math.max(SMALL_COMPACTION_BYTES, MAX_LARGE_TABLES * Math.max(0, sizes.getMax()));
+        long compaction = Math.max(SMALL_COMPACTION_BYTES, MAX_LEVEL_0_TABLES * Math.max(0, sizes.getMax()));
         return BASE_BYTES + CONCURRENT_COMPACTIONS * Math.min(sizes.getSum(), compaction);
     }
 

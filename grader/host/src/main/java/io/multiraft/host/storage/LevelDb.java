@@ -38,7 +38,7 @@ import org.iq80.leveldb.util.Slice;
  * snapshot.
  */
 final class LevelDb implements AutoCloseable {
-    /** With a smaller buffer, compactions fall behind large writes, until followers need snapshots and leaders change. */
+    /** With a smaller buffer, LevelDB's compactions cannot keep up with large values, and writes stall. */
     private static final int WRITE_BUFFER_BYTES = 32 << 20;
 
     /** For the pure-Java LevelDB, whose buffer is on the heap, and for a disk without room for large compactions. */
@@ -66,13 +66,13 @@ final class LevelDb implements AutoCloseable {
      * @throws IOException if the database cannot be opened
      */
     static LevelDb open(DBFactory factory, Path folder, boolean createIfMissing) throws IOException {
-        boolean isSmall = factory instanceof Iq80DBFactory || !FreeSpace.isAmple(folder.getParent());
+        boolean needsSmallBuffer = factory instanceof Iq80DBFactory || !FreeSpace.isAmple(folder.getParent());
         Options options = new Options()
                 .createIfMissing(createIfMissing)
                 .paranoidChecks(true)
                 .verifyChecksums(true)
                 .compressionType(CompressionType.NONE)
-                .writeBufferSize(isSmall ? SMALL_WRITE_BUFFER_BYTES : WRITE_BUFFER_BYTES)
+                .writeBufferSize(needsSmallBuffer ? SMALL_WRITE_BUFFER_BYTES : WRITE_BUFFER_BYTES)
                 .cacheSize(CACHE_BYTES);
         try {
             return new LevelDb(factory.open(folder.toFile(), options));
@@ -168,7 +168,7 @@ final class LevelDb implements AutoCloseable {
     }
 
     /**
-     * The write buffer can become a table of the deepest level, with both records and their deletions. LevelDB rewrites
+     * The write buffer can become a table of the deepest level, with both records and their tombstones. LevelDB rewrites
      * such a table only if a newer one overlaps it, so this method writes one key of the range again, unchanged.
      */
     private void compactNatively(KeyRange range) {

@@ -7,6 +7,8 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.testing.RandomCourse;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
@@ -59,11 +61,9 @@ final class RandomTerm {
         List<RandomCourse> courses = RandomCourse.all();
         RandomCourse course = courses.get(random.nextInt(courses.size()));
         you.write(Course.PATH, course.file());
-        FileAccess.writeAll(
-                you.path("grader/puzzles"), SampleFiles.filesIn(SampleFiles.HOME.resolve("grader/puzzles")));
+        FileAccess.writeAll(you.path(Puzzles.FOLDER), SampleFiles.filesIn(SampleFiles.HOME.resolve(Puzzles.FOLDER)));
         // a repository has only the tests and puzzles of the labs whose folders exist
-        List.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv")
-                .forEach(lab -> you.write(lab + "/pom.xml"));
+        List.of(Layer.values()).forEach(layer -> you.write(layer.module() + "/pom.xml"));
         return course.maxima();
     }
 

@@ -78,7 +78,7 @@ public final class LayerCompiler {
     /** Creates a compiler that leaves the actual work to {@code compilation}. */
     public LayerCompiler(Path home, Compilation compilation) {
         this.home = home;
-        // a hunt uses the repository's cache, which also holds the slowly computed results of earlier labs
+        // a hunt uses the repository's cache, so that the earlier labs need not be graded again
         this.cache = LabHome.repositoryOf(home).resolve(".lab/classes");
         this.compilation = compilation;
     }

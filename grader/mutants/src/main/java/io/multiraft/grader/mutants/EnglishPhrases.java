@@ -16,7 +16,7 @@ public final class EnglishPhrases {
     private static final Pattern CODE =
             Pattern.compile("\"…?[\\s!#-~]*\"|`[^`]*`|(\\./lab|\\bgit|\\bmvn)( [\\w./-]+)+");
 
-    /** A command of the store, such as {@code put k v}, is the same in all languages. Its value is no word. */
+    /** A command such as {@code put k v} is never translated. Its value is one letter, which may be repeated. */
     private static final Pattern WRITE = Pattern.compile("(put|append) \\w+ (\\w)\\2*");
 
     private EnglishPhrases() {}

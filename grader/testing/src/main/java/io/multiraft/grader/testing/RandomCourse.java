@@ -44,7 +44,7 @@ public record RandomCourse(String file, Map<String, Integer> maxima, Map<String,
                 lists.put("puzzles", random.nextBoolean() ? List.of(puzzles.next()) : List.of());
                 lists.put("bonus", random.nextBoolean() && given == 0 ? List.of(optional.next()) : List.of());
             }
-            // the alphabet must not tell the order of the assignments
+            // a random first letter, so that sorting by name does not give the order of the assignments
             String name = (char) ('a' + random.nextInt(26)) + "-" + maxima.size();
             maxima.put(name, 0);
             file.append("[[assignments]]\nname = '" + name + "'\n");

@@ -72,7 +72,7 @@ public final class BugSearch implements AutoCloseable {
     private final QuickRuns runs;
     private final Stopwatch time;
 
-    /** Changes that have failed in a bad way. More tests would not make them better. */
+    /** Changes that cause a crash or an unclear failure. They are not tried again with more tests. */
     private final Set<Change> rejected = new HashSet<>();
 
     /** Prepares the search in the repository {@code submission}, with the tests and the skeleton of {@code home}. */
@@ -131,7 +131,9 @@ public final class BugSearch implements AutoCloseable {
                             + DELAY * Math.min(3, useless.count(each.change().method()))));
             candidates.remove(next);
             bug = judge(next.change(), next.lastKind());
-            candidates.removeIf(each -> rejected.contains(each.change()));
+            if (rejected.contains(next.change())) {
+                candidates.removeIf(each -> each.change().equals(next.change()));
+            }
             useless.add(next.change().method());
         }
         return bug;
