@@ -14,6 +14,9 @@ public interface CodeGrader {
     /** The points that can be earned. */
     long maxPoints();
 
+    /** What the steps and puzzles are worth in this {@link #version}. */
+    Scoring scoring();
+
     /** The number of random runs unless the instructor chooses one. */
     long defaultSchedules();
 

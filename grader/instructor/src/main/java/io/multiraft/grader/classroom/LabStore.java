@@ -21,8 +21,11 @@ public final class LabStore {
     /** Keeps the paths of source files within the limit of Windows. */
     private static final int NAME_LENGTH = 32;
 
+    private static final String SCORINGS = "scorings";
+
     private final Path folder;
     private final Map<String, SubmissionResult> results = new ConcurrentHashMap<>();
+    private final Map<String, Scoring> scorings = new ConcurrentHashMap<>();
 
     /** Where an earlier release has put code, by its hash. */
     private final Map<String, List<Path>> oldCode = new HashMap<>();
@@ -51,6 +54,31 @@ public final class LabStore {
         return result(revision)
                 .filter(result -> result.status() != Status.ERROR)
                 .isPresent();
+    }
+
+    /** Stores how this {@code version} of the grader scores the lab. */
+    public void addScoring(String version, Scoring scoring) {
+        if (scoring.hasDetails()) {
+            JsonFiles.write(scoringFile(version), scoring);
+        }
+    }
+
+    /** The scoring from which {@code result} was made. */
+    public Scoring scoringOf(SubmissionResult result) {
+        if (!result.dependsOnSettings()) {
+            return Scoring.UNKNOWN;
+        }
+        Scoring stored = scorings.computeIfAbsent(
+                result.settings().grader(),
+                version -> JsonFiles.read(scoringFile(version), Scoring.class).orElse(null));
+        if (stored != null) {
+            return stored;
+        }
+        return result.report() == null ? Scoring.UNKNOWN : Scoring.of(result.report());
+    }
+
+    private Path scoringFile(String version) {
+        return folder.resolve(SCORINGS).resolve(Revision.nameOf(version) + ".json");
     }
 
     /** The folder with the {@link Meetings} about this lab. */
@@ -105,6 +133,7 @@ public final class LabStore {
 
     /** Stores the code of {@code attempts}, and those of their results that only {@code source} has. */
     void addAll(LabStore source, List<Attempt> attempts) {
+        FileAccess.writeAll(folder.resolve(SCORINGS), FileAccess.readAll(source.folder.resolve(SCORINGS)));
         attempts.stream()
                 .flatMap(attempt -> attempt.revisions().stream())
                 .distinct()

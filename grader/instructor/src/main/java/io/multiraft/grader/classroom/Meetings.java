@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import io.multiraft.grader.classroom.submission.FileNames;
+import io.multiraft.grader.classroom.MeetingKeys.Try;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.hunt.HuntFolder;
@@ -10,85 +10,69 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.concurrent.CopyOnWriteArrayList;
 
-/**
- * The bug hunts of a class for one assignment. Below {@link LabStore#huntFolder}, each of the {@link #TRIES} has a
- * folder for each student, and {@code keys} has all that students must not see. Thread-safe for different code.
- */
+/** Plants the bugs of a class for one assignment. Thread-safe for different code. */
 public final class Meetings {
-    public static final List<String> TRIES = List.of("first", "spare");
-
-    /**
-     * The result of a search.
-     *
-     * @param code hash of the submission
-     * @param minutes the time limit for each step; 0 if the grader has failed, so that the next command tries again
-     * @param bug null if there is a {@code problem}
-     */
-    public record Key(String code, int minutes, PlantedBug bug, String problem) {}
+    /** The secret loses so many bits, so that a position in the class can be added without an overflow. */
+    private static final int SPARE_BITS = 16;
 
     private final Path home;
     private final LabRecord lab;
     private final Sandbox.Mode sandbox;
     private final int minutes;
-    private final Map<Path, Key> keys = new ConcurrentHashMap<>();
+    private final MeetingKeys keys;
 
-    /** {@code home} is the root of this repository. */
-    public Meetings(Path home, LabRecord lab, Sandbox.Mode sandbox, int minutes) {
+    /** The keys of the class that have a bug. */
+    private final List<MeetingKeys.Key> planted = new CopyOnWriteArrayList<>();
+
+    /** {@code home} is the root of this repository. Outdated keys of the {@code students} must have been withdrawn. */
+    public Meetings(Path home, LabRecord lab, List<String> students, Sandbox.Mode sandbox, int minutes) {
         this.home = home;
         this.lab = lab;
         this.sandbox = sandbox;
         this.minutes = minutes;
-        FileAccess.filesIn(lab.store().huntFolder().resolve("keys")).stream()
-                .filter(file -> file.getFileName().toString().matches("(?!\\._).*\\.json"))
-                .forEach(file -> keys.put(file, JsonFiles.read(file, Key.class).orElseThrow()));
+        keys = new MeetingKeys(lab);
+        for (String student : students) {
+            for (Try attempt : Try.values()) {
+                keys.read(student, attempt).filter(key -> key.bug() != null).ifPresent(planted::add);
+            }
+        }
     }
 
-    /** The steps in which {@code result} has earned all points. */
-    public static List<String> passedSteps(SubmissionResult result) {
-        return Stream.ofNullable(result.report())
-                .flatMap(GradeReport::allSteps)
-                .filter(step -> step.status() == GradeReport.Status.PASSED
-                        || (step.score() > 0 && step.score() == step.max() + step.bonus()))
-                .map(GradeReport.Step::step)
-                .filter(step -> LabStep.find(step).isPresent())
+    /** The steps in which {@code result} has passed a test. */
+    public static List<GradeReport.Step> usableSteps(SubmissionResult result) {
+        if (result.report() == null) {
+            return List.of();
+        }
+        return result.report()
+                .allSteps()
+                .filter(step -> LabStep.find(step.step()).isPresent())
+                .filter(step -> step.status() == GradeReport.Status.PASSED || step.score() > 0)
                 .toList();
     }
 
-    /** The file with this {@code extension} that belongs to one try of {@code student}. */
-    public Path keyFile(String student, String attempt, String extension) {
-        return lab.store()
-                .huntFolder()
-                .resolve("keys")
-                .resolve(FileNames.portable(student) + "-" + attempt + extension);
-    }
-
     /** Prepares one try of {@code student}, who is at {@code position} in the class, unless this has been done. */
-    public Key prepare(String student, int position, String attempt, SubmissionResult result) {
-        Path file = keyFile(student, attempt, ".json");
-        Path folder = lab.store().huntFolder().resolve(attempt).resolve(FileNames.portable(student));
+    public MeetingKeys.Key prepare(String student, int position, Try attempt, SubmissionResult result) {
         SortedMap<String, byte[]> code = lab.store().code(result.code());
-        Key key = keys.get(file);
         if (code.isEmpty()) {
-            return new Key(result.code(), 0, null, "the stored code was changed or deleted; grade its download again");
-        } else if (key == null || !key.code().equals(result.code()) || (key.bug() == null && key.minutes() < minutes)) {
-            key = search(result, code, position, TRIES.indexOf(attempt));
+            return withoutBug(result, 0, "the stored code was changed or deleted; grade its download again");
+        }
+        Path folder = keys.copy(student, attempt);
+        MeetingKeys.Key key = keys.read(student, attempt).orElse(null);
+        if (key == null || (key.bug() == null && key.minutes() < minutes)) {
+            key = search(result, code, position, attempt);
             FileAccess.deleteFolder(folder);
-            FileAccess.runUnchecked(() -> Files.deleteIfExists(keyFile(student, attempt, ".html")));
-            JsonFiles.write(file, key);
-            keys.put(file, key);
+            keys.write(student, attempt, key);
         }
         if (key.bug() != null && !LabHome.isHunt(folder)) {
             new HuntFolder(folder).write(code, key.bug());
@@ -96,44 +80,54 @@ public final class Meetings {
         return key;
     }
 
-    private Key search(SubmissionResult result, SortedMap<String, byte[]> code, int position, int attempt) {
+    private MeetingKeys.Key search(SubmissionResult result, SortedMap<String, byte[]> code, int position, Try attempt) {
         LabOptions options = lab.facts().options();
-        long secret = RunSeeds.from(options.seed()).of("hunt-" + lab.name(), 0) >>> 16;
-        List<String> steps = new ArrayList<>(passedSteps(result));
-        Collections.rotate(steps, Math.floorMod(secret + position + attempt, steps.size()));
-        Map<Boolean, Set<String>> usedInSameCode = keys.values().stream()
-                .filter(key -> key.bug() != null)
-                .collect(Collectors.partitioningBy(
-                        key -> key.code().equals(result.code()),
-                        Collectors.mapping(key -> key.bug().id(), Collectors.toSet())));
+        long secret = RunSeeds.from(options.seed()).of("hunt-" + lab.name(), 0) >>> SPARE_BITS;
+        int number = attempt == Try.FIRST ? 0 : 1;
+        long seed = secret + (long) position * Try.values().length + number;
+        List<String> steps = stepsInOrder(result, secret + position + number);
+        Set<String> inSameCode = new HashSet<>();
+        Set<String> inOtherCode = new HashSet<>();
+        for (MeetingKeys.Key other : planted) {
+            (other.code().equals(result.code()) ? inSameCode : inOtherCode)
+                    .add(other.bug().id());
+        }
         // the process may have to grade the earlier labs before its search
         GradingProcess process =
                 new GradingProcess(home, Duration.ofMinutes(minutes).plusMinutes(options.timeLimitMinutes()), sandbox);
         for (String step : steps) {
             PlantedBug.Request request = new PlantedBug.Request(
-                    step,
-                    secret + (long) position * TRIES.size() + attempt,
-                    usedInSameCode.get(true),
-                    usedInSameCode.get(false),
-                    minutes,
-                    options.isolated() ? sandbox : null);
+                    step, seed, inSameCode, inOtherCode, minutes, options.isolated() ? sandbox : null);
             GradingProcess.Outcome<PlantedBug> outcome = process.plant(code, result.settings(), request);
             if (outcome.report().isPresent()) {
-                return new Key(result.code(), minutes, outcome.report().get(), null);
+                MeetingKeys.Key key = new MeetingKeys.Key(
+                        result.code(), keys.seed(), minutes, outcome.report().get(), null);
+                planted.add(key);
+                return key;
             } else if (!outcome.timedOut() && outcome.exitCode() != 0) {
-                return new Key(
-                        result.code(),
+                return withoutBug(
+                        result,
                         0,
-                        null,
                         "the search has failed: "
                                 + outcome.messages().lines().findFirst().orElse("no message"));
             }
         }
-        return new Key(
-                result.code(),
+        return withoutBug(
+                result,
                 minutes,
-                null,
                 "no good bug was found in " + String.join(", ", steps) + " within " + minutes
                         + " min each; a higher --time-limit searches again");
+    }
+
+    /** Steps with full marks come first, because the planted bug is then the only known one. */
+    private static List<String> stepsInOrder(SubmissionResult result, long rotation) {
+        List<GradeReport.Step> steps = new ArrayList<>(usableSteps(result));
+        Collections.rotate(steps, Math.floorMod(rotation, steps.size()));
+        steps.sort(Comparator.comparingLong(step -> step.max() + step.bonus() - step.score()));
+        return steps.stream().map(GradeReport.Step::step).toList();
+    }
+
+    private MeetingKeys.Key withoutBug(SubmissionResult result, int searchedMinutes, String problem) {
+        return new MeetingKeys.Key(result.code(), keys.seed(), searchedMinutes, null, problem);
     }
 }

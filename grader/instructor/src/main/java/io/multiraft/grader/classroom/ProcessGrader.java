@@ -56,6 +56,11 @@ public final class ProcessGrader implements CodeGrader {
     }
 
     @Override
+    public Scoring scoring() {
+        return Scoring.of(work);
+    }
+
+    @Override
     public long defaultSchedules() {
         return work.classSchedules();
     }

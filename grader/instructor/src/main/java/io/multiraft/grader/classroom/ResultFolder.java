@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  * assignments.json   the names in the course file, if there is one; each gets a folder like lab1
  * lab1/facts.json    the {@link LabFacts}
  * lab1/class.json    the names of all submissions; an instructor removes one by deleting it there
- * lab1/code, graded  the {@link LabStore}
+ * lab1/code, graded, scorings
+ *                    the {@link LabStore}
  * lab1/hunt          the {@link Meetings} and their marks
  * lab1/results, sources, replaced, copied
  *                    the {@link WorkingCopies}
@@ -43,6 +44,9 @@ import java.util.stream.Stream;
 public record ResultFolder(Path root) {
     /** The name of the file with the instructor's rules. */
     public static final String RULES = "class.toml";
+
+    /** The name of the folder unless the instructor chooses one. */
+    public static final String DEFAULT_NAME = "results";
 
     private static final String ORDER = "assignments.json";
 
@@ -75,6 +79,27 @@ public record ResultFolder(Path root) {
         return path.startsWith(course) && !path.equals(course)
                 ? FileAccess.relativePath(course, path)
                 : path.toString().replace('\\', '/');
+    }
+
+    /** The command {@code ./lab class} with these {@code words}, for this folder. */
+    public String command(String words) {
+        return "./lab class " + words + (root.equals(Path.of(DEFAULT_NAME)) ? "" : " --results " + quoted(root));
+    }
+
+    /** The command that grades all submissions for {@code lab} by today's course. */
+    public String commandToGradeAgain(LabRecord lab) {
+        String download = "SUBMISSIONS";
+        for (Attempt attempt : lab.facts().attempts()) {
+            Path path = root.resolveSibling(attempt.origin().download());
+            if (!attempt.origin().download().isEmpty() && Files.exists(path)) {
+                download = quoted(path);
+            }
+        }
+        return command("grade " + lab.name() + " " + download + " --change-settings");
+    }
+
+    private static String quoted(Path path) {
+        return path.toString().contains(" ") ? "\"" + path + "\"" : path.toString();
     }
 
     /** Reads the facts, also those of an earlier release, without changing the folder. */

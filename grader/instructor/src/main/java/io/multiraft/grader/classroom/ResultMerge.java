@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -72,19 +73,19 @@ public final class ResultMerge {
     /** Copies the keys, from which {@code class hunt} restores the folders, and each sheet that the target lacks. */
     private static void addHunts(LabRecord source, LabRecord own) {
         Path folder = own.store().huntFolder();
-        if (!Files.exists(folder.resolve("keys"))) {
-            FileAccess.writeAll(
-                    folder.resolve("keys"),
-                    FileAccess.readAll(source.store().huntFolder().resolve("keys")));
-        }
+        Path keys = new MeetingKeys(own).folder();
+        SortedMap<String, byte[]> theirKeys = FileAccess.readAll(new MeetingKeys(source).folder());
+        theirKeys.keySet().removeIf(name -> Files.exists(keys.resolve(name)));
+        FileAccess.writeAll(keys, theirKeys);
         for (Path sheet : source.marks().files()) {
             byte[] content = FileAccess.readBytes(sheet);
             String name = sheet.getFileName().toString();
-            while (Files.exists(folder.resolve(name))
-                    && !Arrays.equals(content, FileAccess.readBytes(folder.resolve(name)))) {
-                name = name.replaceFirst("\\.", "_.");
+            Path place = folder.resolve(source.store().huntFolder().relativize(sheet));
+            while (Files.exists(place.resolveSibling(name))
+                    && !Arrays.equals(content, FileAccess.readBytes(place.resolveSibling(name)))) {
+                name = name.replaceFirst("(?=\\.)|$", "_");
             }
-            FileAccess.write(folder.resolve(name), content);
+            FileAccess.write(place.resolveSibling(name), content);
         }
     }
 

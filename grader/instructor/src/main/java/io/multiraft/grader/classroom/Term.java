@@ -76,12 +76,9 @@ public record Term(Optional<Roster> roster, SortedMap<String, LabRecord> labs, L
                 .orElse(read);
     }
 
-    /** The names of the bug hunts that have a sheet for marks, such as {@code lab1-hunt}. */
-    public List<String> hunts() {
-        return labs.values().stream()
-                .filter(lab -> !lab.marks().files().isEmpty())
-                .map(lab -> lab.name() + MarkSheets.SUFFIX)
-                .toList();
+    /** Whether {@code name} is that of a bug hunt, such as {@code lab1-hunt}. */
+    public static boolean isHunt(String name) {
+        return name.endsWith(MarkSheets.SUFFIX);
     }
 
     /** The assignment that the hunt {@code name} is about; any other name stays as it is. */

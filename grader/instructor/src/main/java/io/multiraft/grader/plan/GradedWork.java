@@ -12,10 +12,10 @@ import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -102,20 +102,32 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
         return report;
     }
 
-    /** Whether {@code report} has full marks, and the optional tests have passed. A bonus matters only by itself. */
+    /**
+     * Whether {@code report} has all required points, and each selected test that counts for no assignment has passed. A
+     * missed bonus is a failure only if nothing required was selected.
+     */
     public boolean isSuccess(GradeReport report) {
-        Course course = catalogue.course();
-        Set<String> optional = tests.stream()
-                .filter(test -> test.isScenario()
-                        || (report.max() == 0 && isBonus(test))
-                        || ((test.optional() || course.hasFile())
-                                && course.assignmentOf(test.step()).isEmpty()))
-                .map(TestCase::name)
-                .collect(Collectors.toSet());
+        boolean requiresNothing = report.max() == 0;
+        if (requiresNothing && tests.isEmpty()) { // only puzzles were selected
+            return report.allTests().allMatch(test -> test.status() == GradeReport.Status.PASSED);
+        }
+        Set<String> mustPass = new HashSet<>();
+        for (TestCase test : tests) {
+            if (countsForNothing(test) || (requiresNothing && isBonus(test))) {
+                mustPass.add(test.name());
+            }
+        }
         return report.hasFullMarks()
                 && report.allTests()
-                        .filter(test -> optional.contains(test.name()) || (report.max() == 0 && tests.isEmpty()))
+                        .filter(test -> mustPass.contains(test.name()))
                         .allMatch(test -> test.status() == GradeReport.Status.PASSED);
+    }
+
+    private boolean countsForNothing(TestCase test) {
+        Course course = catalogue.course();
+        return test.isScenario()
+                || course.leavesOut(test.step())
+                || (test.optional() && course.assignmentOf(test.step()).isEmpty());
     }
 
     /** The selected steps and puzzles that the course file leaves out. */

@@ -3,9 +3,17 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.classroom.submission.DownloadArchive;
+import io.multiraft.grader.files.FileAccess;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.dhatim.fastexcel.VisibilityState;
+import org.dhatim.fastexcel.Workbook;
+import org.dhatim.fastexcel.Worksheet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,5 +77,98 @@ class HuntMarksTest {
         instructor.write(SHEET.replace(".csv", "-2.csv"), TITLES, row);
         assertThat(instructor.run(exitCode, "table")).contains(message);
         instructor.run("grade lab3 in");
+    }
+
+    @Test
+    void theWeightMakesAHuntExistAndASheetCountsUnderAnyName() {
+        FileAccess.deleteFolder(instructor.path("results/lab3/hunt"));
+        instructor.rules("weights = { lab3 = 1, lab3-hunt = 1 }");
+        assertThat(instructor.run("table")).contains("lab3-hunt has a weight, but no sheet");
+        assertThat(gradebook("")).contains("007,Ada,80,,");
+
+        instructor.write("results/lab3/hunt/monday.CSV", TITLES, "007,2,2,2");
+        assertThat(gradebook("")).contains("007,Ada,80,6,90");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            marks.ods           | TITLES/008,1,1,1           | marks.ods is not read
+            monday/marks.csv    | TITLES/008,1,1,1           | marks.csv is not read
+            first/008/marks.csv | TITLES/008,2,2,2           | marks.csv is not read
+            rooms.csv           | time,room/10:00,B12        | nothing in rooms.csv counts
+            backup.csv          | TITLES/007,0,0,0           | only the former count
+            marks-2.csv         | 008,1,1,1/TITLES           | it is above the titles
+            marks-2.csv         | TITLES,total/008,,,,5      | these columns are not read: total
+            marks-2.csv         | TITLES,remark/008,,,,ill   | beside the remark "ill"
+            marks-2.csv         | TITLES,remark/7,2,2,2,good | repairs it 2, good
+            """)
+    void whatDoesNotCountIsRemarkedUpon(String file, String lines, String note) {
+        instructor.write(SHEET, TITLES, "007,2,2,2");
+        instructor.write(
+                "results/lab3/hunt/" + file, lines.replace("TITLES", TITLES).replace('/', '\n'));
+
+        assertThat(instructor.run("table")).contains(note);
+        assertThat(instructor.grades("lab3-hunt")).isEqualTo("6,");
+    }
+
+    @Test
+    void otherTabsOfAWorkbookAreNamedAndStopNothing() throws IOException {
+        try (OutputStream file = Files.newOutputStream(instructor.path("results/lab3/hunt/marks.xlsx"));
+                Workbook book = new Workbook(file, "test", "1.0")) {
+            book.newWorksheet("Rooms").value(0, 0, "B12");
+            Worksheet marks = book.newWorksheet("Marks");
+            List<String> titles = List.of("student", "finds", "explains", "repairs");
+            for (int i = 0; i < titles.size(); i++) {
+                marks.value(0, i, titles.get(i));
+                marks.value(1, i, i == 0 ? 7 : 1);
+            }
+            book.newWorksheet("Monday").setVisibilityState(VisibilityState.HIDDEN);
+        }
+
+        assertThat(instructor.run("table")).contains("the tab Rooms is not read", "the tab Monday is not read");
+        assertThat(instructor.grades("lab3-hunt")).isEqualTo("3,");
+    }
+
+    @Test
+    void marksReachTheFeedbackAndTheExports() {
+        instructor.put("canvas/ada_007_5001_lab3", 80);
+        instructor.run("grade lab3 canvas");
+        instructor.write(SHEET, TITLES + ",remark", "007,2,1.5,1,read the rule again");
+
+        for (String name : List.of("lab3", "lab3-hunt")) {
+            instructor.run("feedback --to pages.zip --lab " + name);
+            DownloadArchive.unpack(instructor.path("pages.zip"), instructor.path(name));
+            assertThat(instructor.files(name).toString()).contains("lab3-hunt: 4.5 of 6 points", "read the rule again");
+        }
+        Map.of(
+                        "gradescope",
+                        "\"score\" : 4.5",
+                        "prairielearn",
+                        "\"score\" : 0.75",
+                        "csv",
+                        "2,1.5,",
+                        "junit",
+                        "1.5 of 2")
+                .forEach((format, points) -> {
+                    instructor.run("export --format " + format);
+                    assertThat(instructor
+                                    .files("results/exports/" + format + "/lab3-hunt")
+                                    .values())
+                            .singleElement()
+                            .asString()
+                            .contains(points, "read the rule again");
+                });
+    }
+
+    @Test
+    void nextYearsClassIsToldToBeginANewFolder() {
+        instructor.write(SHEET, TITLES, "007,2,2,2");
+        instructor.write("roster.csv", "ID,Name", "007,Ada", "201,Dov", "202,Eva");
+        instructor.put("next/201", 50);
+        String command = "grade lab3 next --roster roster.csv --seed 2";
+
+        assertThat(instructor.run(2, command)).contains("to begin a new class");
+        assertThat(instructor.run(command + " --change-settings")).contains("2 new students", "to begin a new class");
+        assertThat(instructor.run("table")).contains("the marks of 007 still count, but may be outdated");
     }
 }

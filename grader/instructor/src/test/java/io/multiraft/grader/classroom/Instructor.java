@@ -11,7 +11,9 @@ import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradingRules;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.plan.GradedWork;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.testing.SampleFiles;
@@ -49,6 +51,9 @@ final class Instructor {
     /** Changing it is like changing the points of tests. */
     int strictness;
 
+    /** Whether the points in a comment are a percentage of all points of the assignment, including the bonus. */
+    boolean earnsPercentage;
+
     /** After so many gradings, a command is stopped. */
     int gradingsLeft = Integer.MAX_VALUE;
 
@@ -71,6 +76,16 @@ final class Instructor {
 
     List<String> lines(String name) {
         return FileAccess.read(path(name)).replace("\uFEFF", "").lines().toList();
+    }
+
+    /** Makes the folder a repository with this course file. */
+    void course(String... lines) {
+        write(Course.PATH, lines);
+        if (!Files.exists(path(Puzzles.FOLDER))) {
+            FileAccess.writeAll(path(Puzzles.FOLDER), SampleFiles.filesIn(SampleFiles.HOME.resolve(Puzzles.FOLDER)));
+        }
+        // a repository has only the tests and puzzles of the labs whose folders exist
+        List.of(Layer.values()).forEach(layer -> write(layer.module() + "/pom.xml"));
     }
 
     void rules(String... lines) {
@@ -106,6 +121,16 @@ final class Instructor {
 
     /** Runs a command, in which {@code +} stands for a space within a word, and returns all that it prints. */
     String enter(String line) {
+        String home = System.getProperty("lab.home");
+        System.setProperty("lab.home", Files.exists(path(Course.PATH)) ? folder.toString() : home);
+        try {
+            return execute(line);
+        } finally {
+            System.setProperty("lab.home", home);
+        }
+    }
+
+    private String execute(String line) {
         List<String> words = new ArrayList<>(Stream.of((line
                                 + (line.startsWith("grade") ? " --no-isolated --jobs 1" : "")
                                 + (line.contains("--results") ? "" : " --results results"))
@@ -148,12 +173,17 @@ final class Instructor {
     }
 
     GradeTable table() {
-        ResultFolder results = new ResultFolder(path("results"));
+        return table("results");
+    }
+
+    GradeTable table(String name) {
+        ResultFolder results = new ResultFolder(path(name));
         return GradeTable.of(
                 results.read(),
                 Files.exists(results.rulesFile())
                         ? GradingRules.read(results.rulesFile(), results.assignmentNames(Course.of(folder)))
-                        : GradingRules.NONE);
+                        : GradingRules.NONE,
+                Course.of(folder));
     }
 
     /** The cells of {@code lab} in the table, separated by commas. */
@@ -169,15 +199,28 @@ final class Instructor {
     private final class StandIn implements CodeGrader {
         private final String lab;
         private final long max;
+        private final Scoring scoring;
 
         StandIn(String lab) {
             this.lab = lab;
-            max = Course.of(folder).hasFile() ? GradedWork.of(folder, lab).maxPoints() : 100;
+            if (Course.of(folder).hasFile()) {
+                GradedWork work = GradedWork.of(folder, lab);
+                max = work.maxPoints();
+                scoring = Scoring.of(work);
+            } else {
+                max = 100;
+                scoring = Scoring.UNKNOWN;
+            }
         }
 
         @Override
         public String version() {
-            return "strictness " + strictness;
+            return "strictness " + strictness + (scoring.hasDetails() ? scoring : "");
+        }
+
+        @Override
+        public Scoring scoring() {
+            return scoring;
         }
 
         @Override
@@ -212,6 +255,9 @@ final class Instructor {
             int named = points.find() ? Integer.parseInt(points.group(1)) : 0;
             gradings.add(List.of(named, (int) options.seed()));
             long score = Math.max(0, named - (options.seed() - 1) - strictness);
+            if (earnsPercentage) {
+                score = score * (max + scoring.bonus()) / 100;
+            }
             return SubmissionResult.graded(
                     lab,
                     StudentCode.hash(code),

@@ -5,12 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.multiraft.grader.course.Course;
-import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.testing.RandomCourse;
-import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,10 +55,7 @@ final class RandomTerm {
     private Map<String, Integer> drawCourse() {
         List<RandomCourse> courses = RandomCourse.all();
         RandomCourse course = courses.get(random.nextInt(courses.size()));
-        you.write(Course.PATH, course.file());
-        FileAccess.writeAll(you.path(Puzzles.FOLDER), SampleFiles.filesIn(SampleFiles.HOME.resolve(Puzzles.FOLDER)));
-        // a repository has only the tests and puzzles of the labs whose folders exist
-        List.of(Layer.values()).forEach(layer -> you.write(layer.module() + "/pom.xml"));
+        you.course(course.file());
         return course.maxima();
     }
 

@@ -33,6 +33,26 @@ class TermPropertyTest {
         play(seed, 20);
     }
 
+    @Tag("ci")
+    @Property(tries = 1, seed = "4", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+    void aTableIsFreshOrNamesWhatIsOutdated(@ForAll long seed) {
+        playWithChanges(seed, 12);
+    }
+
+    @Tag("release")
+    @Property(tries = 10, seed = "5", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+    void manyTablesAreFreshOrNameWhatIsOutdated(@ForAll long seed) {
+        playWithChanges(seed, 20);
+    }
+
+    private static void playWithChanges(long seed, int commands) {
+        try (TemporaryFolder folder = new TemporaryFolder("lab-test-")) {
+            ChangingTerm term = new ChangingTerm(folder.path(), seed);
+            IntStream.range(0, commands).forEach(command -> term.step());
+            term.end();
+        }
+    }
+
     private static void play(long seed, int commands) {
         String home = SampleFiles.HOME.toString();
         try (TemporaryFolder folder = new TemporaryFolder("lab-test-")) {

@@ -5,7 +5,10 @@ import io.multiraft.grader.classroom.table.Explanation;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.classroom.table.OutdatedWork;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -28,7 +31,7 @@ final class ClassExplainCommand extends Subcommand {
     @Override
     public Integer call() {
         GradingRules rules = rulesOptions.rules(options.results());
-        GradeTable table = GradeTable.of(options.results().readGraded(), rules);
+        GradeTable table = GradeTable.of(options.results().readGraded(), rules, Course.of(LabHome.path()));
         List<Row> rows = table.labs().stream()
                 .flatMap(lab -> table.named(who, lab).stream())
                 .distinct()
@@ -40,6 +43,8 @@ final class ClassExplainCommand extends Subcommand {
                     + rows.stream().map(Row::name).collect(Collectors.joining(", ")));
         }
         Explanation.lines(table, rules, rows.get(0)).forEach(this::printLine);
+        out().flush();
+        OutdatedWork.notes(LabHome.path(), options.results(), table).forEach(this::printNotice);
         return ExitCode.OK;
     }
 }

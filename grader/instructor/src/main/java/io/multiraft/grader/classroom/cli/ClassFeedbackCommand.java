@@ -18,6 +18,7 @@ import io.multiraft.grader.publish.Quantity;
 import io.multiraft.grader.run.Sandbox;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,8 +64,7 @@ final class ClassFeedbackCommand extends Subcommand {
         GradeTable table = rules.table(results);
         table.notes().forEach(this::printNotice);
         term = table.term();
-        Optional<String> onlyLab =
-                Optional.ofNullable(lab).map(name -> term.lab(name).name());
+        Optional<String> onlyLab = Optional.ofNullable(lab).map(table::column);
         hiddenTests = ClassOptions.hiddenTests(term);
         diagrams = new FailureDiagrams(LabHome.path(), results, term);
         Path folder = target == null ? results.root().resolve("feedback") : target;
@@ -88,12 +88,21 @@ final class ClassFeedbackCommand extends Subcommand {
                     "an archive holds one lab; choose it with --lab " + String.join(" or --lab ", table.labs()));
         }
         String chosen = lab == null ? table.labs().get(0) : lab;
-        FeedbackArchive archive = new FeedbackArchive(term.lab(chosen), table.rows());
-        List<Row> rows = table.rows().stream()
-                .filter(row -> archive.has(row) && !row.grades().get(chosen).isPending())
-                .filter(row -> !archive.isShared(row)
-                        || row.choices().get(chosen).result().isPresent())
-                .toList();
+        FeedbackArchive archive = new FeedbackArchive(term.lab(Term.assignmentOf(chosen)), chosen, table.rows());
+        List<Row> rows = new ArrayList<>();
+        for (Row row : table.rows()) {
+            // the page for a group has only the result of the tests
+            boolean hasContent = !archive.isShared(row)
+                    || (!Term.isHunt(chosen)
+                            && row.choices().get(chosen).result().isPresent());
+            if (archive.has(row) && !row.grades().get(chosen).isPending() && hasContent) {
+                rows.add(row);
+            }
+        }
+        if (Term.isHunt(chosen)) {
+            printLine("students hand in nothing for a hunt, so upload the archive to the assignment "
+                    + Term.assignmentOf(chosen));
+        }
         Jobs.forEach(
                 rows,
                 jobs,

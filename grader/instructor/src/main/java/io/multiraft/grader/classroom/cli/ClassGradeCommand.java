@@ -25,6 +25,7 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Part;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.publish.Quantity;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.sim.UntrustedText;
 import java.nio.file.Path;
@@ -110,6 +111,7 @@ final class ClassGradeCommand extends Subcommand {
         LabRecord stored = results.labOrNew(term, lab, grader.defaultSchedules());
         chosen = chosenOptions(stored);
         roster = rosterOptions.roster(term, lab, this::printLine);
+        roster.ifPresent(each -> warnOfAnotherClass(term, each));
         intake = read(rosterOptions.apply(term, stored, roster).lab(lab));
         GradeTable preview = withDownload(term);
         new IntakeReport(intake, preview, lab).lines().forEach(this::printLine);
@@ -137,10 +139,30 @@ final class ClassGradeCommand extends Subcommand {
                         .anyMatch(stored.store()::hasVerdict)) {
             throw new IllegalArgumentException("the results of " + lab + " in " + resultsPath + " were graded with "
                     + String.join(" and ", differences)
-                    + "; leave these options out to keep this, or add --change-settings to grade everybody again");
+                    + "; leave these options out to keep this, or add --change-settings to grade everybody again; "
+                    + newClassAdvice());
         }
         changesSettings |= !differences.isEmpty();
         return wanted;
+    }
+
+    /** A student who repeats the course would keep last year's attempts and marks. */
+    private void warnOfAnotherClass(Term term, Roster given) {
+        if (term.roster().isEmpty()) {
+            return;
+        }
+        int newcomers =
+                given.without(term.roster().get().byKey().keySet()).students().size();
+        if (2 * newcomers >= given.students().size()) {
+            printNotice("the roster has " + Quantity.of(newcomers, "new student") + " among "
+                    + given.students().size() + ", and all earlier attempts and marks in " + resultsPath
+                    + " still count; " + newClassAdvice());
+        }
+    }
+
+    private String newClassAdvice() {
+        return "to begin a new class, such as next year's, move " + resultsPath
+                + " away, or name another folder with --results";
     }
 
     private Sandbox.Mode sandbox(LabOptions wanted) {
@@ -176,12 +198,13 @@ final class ClassGradeCommand extends Subcommand {
     /** All facts are stored before the first test runs, so an interruption leaves gaps and no outdated grades. */
     private GradeTable store() {
         Term stored = results.read(); // another process may have added to it
-        changes = new GradeChanges(results, state.table(stored));
+        changes = new GradeChanges(results, state.beforeChange(stored, List.of(lab)));
         GradeTable table = withDownload(stored);
         LabRecord record = table.term().lab(lab);
         intake.handIns()
                 .filter(handIn -> handIn.code() != null)
                 .forEach(handIn -> record.store().add(handIn.code().files()));
+        record.store().addScoring(grader.version(), grader.scoring());
         changes.remember(table);
         table.roster().ifPresent(results::writeRoster);
         results.writeOrder(table.term());
@@ -239,7 +262,6 @@ final class ClassGradeCommand extends Subcommand {
             printLine("Warning: " + outdated + " of these results used another seed, other options or"
                     + " another version of the grader. To grade them again, add --change-settings.");
         }
-        printLine("The results are in " + resultsPath + ". To see a table, enter: ./lab class table"
-                + (resultsPath.equals(Path.of(ClassOptions.DEFAULT_RESULTS)) ? "" : " --results " + resultsPath));
+        printLine("The results are in " + resultsPath + ". To see a table, enter: " + results.command("table"));
     }
 }

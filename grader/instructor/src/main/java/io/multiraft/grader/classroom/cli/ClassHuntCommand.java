@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
 import io.multiraft.grader.classroom.Jobs;
 import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.MeetingKeys;
+import io.multiraft.grader.classroom.MeetingKeys.Try;
 import io.multiraft.grader.classroom.Meetings;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
@@ -11,13 +14,16 @@ import io.multiraft.grader.classroom.export.MeetingPage;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.Csv;
+import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.publish.Quantity;
 import io.multiraft.grader.run.RunSeeds;
+import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
@@ -26,11 +32,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,6 +59,8 @@ final class ClassHuntCommand extends Subcommand {
 
     private final SortedSet<String> problems = new ConcurrentSkipListSet<>();
     private final AtomicInteger completed = new AtomicInteger();
+    private final List<String> withdrawn = new ArrayList<>();
+    private MeetingKeys keys;
 
     @Override
     public Integer call() {
@@ -61,19 +69,23 @@ final class ClassHuntCommand extends Subcommand {
         }
         ResultFolder results = options.results();
         LabRecord lab = results.readGraded().lab(name);
-        List<Row> rows = results.update(() -> new ClassState(results, this::printNotice).table(results.read()))
-                .rows();
+        keys = new MeetingKeys(lab);
+        ClassState state = new ClassState(results, this::printNotice);
+        GradeTable table = results.update(() -> state.beforeChange(results.read(), List.of(name)));
+        List<Row> rows = table.rows();
         if (!RunSeeds.from(lab.facts().options().seed()).isSecret()) {
-            printNotice(
-                    name
-                            + " was graded with a seed that students know, so they can work out their bugs; to prevent this, grade it with --seed-file first");
+            printNotice(name
+                    + " was graded with a seed that students know, so they can work out their bugs;"
+                    + " to prevent this, grade it with --seed-file first");
         }
-        Meetings meetings = new Meetings(
-                LabHome.path(),
-                lab,
-                ClassGradingOptions.checkSandbox(lab.facts().options(), err()),
-                minutes);
+        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(lab.facts().options(), err());
         Set<String> marked = completeSheet(lab.marks(), rows);
+        for (Row row : rows) {
+            if (!marked.contains(row.name())) {
+                withdrawOutdatedKeys(row);
+            }
+        }
+        Meetings meetings = new Meetings(LabHome.path(), lab, Lists.transform(rows, Row::name), sandbox, minutes);
         List<Row> open = rows.stream()
                 .filter(row -> !marked.contains(row.name()) && canHunt(row))
                 .toList();
@@ -89,28 +101,91 @@ final class ClassHuntCommand extends Subcommand {
                     String steps = prepare(meetings, row, rows.indexOf(row));
                     printLine(completed.incrementAndGet() + "/" + open.size() + "  " + row.who() + "  " + steps);
                 }));
+        writeAllPages(rows);
+        printSummary(results, lab);
+        state.printOutdated(table);
+        return ExitCode.OK;
+    }
+
+    private void printSummary(ResultFolder results, LabRecord lab) {
         if (!problems.isEmpty()) {
             printLine("nothing could be prepared for:");
             problems.forEach(problem -> printLine("  " + UntrustedText.printable(problem)));
         }
         Path folder = lab.store().huntFolder();
         printLine("folders for the students: " + folder.resolve("first") + " and " + folder.resolve("spare"));
-        printLine("pages for the assistants: " + folder.resolve("keys"));
+        printLine("pages for the assistants: " + keys.folder());
+        if (Files.exists(keys.allPages())) {
+            printLine("all pages in one file, to print: " + keys.allPages());
+        }
         printLine("enter the marks in " + lab.marks().first() + ", and a weight for " + name + MarkSheets.SUFFIX
                 + " in " + results.rulesFile());
-        return ExitCode.OK;
+        if (!withdrawn.isEmpty()) {
+            printNotice("discard the printed keys and the copied folders of " + String.join("; ", withdrawn)
+                    + ", and use the new ones; the replaced ones are in " + keys.replaced());
+        }
+    }
+
+    /** Tells the instructor before it moves anything, because the search that follows is long and may be interrupted. */
+    private void withdrawOutdatedKeys(Row row) {
+        boolean wasPrinted = false;
+        for (Try attempt : Try.values()) {
+            Optional<MeetingKeys.Key> key = keys.read(row.name(), attempt);
+            boolean hasPage = Files.exists(keys.page(row.name(), attempt));
+            Optional<String> reason = Optional.empty();
+            if (key.isPresent()) {
+                reason = keys.changeSince(key.get(), row.choices().get(name)).map(MeetingKeys.Change::description);
+            } else if (hasPage) {
+                reason = Optional.of("its JSON file is missing");
+            }
+            if (reason.isEmpty()) {
+                continue;
+            }
+            if (hasPage || key.orElseThrow().bug() != null) {
+                printLine("the " + attempt + " key of " + row.who() + " is no longer valid, because " + reason.get());
+                wasPrinted = true;
+            }
+            keys.withdraw(row.name(), attempt);
+        }
+        if (wasPrinted) {
+            withdrawn.add(row.who());
+        }
+    }
+
+    /** The spare bugs follow all first ones, so that they are easy to leave out when printing. */
+    private void writeAllPages(List<Row> rows) {
+        List<MeetingPage> pages = new ArrayList<>();
+        for (Try attempt : Try.values()) {
+            for (Row row : rows) {
+                keys.read(row.name(), attempt)
+                        .map(MeetingKeys.Key::bug)
+                        .ifPresent(bug -> pages.add(page(row, attempt, bug)));
+            }
+        }
+        if (!pages.isEmpty()) {
+            write(keys.allPages(), pages);
+        }
+    }
+
+    private MeetingPage page(Row row, Try attempt, PlantedBug bug) {
+        return new MeetingPage(Text.of("hunt.title." + attempt, row.who(), name), bug);
+    }
+
+    private void write(Path file, List<MeetingPage> pages) {
+        String title = pages.size() == 1 ? pages.get(0).title().shown() : name + MarkSheets.SUFFIX;
+        String html = MeetingPage.document(title, pages, LabHome.path());
+        if (!Files.exists(file) || !FileAccess.read(file).equals(html)) {
+            FileAccess.writeDurably(file, html);
+        }
     }
 
     /** Adds the missing students to the sheet, and returns the keys of those who have marks. */
-    private static Set<String> completeSheet(MarkSheets sheets, List<Row> rows) {
+    private Set<String> completeSheet(MarkSheets sheets, List<Row> rows) {
         Map<String, String> names = new LinkedHashMap<>();
         rows.forEach(
                 row -> names.put(row.name(), row.student().map(Student::name).orElse("")));
         sheets.completed(names).ifPresent(cells -> FileAccess.writeDurably(sheets.first(), Csv.file(cells)));
-        return sheets.read().stream()
-                .filter(marks -> !marks.points().isEmpty())
-                .flatMap(marks -> marks.keyAmong(names.keySet()).stream())
-                .collect(Collectors.toSet());
+        return sheets.byStudent(names.keySet(), this::printNotice).keySet();
     }
 
     private SubmissionResult resultOf(Row row) {
@@ -119,13 +194,13 @@ final class ClassHuntCommand extends Subcommand {
 
     private boolean canHunt(Row row) {
         SubmissionResult result = resultOf(row);
-        if (result != null && !Meetings.passedSteps(result).isEmpty()) {
+        if (result != null && !Meetings.usableSteps(result).isEmpty()) {
             return true;
         }
         boolean isGraded = result != null && result.status() == SubmissionResult.Status.GRADED;
         problems.add(row.who() + ": "
                 + (isGraded
-                        ? "the code passes no step"
+                        ? "the code passes no step, not even in part"
                         : String.join(", ", row.grades().get(name).remarks())));
         return false;
     }
@@ -133,18 +208,14 @@ final class ClassHuntCommand extends Subcommand {
     /** Prepares both tries, and returns their steps. */
     private String prepare(Meetings meetings, Row row, int position) {
         List<String> steps = new ArrayList<>();
-        for (String attempt : Meetings.TRIES) {
-            Meetings.Key key = meetings.prepare(row.name(), position, attempt, resultOf(row));
+        for (Try attempt : Try.values()) {
+            MeetingKeys.Key key = meetings.prepare(row.name(), position, attempt, resultOf(row));
             steps.add(attempt + ": " + (key.bug() == null ? "none" : key.bug().step()));
             if (key.bug() == null) {
                 problems.add(row.who() + ", " + attempt + " bug: " + key.problem());
                 break;
             }
-            Path file = meetings.keyFile(row.name(), attempt, ".html");
-            String page = MeetingPage.of(Text.of("hunt.title." + attempt, row.who(), name), key.bug(), LabHome.path());
-            if (!Files.exists(file) || !FileAccess.read(file).equals(page)) {
-                FileAccess.writeDurably(file, page);
-            }
+            write(keys.page(row.name(), attempt), List.of(page(row, attempt, key.bug())));
         }
         return String.join(", ", steps);
     }

@@ -31,6 +31,9 @@ final class ClassMergeCommand extends Subcommand {
         ClassState state = new ClassState(results, this::printNotice);
         ResultMerge merge = new ResultMerge(results);
         GradeTable table = sources.isEmpty() ? state.table(results.readGraded()) : merge(merge, results, state);
+        if (sources.isEmpty()) {
+            state.printOutdated(table);
+        }
         List<String> missing = table.labs().stream()
                 .flatMap(lab -> table.rows().stream()
                         .filter(row -> row.grades().get(lab).isPending())
@@ -54,17 +57,16 @@ final class ClassMergeCommand extends Subcommand {
     private GradeTable merge(ResultMerge merge, ResultFolder results, ClassState state) {
         Map<ResultFolder, Term> terms =
                 Maps.toMap(sources.stream().map(ResultFolder::new).toList(), ResultFolder::readGraded);
+        List<String> labs = terms.values().stream()
+                .flatMap(term -> term.labs().keySet().stream())
+                .distinct()
+                .toList();
         GradeChanges changes = results.update(() -> {
-            GradeChanges before = new GradeChanges(results, state.table(results.read()));
+            Term stored = results.read();
+            GradeChanges before = new GradeChanges(results, state.beforeChange(stored, labs));
             terms.forEach(merge::add);
             return before;
         });
-        return state.finish(
-                terms.values().stream()
-                        .flatMap(term -> term.labs().keySet().stream())
-                        .distinct()
-                        .toList(),
-                changes,
-                this::printLine);
+        return state.finish(labs, changes, this::printLine);
     }
 }

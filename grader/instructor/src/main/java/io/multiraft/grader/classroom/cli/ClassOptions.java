@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** What the commands that evaluate the results of a class have in common. */
 final class ClassOptions {
-    static final String DEFAULT_RESULTS = "results";
+    static final String DEFAULT_RESULTS = ResultFolder.DEFAULT_NAME;
 
     @Option(names = "--results", paramLabel = "DIR", defaultValue = DEFAULT_RESULTS)
     private Path folder;

@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.cli;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.CodeGrader;
 import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.LabRecord;
 import io.multiraft.grader.classroom.ResultFolder;
@@ -52,6 +53,7 @@ final class ClassRegradeCommand extends Subcommand {
 
     private ResultFolder results;
     private GradeTable table;
+    private CodeGrader grader;
 
     @Override
     public Integer call() {
@@ -71,7 +73,8 @@ final class ClassRegradeCommand extends Subcommand {
         Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, err());
         printLine("grading " + record.name() + " of "
                 + team.stream().map(Choice::submission).collect(Collectors.joining(" + ")) + " again");
-        SubmissionResult result = parent.grader(record.name()).grade(code, chosen, sandbox);
+        grader = parent.grader(record.name());
+        SubmissionResult result = grader.grade(code, chosen, sandbox);
         printLine("before  " + choice.result().map(SubmissionResult::summary).orElse("not graded yet"));
         printLine("now     " + result.summary());
         if (result.status() == Status.ERROR) {
@@ -84,9 +87,10 @@ final class ClassRegradeCommand extends Subcommand {
     private GradeChanges store(
             SubmissionResult result, SortedMap<String, byte[]> code, List<Choice> team, ClassState state) {
         Term term = results.read();
-        GradeChanges changes = new GradeChanges(results, state.table(term));
+        GradeChanges changes = new GradeChanges(results, state.beforeChange(term, List.of(result.lab())));
         LabRecord record = term.lab(result.lab());
         Revision revision = Revision.of(record.store().add(code), result.settings(), why);
+        record.store().addScoring(grader.version(), grader.scoring());
         record.store().add(revision, result);
         results.write(record.regraded(team.stream().map(Choice::attempt).toList(), revision));
         return changes;

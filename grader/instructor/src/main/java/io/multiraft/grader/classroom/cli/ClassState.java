@@ -1,18 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.MeetingKeys;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.classroom.table.OutdatedWork;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.launcher.LabHome;
+import java.nio.file.Files;
 import java.util.Collection;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** The grades as the commands see them that change or copy results. A mistake in the rules does not stop these. */
 final class ClassState {
     private final ResultFolder results;
     private final Consumer<String> notices;
+    private final Course course = Course.of(LabHome.path());
     private boolean hasValidRules = true;
 
     ClassState(ResultFolder results, Consumer<String> notices) {
@@ -22,22 +31,50 @@ final class ClassState {
 
     GradeTable table(Term term) {
         try {
-            return GradeTable.provisional(term, hasValidRules ? RulesOptions.stored(results) : GradingRules.NONE);
+            return GradeTable.provisional(
+                    term, hasValidRules ? RulesOptions.stored(results) : GradingRules.NONE, course);
         } catch (IllegalArgumentException e) {
-            GradeTable table = GradeTable.provisional(term, GradingRules.NONE);
+            GradeTable table = GradeTable.provisional(term, GradingRules.NONE, course);
             hasValidRules = false;
             notices.accept("this command does not use your rules: " + e.getMessage());
             return table;
         }
     }
 
-    /** Brings the working copies of {@code labs} up to date, and prints the grades that have changed. */
+    /** The table of the stored {@code term}. Remembers what the marks of {@code labs} belong to, before these change. */
+    GradeTable beforeChange(Term term, Collection<String> labs) {
+        GradeTable table = table(term);
+        for (LabRecord lab : term.labs().values()) {
+            if (labs.contains(lab.name()) && Files.exists(lab.store().huntFolder())) {
+                lab.marks().ifReadable(table.names()).ifPresent(marks -> remember(lab, marks, table));
+            }
+        }
+        return table;
+    }
+
+    private static void remember(LabRecord lab, Map<String, MarkSheets.Marks> marks, GradeTable table) {
+        MeetingKeys keys = new MeetingKeys(lab);
+        for (GradeTable.Row row : table.rows()) {
+            MarkSheets.Marks own = marks.get(row.name());
+            keys.remember(
+                    row.name(),
+                    own == null ? Map.of() : own.points(),
+                    row.choices().get(lab.name()));
+        }
+    }
+
+    void printOutdated(GradeTable table) {
+        OutdatedWork.notes(LabHome.path(), results, table).forEach(notices);
+    }
+
+    /** Brings the working copies of {@code labs} up to date, and prints what has changed and what is outdated. */
     GradeTable finish(Collection<String> labs, GradeChanges changes, Consumer<String> out) {
         return results.update(() -> {
             GradeTable table = table(results.read());
             labs.forEach(lab -> updateCopies(table, lab));
             changes.lines("changed grades", table).forEach(out);
             changes.markAsReported(table);
+            printOutdated(table);
             return table;
         });
     }

@@ -10,12 +10,9 @@ import io.multiraft.grader.classroom.table.GradebookRequest;
 import io.multiraft.grader.classroom.table.HtmlTable;
 import io.multiraft.grader.classroom.table.TextTable;
 import io.multiraft.grader.classroom.table.XlsxTable;
-import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
-import io.multiraft.grader.plan.GradedWork;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +59,7 @@ final class ClassTableCommand extends Subcommand {
     public Integer call() {
         GradeTable table = rules.table(options.results());
         List<String> notes = new ArrayList<>(table.notes());
-        notes.addAll(changedPoints(table));
+
         if (gradebook != null && gradebook.toString().toLowerCase(Locale.ROOT).endsWith(".xlsx")) {
             throw new IllegalArgumentException("--gradebook writes CSV; for " + gradebook + ", use --xlsx");
         } else if (gradebook != null) {
@@ -84,19 +81,6 @@ final class ClassTableCommand extends Subcommand {
             FileAccess.write(xlsx.toAbsolutePath(), XlsxTable.of(table));
         }
         return ExitCode.OK;
-    }
-
-    /** A note for each assignment whose maximum the course file has changed since its grading. */
-    private static List<String> changedPoints(GradeTable table) {
-        return Course.of(LabHome.path()).namesInFile().stream()
-                .filter(name -> table.labs().contains(name)
-                        && table.max(name) > 0
-                        && table.max(name)
-                                != GradedWork.of(LabHome.path(), name).maxPoints())
-                .map(
-                        name -> name + " was graded out of " + table.max(name)
-                                + " points, but the course file has changed since; to apply it, enter ./lab class grade with --change-settings")
-                .toList();
     }
 
     private GradebookRequest request(Term term) {

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.cli;
 
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.Intake;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
@@ -37,6 +38,10 @@ final class FeedbackArchive {
     private static final LocalDateTime TIME_OF_ENTRIES = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     private final LabRecord lab;
+
+    /** The name of the lab, or of its hunt. */
+    private final String subject;
+
     private final String pageName;
     private final Map<String, Student> students;
     private final boolean hasWorksheet;
@@ -46,9 +51,10 @@ final class FeedbackArchive {
     private final Set<String> notes = new TreeSet<>();
 
     /** Finds the names of the files, and rejects a lab of which nothing comes from these platforms. */
-    FeedbackArchive(LabRecord lab, List<Row> rows) {
+    FeedbackArchive(LabRecord lab, String subject, List<Row> rows) {
         this.lab = lab;
-        pageName = lab.name() + "-feedback.html";
+        this.subject = subject;
+        pageName = subject + "-feedback.html";
         students = lab.roster().map(Roster::byKey).orElse(Map.of());
         // with group folders, Moodle would take the number of a participant for that of a group
         hasWorksheet = lab.facts().attempts().stream().noneMatch(FeedbackArchive::isGroupFolder)
@@ -113,7 +119,7 @@ final class FeedbackArchive {
                                 "Canvas gives a page the name of the student's upload; where this is no zip file, the student has to rename it to .html");
                     }
                     return plain(label.who()) + "_" + user.orElse(label.account()) + "_" + label.sequence() + "_"
-                            + (isZip ? lab.name() + "-feedback.zip" : pageName);
+                            + (isZip ? subject + "-feedback.zip" : pageName);
                 });
     }
 
@@ -150,8 +156,10 @@ final class FeedbackArchive {
 
     private void share(Row row) {
         shared.add(row.name());
-        notes.add(
-                "the members of a group get each other's pages, so these show only the result of the tests; for personal pages, name a folder with --to");
+        String consequence =
+                Term.isHunt(subject) ? "the archive leaves out their marks" : "these show only the result of the tests";
+        notes.add("the members of a group get each other's pages, so " + consequence
+                + "; for personal pages, name a folder with --to");
     }
 
     /** Whether the platform may show the page for {@code row} to the other members of a group. */

@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.classroom.table.OutdatedWork;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.LabHome;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ final class RulesOptions {
 
     /** The grades of the class in {@code results}. */
     GradeTable table(ResultFolder results) {
-        return GradeTable.of(results.readGraded(), rules(results));
+        GradeTable table = GradeTable.of(results.readGraded(), rules(results), Course.of(LabHome.path()));
+        return table.withNotes(OutdatedWork.notes(LabHome.path(), results, table));
     }
 }

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The result of one submission in the format of Classroom 50, the successor of GitHub Classroom. The platform describes
- * the submission in environment variables. Without them, there is no valid result.
+ * the submission in environment variables. Without them, there is no valid result. All scores are whole numbers, and
+ * none may be above its maximum.
  *
  * @param tests results of the tests that the student may see
  */
@@ -72,7 +73,7 @@ record Classroom50Result(
                                 step.step() + " " + test.title(),
                                 test.status() == Status.PASSED,
                                 test.earned(),
-                                test.points(),
+                                test.points() + test.bonus(),
                                 StudentReport.describe(test))))
                 .toList();
         return Json.toIndentedText(new Classroom50Result(
@@ -89,8 +90,8 @@ record Classroom50Result(
                         variable(environment, "REVIEW_URL").orElse(commit),
                         time.matches() ? time.replaceFirst("$1:$2:$3") : now,
                         now,
-                        report.report().score(),
-                        report.report().max(),
+                        Math.min(report.report().score(), report.outOf()),
+                        report.outOf(),
                         tests))
                 + "\n";
     }

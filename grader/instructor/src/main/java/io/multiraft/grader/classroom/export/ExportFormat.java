@@ -2,8 +2,11 @@
 package io.multiraft.grader.classroom.export;
 
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.report.JUnitXml;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -41,12 +44,29 @@ public enum ExportFormat {
         return fileExtension;
     }
 
+    /** Whether the platform takes a score above the maximum. */
+    public boolean allowsExtraCredit() {
+        return this != CLASSROOM50 && this != PRAIRIELEARN;
+    }
+
     /** Converts a result. */
     public String convert(SubmissionResult result, Context context) {
-        StudentReport report = StudentReport.of(result, context.hiddenTests());
+        return convert(StudentReport.of(result, context.hiddenTests()), result.lab(), context);
+    }
+
+    /** Converts the complete {@code marks} of a student in a {@code hunt}. */
+    public String convert(String student, String hunt, MarkSheets.Marks marks, Context context) {
+        // the environment names the assignment with the code, whose result the marks must not replace
+        Map<String, String> environment = new HashMap<>(context.environment());
+        environment.computeIfPresent("ASSIGNMENT", (variable, name) -> Term.assignmentOf(name) + MarkSheets.SUFFIX);
+        return convert(
+                StudentReport.ofHunt(student, hunt, marks), hunt, new Context(Set.of(), environment, context.now()));
+    }
+
+    private String convert(StudentReport report, String assignment, Context context) {
         return switch (this) {
             case GRADESCOPE -> GradescopeResults.text(report);
-            case CLASSROOM50 -> Classroom50Result.text(report, result.lab(), context);
+            case CLASSROOM50 -> Classroom50Result.text(report, assignment, context);
             case PRAIRIELEARN -> PrairieLearnResults.text(report);
             case JUNIT -> JUnitXml.text(report.report());
             case CSV -> TestsCsv.text(report);

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.export;
 
 import com.google.common.html.HtmlEscapers;
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.LabGrade;
@@ -49,7 +50,7 @@ public final class FeedbackPage {
     }
 
     /**
-     * The page for {@code row}.
+     * The page for {@code row}. The page for one lab also has the marks of its hunt.
      *
      * @param diagrams returns the page that shows the first failure of a result, if there is one
      */
@@ -66,9 +67,12 @@ public final class FeedbackPage {
         if (onlyLab.isEmpty() && !row.totalText().isEmpty()) {
             page.add("p", Text.format("feedback.total", row.totalText()));
         }
-        onlyLab.map(Set::of)
-                .orElse(row.grades().keySet())
-                .forEach(lab -> page.addLab(lab, row.grades().get(lab)));
+        row.grades().forEach((name, grade) -> {
+            String wanted = onlyLab.orElse(name);
+            if (name.equals(wanted) || (Term.assignmentOf(name).equals(wanted) && !grade.isPending())) {
+                page.addLab(name, grade);
+            }
+        });
         return page.html.append("</html>\n").toString();
     }
 
@@ -86,11 +90,13 @@ public final class FeedbackPage {
     }
 
     private void addLab(String lab, LabGrade grade) {
-        add(
-                "h2",
-                grade.state() == LabGrade.State.FINAL
-                        ? Text.format("feedback.points-of-lab", lab, grade.text(), grade.max())
-                        : lab);
+        if (grade.state() != LabGrade.State.FINAL) {
+            add("h2", lab);
+        } else if (grade.isOnlyBonus()) {
+            add("h2", Text.format("feedback.bonus-of-lab", lab, grade.text(), grade.bonus()));
+        } else {
+            add("h2", Text.format("feedback.points-of-lab", lab, grade.text(), grade.max()));
+        }
         SubmissionResult result = grade.result();
         if (result != null) {
             add(

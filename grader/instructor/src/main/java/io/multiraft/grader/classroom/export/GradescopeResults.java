@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,7 +19,7 @@ import java.util.List;
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 record GradescopeResults(
-        long score,
+        BigDecimal score,
         String output,
         @JsonProperty("output_format") String outputFormat,
         @JsonProperty("test_output_format") String testOutputFormat,
@@ -33,7 +34,7 @@ record GradescopeResults(
      */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     record Test(
-            long score,
+            BigDecimal score,
             @JsonProperty("max_score") long maxScore,
             String status,
             String name,
@@ -47,22 +48,21 @@ record GradescopeResults(
         for (int i = 0; i < report.steps().size(); i++) {
             GradeReport.Step step = report.steps().get(i);
             for (int j = 0; j < step.tests().size(); j++) {
-                tests.add(
-                        test(step.step(), (i + 1) + "." + (j + 1), step.tests().get(j)));
+                tests.add(test(
+                        report,
+                        step.step(),
+                        (i + 1) + "." + (j + 1),
+                        step.tests().get(j)));
             }
         }
         return Json.toIndentedText(new GradescopeResults(
-                        report.report().score(),
-                        String.join("\n", report.report().notes()),
-                        "text",
-                        "text",
-                        tests))
+                        report.score(), String.join("\n", report.report().notes()), "text", "text", tests))
                 + "\n";
     }
 
-    private static Test test(String step, String number, GradeReport.Test test) {
+    private static Test test(StudentReport report, String step, String number, GradeReport.Test test) {
         return new Test(
-                test.earned(),
+                report.earned(test),
                 test.points(),
                 test.status() == Status.PASSED ? "passed" : "failed",
                 step + " " + test.title(),

@@ -10,14 +10,23 @@ import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The printable page that an assistant takes to a meeting. It fills the placeholders of {@code meeting.html}. */
-public final class MeetingPage {
-    private MeetingPage() {}
+public record MeetingPage(Text title, PlantedBug bug) {
+    /** A file with {@code pages}, in the reader's language. The handouts of the repository {@code home} state the rules. */
+    public static String document(String title, List<MeetingPage> pages, Path home) {
+        StringBuilder html = new StringBuilder(element("title", title));
+        for (MeetingPage page : pages) {
+            html.append("<section>\n").append(page.content(home)).append("</section>\n");
+        }
+        return FileAccess.resource(MeetingPage.class, "meeting.html")
+                .replace("{language}", Language.current().tag())
+                .replace("{content}", html);
+    }
 
-    /** The page for {@code bug}, in the reader's language. The handouts of the repository {@code home} state the rules. */
-    public static String of(Text title, PlantedBug bug, Path home) {
-        StringBuilder html = new StringBuilder(element("title", title.shown()) + element("h1", title.shown()));
+    private String content(Path home) {
+        StringBuilder html = new StringBuilder(element("h1", title.shown()));
         html.append(element(
                 "p",
                 Text.format(
@@ -39,9 +48,7 @@ public final class MeetingPage {
                 html.append(element("td", "☐ " + points + ": " + Text.format("hunt.rubric." + part + "." + points)));
             }
         }
-        return FileAccess.resource(MeetingPage.class, "meeting.html")
-                .replace("{language}", Language.current().tag())
-                .replace("{content}", html + "</table>");
+        return html + "</table>";
     }
 
     private static String element(String tag, String text) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.Text;
+import java.math.BigDecimal;
 import java.util.List;
 
 /**
@@ -27,7 +28,7 @@ record PrairieLearnResults(
     record Test(
             String name,
             String description,
-            long points,
+            BigDecimal points,
             @JsonProperty("max_points") long maxPoints,
             String message,
             String output) {}
@@ -41,25 +42,22 @@ record PrairieLearnResults(
                     + "\n";
         }
         List<Test> tests = report.steps().stream()
-                .flatMap(step -> step.tests().stream().map(test -> test(step.step(), test)))
+                .flatMap(step -> step.tests().stream().map(test -> test(report, step.step(), test)))
                 .toList();
         return Json.toIndentedText(new PrairieLearnResults(
                         true,
-                        Math.min(
-                                1,
-                                (double) grades.score()
-                                        / Math.max(1, grades.max() == 0 ? grades.bonus() : grades.max())),
-                        Text.english("feedback.points", grades.score(), grades.max()),
+                        Math.min(1, report.score().doubleValue() / Math.max(1, report.outOf())),
+                        Text.english("feedback.points", report.score().toPlainString(), grades.max()),
                         null,
                         tests))
                 + "\n";
     }
 
-    private static Test test(String step, GradeReport.Test test) {
+    private static Test test(StudentReport report, String step, GradeReport.Test test) {
         return new Test(
                 step + " " + test.name(),
                 test.title(),
-                test.earned(),
+                report.earned(test),
                 test.points(),
                 test.status().label(),
                 StudentReport.describe(test));

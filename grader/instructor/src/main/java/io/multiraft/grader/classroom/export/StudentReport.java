@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.export;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.roster.MarkSheets;
+import io.multiraft.grader.classroom.table.Numbers;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,8 +26,9 @@ import java.util.stream.Collectors;
  *
  * @param submission name of the submission
  * @param gradable false if the submission was not graded; the report then consists of one failed test with the reason
+ * @param marks the exact marks of a hunt, by the name of the test; {@code report} has them rounded
  */
-record StudentReport(String submission, boolean gradable, GradeReport report) {
+record StudentReport(String submission, boolean gradable, GradeReport report, Map<String, Double> marks) {
     private static final String HIDDEN_TESTS_NAME = "hiddenTests";
 
     /**
@@ -34,7 +39,7 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
     static StudentReport of(SubmissionResult result, Set<String> hiddenTests) {
         if (result.status() == Status.GRADED) {
             return new StudentReport(
-                    result.submission(), true, new Filter(hiddenTests).withoutSecrets(result.report()));
+                    result.submission(), true, new Filter(hiddenTests).withoutSecrets(result.report()), Map.of());
         }
         Text reason = result.status() == Status.ERROR ? Text.of("feedback.grader-failed") : result.translatableReason();
         GradeReport.Test test = test(
@@ -48,7 +53,55 @@ record StudentReport(String submission, boolean gradable, GradeReport report) {
                 new GradeReport.Step(result.lab(), 0, result.max(), GradeReport.Status.FAILED, List.of(test));
         GradeReport.Lab lab = new GradeReport.Lab(result.lab(), 0, result.max(), Map.of(), List.of(step));
         return new StudentReport(
-                result.submission(), false, new GradeReport(0, result.max(), 0, Map.of(), List.of(), List.of(lab)));
+                result.submission(),
+                false,
+                new GradeReport(0, result.max(), 0, Map.of(), List.of(), List.of(lab)),
+                Map.of());
+    }
+
+    /** The complete {@code marks} of a hunt. Each part of the rubric is a test, and so is the remark. */
+    static StudentReport ofHunt(String submission, String hunt, MarkSheets.Marks marks) {
+        List<GradeReport.Test> tests = new ArrayList<>();
+        double sum = 0;
+        for (String part : MarkSheets.PARTS) {
+            double mark = marks.points().get(part);
+            long rounded = Math.round(sum + mark) - Math.round(sum); // so that the sum is rounded only once
+            sum += mark;
+            boolean isFull = mark == MarkSheets.POINTS_PER_PART;
+            tests.add(test(
+                    part,
+                    Text.english("hunt.part." + part),
+                    rounded,
+                    MarkSheets.POINTS_PER_PART,
+                    isFull ? GradeReport.Status.PASSED : GradeReport.Status.FAILED,
+                    isFull ? null : Text.of("feedback.points", Numbers.exact(mark), MarkSheets.POINTS_PER_PART)));
+        }
+        if (!marks.remark().isEmpty()) {
+            String remark = "remark: " + marks.remark();
+            tests.add(test(remark, remark, 0, 0, GradeReport.Status.PASSED, null));
+        }
+        GradeReport.Status status = GradeReport.Status.worst(Lists.transform(tests, GradeReport.Test::status));
+        GradeReport report = new GradeReport(0, 0, 0, Map.of(), List.of(), List.of())
+                .with(hunt, GradeReport.Step.of("hunt", status, tests, List.of()));
+        return new StudentReport(submission, true, report, marks.points());
+    }
+
+    /** The exact points of {@code test}, for the formats that allow fractions. */
+    BigDecimal earned(GradeReport.Test test) {
+        return new BigDecimal(Numbers.exact(marks.getOrDefault(test.name(), (double) test.earned())));
+    }
+
+    /** The exact sum of all points. */
+    BigDecimal score() {
+        if (marks.isEmpty()) {
+            return BigDecimal.valueOf(report.score());
+        }
+        return new BigDecimal(Numbers.exact(marks.values().stream().reduce(0.0, Double::sum)));
+    }
+
+    /** The points that make 100%: the maximum, or the bonus if nothing is required. */
+    long outOf() {
+        return report.max() == 0 ? report.bonus() : report.max();
     }
 
     private static GradeReport.Test test(

@@ -16,20 +16,20 @@ final class TestsCsv {
     static String text(StudentReport report) {
         List<List<String>> lines = new ArrayList<>(List.of(HEADER));
         for (GradeReport.Step step : report.steps()) {
-            step.tests().forEach(test -> lines.add(cells(report.submission(), step.step(), test)));
+            step.tests().forEach(test -> lines.add(cells(report, step.step(), test)));
         }
         return Csv.file(lines);
     }
 
-    private static List<String> cells(String submission, String step, GradeReport.Test test) {
+    private static List<String> cells(StudentReport report, String step, GradeReport.Test test) {
         GradeReport.Failure failure = test.failure();
         return List.of(
-                submission,
+                report.submission(),
                 step,
                 test.name(),
                 test.title(),
                 Long.toString(test.points()),
-                Long.toString(test.earned()),
+                report.earned(test).toPlainString(),
                 test.status().label(),
                 failure == null || failure.property() == null
                         ? ""

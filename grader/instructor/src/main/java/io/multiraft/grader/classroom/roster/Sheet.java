@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -80,6 +81,11 @@ record Sheet(String name, List<Row> rows) {
      * @throws IllegalArgumentException if it cannot be read
      */
     static List<Sheet> in(Path file, Map<String, String> named) {
+        return in(file, named, name -> {});
+    }
+
+    /** The same; {@code hidden} receives the names of the hidden sheets, which are not read. */
+    static List<Sheet> in(Path file, Map<String, String> named, Consumer<String> hidden) {
         if (Files.isRegularFile(file)) {
             if (file.toFile().length() > MAX_BYTES) {
                 throw new IllegalArgumentException(
@@ -87,7 +93,7 @@ record Sheet(String name, List<Row> rows) {
             }
             byte[] start = Arrays.copyOf(FileAccess.readBytes(file), 8);
             if (ReadableWorkbook.isOOXMLZipHeader(start)) {
-                return ofWorkbook(file, named);
+                return ofWorkbook(file, named, hidden);
             } else if (ReadableWorkbook.isOLE2Header(start)) {
                 throw new IllegalArgumentException(file + " has the old format xls, or is protected by a password;"
                         + " save it as xlsx or CSV without a password");
@@ -163,7 +169,7 @@ record Sheet(String name, List<Row> rows) {
         return marked.matches() ? marked.replaceFirst("$1$2") : text;
     }
 
-    private static List<Sheet> ofWorkbook(Path file, Map<String, String> named) {
+    private static List<Sheet> ofWorkbook(Path file, Map<String, String> named, Consumer<String> hidden) {
         List<Sheet> sheets = new ArrayList<>();
         try (ReadableWorkbook workbook = new ReadableWorkbook(file.toFile(), new ReadingOptions(true, true))) {
             for (var sheet : workbook.getSheets().toList()) {
@@ -177,6 +183,8 @@ record Sheet(String name, List<Row> rows) {
                                         row.stream().map(Sheet::text).toList())));
                     }
                     sheets.add(new Sheet(sheet.getName(), rows).filled(MergedCells.in(file, sheet.getId()), named));
+                } else {
+                    hidden.accept(sheet.getName());
                 }
             }
         } catch (IOException | RuntimeException e) {

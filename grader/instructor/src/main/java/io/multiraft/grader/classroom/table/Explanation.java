@@ -51,7 +51,8 @@ public final class Explanation {
         lines.add("");
         lines.add(name + ": "
                 + switch (grade.state()) {
-                    case FINAL -> grade.text() + " of " + grade.max() + " points";
+                    case FINAL ->
+                        grade.text() + " of " + grade.outOf() + (grade.isOnlyBonus() ? " bonus points" : " points");
                     case NOT_GRADED_YET -> "not graded yet";
                     case EXCUSED -> "excused";
                 });
@@ -130,10 +131,7 @@ public final class Explanation {
                                 .filter(grade -> grade.getValue().state() == LabGrade.State.FINAL)
                                 .map(grade -> grade.getKey() + " "
                                         + Numbers.text(100 * grade.getValue().fractionOfMax())
-                                        + (grade.getValue().max() == 0
-                                                        && grade.getValue().points() > 0
-                                                ? "% as a bonus"
-                                                : "%")
+                                        + (grade.getValue().isOnlyBonus() ? "% as a bonus" : "%")
                                         + " with weight "
                                         + Numbers.exact(rules.weight(grade.getKey())))
                                 .collect(Collectors.joining(", ", "total: " + row.totalText() + "% (", ")")));

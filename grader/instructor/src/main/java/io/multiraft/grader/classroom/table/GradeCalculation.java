@@ -9,12 +9,16 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.Download;
+import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.publish.Quantity;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,10 +36,12 @@ import java.util.stream.Collectors;
 /** Applies the rules to the results of a class. Each entry of the rules changes a grade, or causes a note. */
 final class GradeCalculation {
     private final Term term;
+    private final Course course;
     private final boolean isStrict;
     private final GradingRules rules;
     private final Optional<Roster> roster;
     private final List<String> labs;
+    private final List<String> hunts;
     private final ClassMembers members;
     private final List<String> notes = new ArrayList<>();
     private final Map<String, Double> freeDays = new HashMap<>();
@@ -44,13 +50,28 @@ final class GradeCalculation {
     private final List<StepStatistics> steps = new ArrayList<>();
     private boolean isAnybodyLate;
 
-    GradeCalculation(Term term, GradingRules rules, boolean isStrict) {
+    GradeCalculation(Term term, GradingRules rules, Course course, boolean isStrict) {
+        this.course = course;
         this.term = term;
         this.rules = rules;
         this.isStrict = isStrict;
         this.roster = term.roster();
         this.labs = List.copyOf(term.labs().keySet());
         this.members = new ClassMembers(term, isStrict);
+        // a mistake in a sheet must not stop a grading
+        this.hunts = isStrict ? findHunts() : List.of();
+    }
+
+    /** A hunt exists as soon as it has a weight, or something is in its folder. */
+    private List<String> findHunts() {
+        List<String> found = new ArrayList<>();
+        for (String lab : labs) {
+            String hunt = lab + MarkSheets.SUFFIX;
+            if (rules.weight(hunt) > 0 || !term.lab(lab).marks().files().isEmpty()) {
+                found.add(hunt);
+            }
+        }
+        return found;
     }
 
     GradeTable table() {
@@ -61,9 +82,8 @@ final class GradeCalculation {
             freeDays.put(key, rules.late().freeDays());
         }
         labs.forEach(this::addLab);
-        if (isStrict) { // a mistake in a sheet must not stop a grading
-            term.hunts().forEach(this::addHunt);
-        }
+        holdBackRepeatedParts();
+        hunts.forEach(this::addHunt);
         if (!isAnybodyLate && !rules.late().equals(GradingRules.LateRule.NONE)) {
             notes.add("[late] has no effect, because no submission is late by [deadlines] or [days-late]");
         }
@@ -97,6 +117,15 @@ final class GradeCalculation {
                         .toList()));
         long max =
                 byRow.values().stream().mapToLong(SubmissionResult::max).max().orElse(0);
+        long bonus = byRow.values().stream()
+                .mapToLong(result -> term.lab(lab).store().scoringOf(result).bonus())
+                .max()
+                .orElse(0);
+        if (max == 0 && bonus > 0 && rules.weights().isEmpty()) {
+            notes.add(lab + " has only a bonus of " + Quantity.of(bonus, "point")
+                    + ", but without weights it adds as much to the total as a whole assignment; set weights in "
+                    + ResultFolder.RULES);
+        }
         Map<String, List<Correction>> corrections = corrections(lab);
         Map<String, Text> excuses = excuses(lab);
         for (String key : members.keys()) {
@@ -107,13 +136,37 @@ final class GradeCalculation {
             } else {
                 grade = afterLateness(grade, key, lab, lateness).corrected(corrections.getOrDefault(key, List.of()));
             }
-            grades.get(key).put(lab, grade);
+            grades.get(key).put(lab, grade.withBonus(bonus));
         }
         Sets.intersection(excuses.keySet(), corrections.keySet())
                 .forEach(key -> notes.add(
                         lab + ": the correction for " + key + " has no effect, because the student is excused"));
         isAnybodyLate |= lateness.finish();
         addNotes(lab, byRow.values());
+    }
+
+    private void holdBackRepeatedParts() {
+        RepeatedParts repeated = new RepeatedParts(term, course);
+        List<String> counting =
+                labs.stream().filter(lab -> rules.weight(lab) > 0).toList();
+        for (String lab : counting) {
+            for (Map<String, LabGrade> row : grades.values()) {
+                if (row.get(lab).result() != null) {
+                    repeated.add(lab, row.get(lab).result());
+                }
+            }
+        }
+        for (String lab : counting) {
+            for (Map<String, LabGrade> row : grades.values()) {
+                LabGrade grade = row.get(lab);
+                if (grade.result() != null) {
+                    repeated.objectionTo(lab, grade.result())
+                            .ifPresent(reason -> row.put(
+                                    lab, LabGrade.withoutResult(reason, grade.max(), LabGrade.State.NOT_GRADED_YET)));
+                }
+            }
+        }
+        notes.addAll(repeated.notes());
     }
 
     private void addHunt(String hunt) {
@@ -127,9 +180,13 @@ final class GradeCalculation {
                         .corrected(corrections.getOrDefault(key, List.of()))));
         List<String> open = List.copyOf(
                 Maps.filterValues(grades, row -> row.get(hunt).isPending()).keySet());
-        if (!open.isEmpty()) {
+        MarkSheets sheets = term.lab(lab).marks();
+        if (!open.isEmpty() && sheets.files().isEmpty()) {
+            notes.add(hunt + " has a weight, but no sheet with marks in " + sheets.folder()
+                    + "; to prepare the meetings, enter ./lab class hunt " + lab);
+        } else if (!open.isEmpty()) {
             notes.add(hunt + " has no marks yet for " + Lateness.some(open) + "; enter them in "
-                    + term.lab(lab).marks().first());
+                    + (Files.exists(sheets.first()) ? sheets.first() : "a sheet in " + sheets.folder()));
         }
         if (!rules.weights().containsKey(hunt)) {
             notes.add(
@@ -256,7 +313,9 @@ final class GradeCalculation {
             }
             sum += weight * grade.getValue().fractionOfMax();
             // an assignment that has only a bonus raises the total, and cannot lower it
-            weights += grade.getValue().max() == 0 && term.order().contains(grade.getKey()) ? 0 : weight;
+            boolean requiresNothing =
+                    grade.getValue().max() == 0 && term.order().contains(grade.getKey());
+            weights += requiresNothing ? 0 : weight;
         }
         if (weights == 0) {
             return byLab.keySet().stream().allMatch(lab -> rules.weight(lab) == 0) ? 0 : Double.NaN;
@@ -285,7 +344,7 @@ final class GradeCalculation {
         rules.excused().keySet().forEach(lab -> add.accept(lab, "[excused." + lab + "]"));
         rules.corrections().forEach(each -> add.accept(each.lab(), "the correction for " + each.submission()));
         labs.forEach(unused::remove);
-        term.hunts().forEach(unused::remove);
+        hunts.forEach(unused::remove);
         Predicate<String> isUnknown =
                 lab -> !term.order().isEmpty() && !term.order().contains(Term.assignmentOf(lab));
         unused.forEach((lab, entries) -> notes.add(lab

@@ -5,13 +5,16 @@ import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Names;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,17 +53,17 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
     }
 
     /**
-     * Computes the grades.
+     * Computes the grades. The {@code course} only decides which of two assignments keeps a step that both have.
      *
      * @throws IllegalArgumentException if the rules name an unknown student or team, or lack a weight
      */
-    public static GradeTable of(Term term, GradingRules rules) {
-        return new GradeCalculation(term, rules, true).table();
+    public static GradeTable of(Term term, GradingRules rules, Course course) {
+        return new GradeCalculation(term, rules, course, true).table();
     }
 
     /** The same with rules that do not fit the class yet: unknown names are skipped, and weights may be missing. */
-    public static GradeTable provisional(Term term, GradingRules rules) {
-        return new GradeCalculation(term, rules, false).table();
+    public static GradeTable provisional(Term term, GradingRules rules, Course course) {
+        return new GradeCalculation(term, rules, course, false).table();
     }
 
     /** Who is in the class today. */
@@ -76,6 +79,35 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
     /** All that has a grade: the {@link #labs}, and then their bug hunts. */
     public List<String> columns() {
         return rows.isEmpty() ? labs() : List.copyOf(rows.get(0).grades().keySet());
+    }
+
+    /** The names of the bug hunts, such as {@code lab1-hunt}. */
+    public List<String> hunts() {
+        return columns().stream().filter(Term::isHunt).toList();
+    }
+
+    /**
+     * Returns {@code name}.
+     *
+     * @throws IllegalArgumentException if it is none of the {@link #columns}
+     */
+    public String column(String name) {
+        if (!columns().contains(name)) {
+            throw new IllegalArgumentException(
+                    "there are no results for " + name + ", only for " + String.join(", ", columns()));
+        }
+        return name;
+    }
+
+    /** The names of the rows. */
+    public Set<String> names() {
+        return rows.stream().map(Row::name).collect(Collectors.toSet());
+    }
+
+    /** This table with {@code more} notes. */
+    public GradeTable withNotes(List<String> more) {
+        return new GradeTable(
+                term, rows, steps, Stream.concat(notes.stream(), more.stream()).toList());
     }
 
     /** What counts in {@code lab}, by the name of the submission. */

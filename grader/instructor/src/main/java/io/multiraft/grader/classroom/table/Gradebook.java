@@ -45,7 +45,7 @@ public final class Gradebook {
         this.table = table;
         this.request = request;
         this.notes = note -> notes.accept(UntrustedText.printable(note));
-        labs = new ArrayList<>(request.labs(table.term()));
+        labs = new ArrayList<>(request.labs(table));
         roster = request.roster(table.term(), labs);
         worksheet = roster.worksheet();
         if (worksheet.isEmpty() && MoodleWorksheet.hasEnglishTitles(roster.header())) {
@@ -54,7 +54,10 @@ public final class Gradebook {
         }
         isCanvas = roster.comesFromCanvas() || !roster.pointsPossible().isEmpty();
         rows = Maps.uniqueIndex(table.rows(), Row::name);
-        for (String hunt : table.term().hunts()) {
+        for (String hunt : table.hunts()) {
+            if (request.lab() == null && !labs.contains(hunt)) {
+                notes.accept("this gradebook holds one assignment; for the marks, write another with --lab " + hunt);
+            }
             // Canvas needs complete rows, and a meeting that is still to come must not hold back the other grades
             if (isCanvas
                     && labs.size() > 1
@@ -168,7 +171,10 @@ public final class Gradebook {
 
     /** Canvas would take a number in the row "Points Possible" as the new maximum of an existing assignment. */
     private Column filled(String lab, GradeColumn target) {
-        long ownMax = table.max(lab);
+        long ownMax = table.rows().stream()
+                .mapToLong(row -> row.grades().get(lab).outOf())
+                .max()
+                .orElse(0);
         double max = target.max() == 0 ? (double) ownMax : target.max();
         if (!target.title().equals(lab)
                 || max != ownMax
@@ -193,7 +199,9 @@ public final class Gradebook {
             throw new IllegalArgumentException("--out-of is above the worksheet's maximum of " + maxInMoodle
                     + "; change it in Moodle, and add --roster with a new worksheet");
         }
-        return new Column(target.title(), target.exists() ? "" : Numbers.exact(max), student -> {
+        // in Canvas, extra credit is an assignment with no possible points
+        String possible = table.max(lab) == 0 && target.max() == 0 ? "0" : Numbers.exact(max);
+        return new Column(target.title(), target.exists() ? "" : possible, student -> {
             LabGrade grade = rows.get(student.key()).grades().get(lab);
             if (excused.contains(student.key()) || grade.state() == LabGrade.State.EXCUSED) {
                 return excused(student, lab, grade);
@@ -222,6 +230,6 @@ public final class Gradebook {
                     + " points, because Moodle skips a grade above the maximum");
             return Numbers.exact(limitOfMoodle);
         }
-        return max == grade.max() ? grade.text() : Numbers.exact(scaled);
+        return max == grade.outOf() ? grade.text() : Numbers.exact(scaled);
     }
 }

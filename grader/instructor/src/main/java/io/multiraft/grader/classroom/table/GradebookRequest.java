@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * What an instructor wants to return: this lab, into this column, out of so many points. Each part may be null. It is
@@ -25,16 +24,17 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
     }
 
     /** The labs to return. A worksheet of Moodle, a column and a maximum each belong to one lab. */
-    List<String> labs(Term term) {
+    List<String> labs(GradeTable table) {
+        Term term = table.term();
         Roster newest = Optional.ofNullable(export)
                 .or(term::roster)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "a gradebook needs a roster; enter ./lab class grade again with --roster FILE"));
         List<String> all = List.copyOf(term.labs().keySet());
         if (lab != null) {
-            return List.of(term.hunts().contains(lab) ? lab : term.lab(lab).name());
+            return List.of(table.column(lab));
         } else if (!isExplicit() && newest.worksheet().isEmpty()) {
-            return Stream.concat(all.stream(), term.hunts().stream()).toList();
+            return table.columns();
         } else if (all.size() == 1) {
             return all;
         }
@@ -54,7 +54,7 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
 
     /** The list in whose form the grades are returned: that of the lab, unless only today's has a column for it. */
     Roster roster(Term term, List<String> labs) {
-        boolean isHunt = term.hunts().contains(labs.get(0));
+        boolean isHunt = Term.isHunt(labs.get(0));
         if (isHunt && export == null && term.roster().orElseThrow().worksheet().isPresent()) {
             throw new IllegalArgumentException("Moodle needs an assignment of its own for " + lab
                     + "; download its worksheet, and add --roster FILE");

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.MarkSheets.Marks;
-import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,35 +14,25 @@ import java.util.Set;
 final class HuntGrades {
     private static final long MAX = (long) MarkSheets.PARTS.size() * MarkSheets.POINTS_PER_PART;
 
-    private final Map<String, Marks> byRow = new HashMap<>();
+    private final Map<String, Marks> byRow;
+    private final List<String> notes;
 
-    /** Reads the marks of the rows {@code keys}, and adds a note for those of anybody else. */
+    /** Reads the marks of the rows {@code keys}, and adds a note for all else that was entered. */
     HuntGrades(MarkSheets sheets, Set<String> keys, List<String> notes) {
-        for (Marks marks :
-                Iterables.filter(sheets.read(), each -> !each.points().isEmpty())) {
-            marks.keyAmong(keys)
-                    .ifPresentOrElse(
-                            key -> byRow.merge(key, marks, HuntGrades::agreed),
-                            () -> notes.add(marks.place() + ": these marks do not count, because there is no student \""
-                                    + marks.student() + "\"" + Names.suggestion(marks.student(), keys.stream())));
-        }
-    }
-
-    private static Marks agreed(Marks first, Marks second) {
-        if (!first.points().equals(second.points())) {
-            throw new IllegalArgumentException(first.place() + " and " + second.place() + " have different marks for "
-                    + first.student() + "; keep one of them");
-        }
-        return first;
+        this.notes = notes;
+        byRow = sheets.byStudent(keys, notes::add);
     }
 
     /** Whoever is excused from the {@code assignment} and has no marks is also excused from its hunt. */
     LabGrade of(String key, LabGrade assignment, Optional<String> excuse) {
         Marks marks = byRow.get(key);
         if (excuse.isPresent()) {
+            if (marks != null) {
+                notes.add(marks.place() + ": these marks do not count, because the student is excused");
+            }
             return LabGrade.withoutResult(Text.of("feedback.excused", excuse.get()), MAX, LabGrade.State.EXCUSED);
         } else if (marks == null && assignment.state() == LabGrade.State.EXCUSED) {
-            return new LabGrade(null, 0, MAX, LabGrade.State.EXCUSED, assignment.remarkTexts());
+            return new LabGrade(null, 0, MAX, 0, LabGrade.State.EXCUSED, assignment.remarkTexts());
         } else if (marks == null || marks.points().size() < MarkSheets.PARTS.size()) {
             return LabGrade.withoutResult(
                     Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete"), MAX, LabGrade.State.NOT_GRADED_YET);
@@ -58,6 +45,6 @@ final class HuntGrades {
             remarks.add(Text.verbatim(marks.remark()));
         }
         return new LabGrade(
-                null, marks.points().values().stream().reduce(0.0, Double::sum), MAX, LabGrade.State.FINAL, remarks);
+                null, marks.points().values().stream().reduce(0.0, Double::sum), MAX, 0, LabGrade.State.FINAL, remarks);
     }
 }

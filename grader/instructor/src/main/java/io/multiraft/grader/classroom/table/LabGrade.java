@@ -21,11 +21,13 @@ import java.util.stream.Stream;
  *
  * @param result what the grader has found; null if there is no result
  * @param points the points that count, after the late penalty and manual corrections; never negative
- * @param max the points that can be earned; 0 if this is not known yet
+ * @param max the points that are required; 0 if nothing is required, or if nobody has a result yet
+ * @param bonus the points that can be earned above {@code max}
  * @param state whether {@code points} mean anything
  * @param remarkTexts notes for the grade table, for example about late days and manual corrections
  */
-public record LabGrade(SubmissionResult result, double points, long max, State state, List<Text> remarkTexts) {
+public record LabGrade(
+        SubmissionResult result, double points, long max, long bonus, State state, List<Text> remarkTexts) {
     /** Stands for an excused student in tables, and in Canvas. */
     static final String EXCUSED = "EX";
 
@@ -57,7 +59,7 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
 
     /** The grade of somebody without a result, for the given {@code reason}. */
     static LabGrade withoutResult(Text reason, long max, State state) {
-        return new LabGrade(null, 0, max, state, List.of(reason));
+        return new LabGrade(null, 0, max, 0, state, List.of(reason));
     }
 
     /** The points that the grader has given. */
@@ -94,6 +96,7 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
                 result,
                 result.score(),
                 result.max(),
+                result.report() == null ? 0 : result.report().bonus(),
                 result.status() == Status.ERROR ? State.NOT_GRADED_YET : State.FINAL,
                 remarks);
     }
@@ -155,7 +158,7 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
                     Text.verbatim((correction.points() < 0 ? "" : "+") + Numbers.text(correction.points()) + ": "
                             + correction.why()));
         }
-        return new LabGrade(result, Math.max(0, grade.points), max, state, grade.remarkTexts);
+        return new LabGrade(result, Math.max(0, grade.points), max, bonus, state, grade.remarkTexts);
     }
 
     /** This grade with other points and one more remark. */
@@ -164,15 +167,28 @@ public record LabGrade(SubmissionResult result, double points, long max, State s
                 result,
                 newPoints,
                 max,
+                bonus,
                 state,
                 Stream.concat(remarkTexts.stream(), Stream.of(remark)).toList());
     }
 
-    /** The points divided by the maximum, or by the bonus if nothing is required. The fraction can be above 1. */
+    /** This grade in an assignment with this bonus. Without a report, a grade cannot know it by itself. */
+    LabGrade withBonus(long possible) {
+        return new LabGrade(result, points, max, bonus > 0 ? bonus : possible, state, remarkTexts);
+    }
+
+    /** Whether nothing is required, so that all points are a bonus. */
+    public boolean isOnlyBonus() {
+        return max == 0 && bonus > 0;
+    }
+
+    /** The points that make 100%. */
+    public long outOf() {
+        return isOnlyBonus() ? bonus : max;
+    }
+
+    /** The points divided by {@link #outOf}. The fraction can be above 1. */
     double fractionOfMax() {
-        long whole = max == 0 && result != null && result.report() != null
-                ? result.report().bonus()
-                : max;
-        return whole == 0 ? 0 : points / whole;
+        return outOf() == 0 ? 0 : points / outOf();
     }
 }

@@ -14,7 +14,7 @@ public final class Numbers {
     }
 
     /** {@code number} with at most two decimals. */
-    static String exact(double number) {
+    public static String exact(double number) {
         return text(number, 2);
     }
 

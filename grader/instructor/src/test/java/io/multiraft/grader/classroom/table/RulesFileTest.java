@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.roster.RosterReader;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import java.io.ByteArrayInputStream;
@@ -58,7 +59,7 @@ class RulesFileTest {
 
     private GradeTable table(String rules, String encoding) throws IOException {
         Path file = Files.write(folder.resolve("class.toml"), rules.getBytes(Charset.forName(encoding)));
-        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file, List.of()));
+        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file, List.of()), Course.of(folder));
     }
 
     private GradeTable table(String rules) throws IOException {

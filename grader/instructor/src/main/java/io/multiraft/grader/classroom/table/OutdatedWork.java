@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.table;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.MeetingKeys;
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Scoring;
+import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.roster.MarkSheets;
+import io.multiraft.grader.classroom.roster.MarkSheets.Marks;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.course.Course;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.plan.GradedWork;
+import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.sim.UntrustedText;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Finds the results, prepared meetings and marks that were made from something that has changed since. */
+public final class OutdatedWork {
+    private final Path home;
+    private final Course course;
+    private final Supplier<TestCatalogue> catalogue;
+    private final ResultFolder results;
+    private final GradeTable table;
+    private final List<String> notes = new ArrayList<>();
+
+    private OutdatedWork(Path home, ResultFolder results, GradeTable table) {
+        this.home = home;
+        this.results = results;
+        this.table = table;
+        course = Course.of(home);
+        catalogue = Suppliers.memoize(() -> new TestCatalogue(home));
+    }
+
+    /** Says what is outdated in {@code results}, and what to enter. {@code home} is the root of this repository. */
+    public static List<String> notes(Path home, ResultFolder results, GradeTable table) {
+        OutdatedWork work = new OutdatedWork(home, results, table);
+        for (LabRecord lab : table.term().labs().values()) {
+            work.checkResults(lab);
+            work.checkMeetings(lab);
+        }
+        work.checkMarksWithoutResults();
+        return work.notes.stream().map(UntrustedText::printable).toList();
+    }
+
+    private void checkResults(LabRecord lab) {
+        List<String> order = table.term().order();
+        if (course.namesInFile().contains(lab.name()) || (order.isEmpty() && !course.hasFile())) {
+            compareScorings(lab);
+        } else if (course.hasFile() && (order.isEmpty() || order.contains(lab.name()))) {
+            // from the next grading on, the table knows this by itself
+            notes.add(lab.name() + " is no longer in the course file, but has results; if they should not count,"
+                    + " give it the weight 0 in " + results.rulesFile());
+        }
+    }
+
+    private void compareScorings(LabRecord lab) {
+        Set<Scoring> used = new LinkedHashSet<>();
+        for (Choice choice : table.choices(lab.name()).values()) {
+            choice.result().map(lab.store()::scoringOf).ifPresent(used::add);
+        }
+        used.remove(Scoring.UNKNOWN);
+        if (!course.hasFile() && used.stream().noneMatch(Scoring::hasDetails)) {
+            return; // an earlier release may have divided a lab differently, which makes no result wrong
+        }
+        GradedWork work = GradedWork.of(home, catalogue.get(), List.of(lab.name()));
+        Set<String> changes = new LinkedHashSet<>();
+        for (Scoring scoring : used) {
+            changes.addAll(scoring.changesTo(Scoring.of(work)));
+        }
+        long max = table.max(lab.name());
+        if (max > 0 && max != work.maxPoints()) {
+            changes.add(lab.name() + " was graded out of " + max + " points, and has " + work.maxPoints() + " now");
+        }
+        if (!changes.isEmpty()) {
+            notes.add("results of " + lab.name() + " are outdated, because the course has changed ("
+                    + String.join("; ", changes) + "); enter " + results.commandToGradeAgain(lab));
+        }
+    }
+
+    private void checkMeetings(LabRecord lab) {
+        MeetingKeys keys = new MeetingKeys(lab);
+        if (!Files.exists(keys.folder())) {
+            return;
+        }
+        Map<String, Marks> marks = lab.marks().ifReadable(table.names()).orElse(Map.of());
+        ListMultimap<MeetingKeys.Change, String> prepared = ArrayListMultimap.create();
+        ListMultimap<MeetingKeys.Change, String> marked = ArrayListMultimap.create();
+        for (Row row : table.rows()) {
+            String student = row.name();
+            Choice choice = row.choices().get(lab.name());
+            if (marks.containsKey(student)) {
+                keys.changeSinceMarks(student, marks.get(student).points(), choice)
+                        .ifPresent(change -> marked.put(change, student));
+            } else {
+                keys.changeSincePreparation(student, choice).ifPresent(change -> prepared.put(change, student));
+            }
+        }
+        String hunt = lab.name() + MarkSheets.SUFFIX;
+        String command = results.command("hunt " + lab.name());
+        for (MeetingKeys.Change change : MeetingKeys.Change.values()) {
+            if (prepared.containsKey(change)) {
+                notes.add(hunt + ": the prepared meetings of " + Lateness.some(prepared.get(change))
+                        + " are outdated, because " + change.description() + "; enter " + command);
+            }
+            if (marked.containsKey(change)) {
+                notes.add(hunt + ": the marks of " + Lateness.some(marked.get(change))
+                        + " still count, but may be outdated, because " + change.description()
+                        + "; to repeat a meeting, empty its cells, and enter " + command);
+            }
+        }
+    }
+
+    private void checkMarksWithoutResults() {
+        for (Path folder : FileAccess.list(results.root())) {
+            String name = folder.getFileName().toString();
+            MarkSheets sheets = new MarkSheets(Term.isHunt(name) ? folder : folder.resolve("hunt"));
+            if (!table.labs().contains(name) && !sheets.files().isEmpty()) {
+                notes.add("the files in " + sheets.folder()
+                        + " are not read; marks count only in the folder hunt of an assignment that has results");
+            }
+        }
+    }
+}
