@@ -3,19 +3,27 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.classroom.export.ExportFormat;
 import io.multiraft.grader.classroom.submission.DownloadArchive;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.hunt.HuntFolder;
+import io.multiraft.grader.hunt.PlantedBug;
+import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The results folders of releases give the same tables, except where a grade was wrong, and can be continued. */
@@ -99,5 +107,111 @@ class EarlierResultsTest {
         assertThat(Stream.of("lab1", "lab3", "all", "1P", "2P", "3P", "4P"))
                 .map(target -> PuzzleGrading.of(you.path(""), List.of(target)).maxPoints())
                 .containsExactly(0L, 1L, 1L, 12L, 10L, 4L, 9L);
+    }
+
+    private void openWithCourse() {
+        open("a337116f");
+        Stream.of(Layer.values()).forEach(layer -> you.write(layer.module() + "/pom.xml"));
+    }
+
+    @Test
+    void theBonusAndTheMarksOfA337116fGiveTheSameTables() {
+        openWithCourse();
+        Map<String, String> untouched = you.files("results");
+        you.run("merge results --results merged");
+
+        for (String results : List.of("results", "merged")) {
+            String table = you.run("table --csv now.csv --gradebook book.csv --results " + results);
+            assertThat(table.replace(you.path(results).toString(), "results").replace('\\', '/'))
+                    .isEqualTo(FileAccess.read(you.path("table.txt")));
+            assertThat(you.lines("now.csv")).isEqualTo(you.lines("table.csv"));
+            assertThat(you.lines("book.csv")).isEqualTo(you.lines("gradebook.csv"));
+            assertThat(you.run("explain 1001 --results " + results))
+                    .isEqualTo(FileAccess.read(you.path("explain.txt")));
+            you.run("export --format gradescope --to now --results " + results);
+            assertThat(you.files("now/config")).hasSize(3).isEqualTo(you.files("exports/config"));
+        }
+        assertThat(you.files("results")).isEqualTo(untouched);
+    }
+
+    @Test
+    void thePreparedMeetingsOfA337116fKeepTheirBugs() {
+        openWithCourse();
+        Map<String, String> copy = you.files("results/config/hunt/first/1002/lab3-configserver/src");
+        List<String> printed = Stream.of("1001-first", "1002-first", "1001-spare", "1002-spare")
+                .flatMap(key -> changedLines("keys/" + key + ".html").stream())
+                .toList();
+        FileAccess.deleteFolder(you.path("results/config/hunt/first/1002"));
+
+        assertThat(you.run("hunt config")).doesNotContain("no longer valid", "outdated");
+        assertThat(you.files("results/config/hunt/first/1002/lab3-configserver/src"))
+                .isNotEmpty()
+                .isEqualTo(copy);
+        assertThat(changedLines("keys.html")).hasSizeGreaterThanOrEqualTo(4).isEqualTo(printed);
+    }
+
+    private List<String> changedLines(String page) {
+        return you.lines("results/config/hunt/" + page).stream()
+                .filter(line -> line.contains("<mark>"))
+                .toList();
+    }
+
+    @Test
+    void aStudentsOpenHuntOfA337116fKeepsItsKey() {
+        openWithCourse();
+        HuntFolder hunt = new HuntFolder(you.path(".lab/hunts/3A-1"));
+        PlantedBug bug = JsonFiles.read(you.path(".lab/hunts/3A-1.json"), PlantedBug.class)
+                .orElseThrow();
+
+        assertThat(hunt.step().name()).isEqualTo("3A");
+        assertThat(hunt.isSolved()).isFalse();
+        assertThat(HuntFolder.codeIn(hunt.path()).get(bug.file()))
+                .asBase64Encoded()
+                .isEqualTo(bug.content());
+        assertThat(FileAccess.read(you.path("reveal.txt")))
+                .containsIgnoringWhitespaces(
+                        bug.method(),
+                        String.join("", bug.change()),
+                        bug.test().failure().shownMessage());
+        assertThat(bug.brokenRules()).isNotEmpty().allMatch(Rule::isExplained);
+    }
+
+    @Test
+    void aChangedCourseOutdatesTheResultsOfA337116f() {
+        openWithCourse();
+        you.course(FileAccess.read(you.path(Course.PATH)).replace("two-votes = 3", "two-votes = 4"));
+
+        assertThat(you.run("table")).contains("two-votes has 4 bonus points instead of 3 bonus points");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1002, '', other code counts now", "1003, ' --seed 5 --change-settings', the seed has changed"})
+    void aPrintedKeyOfA337116fIsNotReplacedSilently(String late, String options, String reason) {
+        openWithCourse();
+        List<String> printed = changedLines("keys/1002-first.html");
+        you.put("config", "late/" + late, 10, 0);
+
+        assertThat(you.run("grade config late" + options))
+                .contains("the prepared meetings of 1002 are outdated, because " + reason
+                        + "; enter ./lab class hunt config");
+        assertThat(you.run("hunt config"))
+                .contains("the first key of 1002 王小明 is no longer valid", "discard the printed keys");
+        assertThat(changedLines("replaced/1002-first-1/1002-first.html")).isEqualTo(printed);
+        assertThat(you.path("results/config/hunt/keys/1001-first.html")).exists();
+        assertThat(you.run("table")).doesNotContain("prepared meetings");
+    }
+
+    @Test
+    void theBonusOfA337116fStaysWithinTheLimitsOfClassroom50() {
+        openWithCourse();
+        SubmissionResult result =
+                you.table().rows().get(0).grades().get("config").result();
+        Map<String, String> environment = Map.of("CLASSROOM", "c", "SUBMISSION_TAG", "submit/a", "COMMIT_URL", "u");
+
+        assertThat(result.score()).isEqualTo(33);
+        assertThat(ExportFormat.CLASSROOM50
+                        .convert(result, new ExportFormat.Context(Set.of(), environment, Instant.EPOCH))
+                        .replaceAll("[\"\\s]", ""))
+                .contains("score:30,max-score:30,", "two-votes,passed:true,score:3,max-score:3,");
     }
 }
