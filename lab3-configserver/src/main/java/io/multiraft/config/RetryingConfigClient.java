@@ -9,6 +9,7 @@ import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
+import io.multiraft.service.ServerRotation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class RetryingConfigClient implements ConfigClient {
     private final ConfigClientOptions options;
     private final CallOptions callOptions;
     private final Queue<QueuedCommand> queue = new ArrayDeque<>();
+    private final ServerRotation rotation = new ServerRotation();
     private NodeContext context;
     private long clientId;
     private long lastSequence;
@@ -168,7 +170,7 @@ public final class RetryingConfigClient implements ConfigClient {
     }
 
     /**
-     * Retries on the leader that the reply names, or else on the next server. A leader hint is followed immediately.
+     * Retries on the leader that the reply names, or else on another server. A leader hint is followed immediately.
      * A second hint in a row is followed only after the backoff, because stale hints can form a cycle.
      */
     private void handleError(CurrentCommand command, ConfigReply reply) {
@@ -197,7 +199,7 @@ public final class RetryingConfigClient implements ConfigClient {
     }
 
     private Address nextServer() {
-        return servers.get((servers.indexOf(server) + 1) % servers.size());
+        return rotation.next(servers, server);
     }
 
     private void finish(CurrentCommand command, ConfigResult result) {

@@ -5,11 +5,13 @@ import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -44,6 +46,9 @@ public final class PeerRequests<K extends Comparable<K>> {
     /** By request: why its latest attempt failed. The requests are in the order in which they failed. */
     private final Map<K, String> failures = new LinkedHashMap<>();
 
+    /** By request: the servers at which it has failed, and which it skips until it has tried all others. */
+    private final Map<K, Set<Address>> failedServers = new HashMap<>();
+
     /**
      * An attempt to send a request to a server of another group.
      *
@@ -71,11 +76,27 @@ public final class PeerRequests<K extends Comparable<K>> {
         if (attempts.containsKey(key)) {
             return Optional.empty();
         }
-        int position = nextPositions.getOrDefault(gid, 0);
+        int position = choosePosition(key, gid, members);
         Address server = members.get(position % members.size());
         Attempt attempt = new Attempt(gid, position, server, nowMicros, false);
         attempts.put(key, attempt);
         return Optional.of(attempt);
+    }
+
+    /**
+     * All requests to a group advance its position. So the position alone could be at a dead server whenever one
+     * particular request is retried, and that request would never reach the others.
+     */
+    private int choosePosition(K key, long gid, List<Address> members) {
+        Set<Address> skipped = failedServers.computeIfAbsent(key, request -> new HashSet<>());
+        if (skipped.containsAll(members)) {
+            skipped.clear();
+        }
+        int position = nextPositions.getOrDefault(gid, 0);
+        while (skipped.contains(members.get(position % members.size()))) {
+            position++;
+        }
+        return position;
     }
 
     /** Whether the maximum number of concurrent requests to the group has been reached. */
@@ -107,6 +128,8 @@ public final class PeerRequests<K extends Comparable<K>> {
     public void complete(K key, Attempt attempt) {
         if (attempts.remove(key, attempt)) {
             failures.remove(key);
+            failedServers.remove(key);
+            failedServers.values().forEach(servers -> servers.remove(attempt.server())); // it works again
         }
     }
 
@@ -121,6 +144,7 @@ public final class PeerRequests<K extends Comparable<K>> {
     private void recordFailure(K key, String reason) {
         failures.remove(key); // so that put moves the key to the end of the map
         failures.put(key, reason);
+        failedServers.get(key).add(attempts.get(key).server());
     }
 
     /** Selects the next member. If several requests to the same member fail, the selection advances only once. */
@@ -148,6 +172,7 @@ public final class PeerRequests<K extends Comparable<K>> {
     public void cancelAll() {
         attempts.clear();
         failures.clear();
+        failedServers.clear();
     }
 
     /** Why the latest finished attempt failed; empty if it did not fail. */

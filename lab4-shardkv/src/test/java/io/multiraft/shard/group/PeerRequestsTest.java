@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.node.Address;
 import io.multiraft.shard.group.PeerRequests.Attempt;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,27 @@ class PeerRequestsTest {
         assertThat(requests.isCurrent(7, attempt)).isFalse();
         assertThat(requests.lastFailure(7)).isEqualTo("a of group 1 took too long");
         assertThat(startAttempt(7, 10_000).orElseThrow().server()).isEqualTo(new Address("b"));
+    }
+
+    @Test
+    void aRequestReachesALiveServerWhileAnotherRequestKeepsFailing() {
+        List<Address> members = List.of(new Address("dead"), new Address("b"), new Address("c"));
+        for (int firstPoll = 0; firstPoll < 30; firstPoll++) {
+            PeerRequests<String> both = new PeerRequests<>(Duration.ofMillis(10));
+            List<Address> asked = new ArrayList<>();
+            for (int poll = 0; asked.size() < members.size(); poll++) {
+                long nowMicros = poll * 1_000L;
+                both.expireAttempts(nowMicros);
+                Optional<Attempt> early = both.startAttempt("early", 1, members, nowMicros);
+                if (early.isPresent() && !early.get().server().equals(members.get(0))) {
+                    both.fail("early", early.get(), "NOT_YET");
+                }
+                if (poll >= firstPoll) {
+                    both.startAttempt("ready", 1, members, nowMicros).ifPresent(attempt -> asked.add(attempt.server()));
+                }
+            }
+            assertThat(asked).as("first sent at poll %d", firstPoll).hasSameElementsAs(members);
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
+import io.multiraft.service.ServerRotation;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -41,6 +42,8 @@ final class Client implements KvClient {
 
     /** The position of the presumed leader in {@link #servers}. The next attempt goes to this server. */
     private int leaderIndex;
+
+    private final ServerRotation rotation = new ServerRotation();
 
     /** A command that is queued or in progress. */
     private static final class PendingCommand {
@@ -219,8 +222,9 @@ final class Client implements KvClient {
         return Duration.of(context.nowMicros() - attempt.sentAtMicros(), ChronoUnit.MICROS);
     }
 
+    /** The position of the server to try after {@code server} has failed. All get a turn, wherever hints lead. */
     private int nextServer(int server) {
-        return (server + 1) % servers.size();
+        return servers.indexOf(rotation.next(servers, servers.get(server)));
     }
 
     /** The position of the server with this address; -1 if the address is unknown. */

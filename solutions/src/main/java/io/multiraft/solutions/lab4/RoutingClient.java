@@ -15,6 +15,7 @@ import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
+import io.multiraft.service.ServerRotation;
 import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
@@ -56,6 +57,8 @@ final class RoutingClient implements KvClient {
     /** By gid: the presumed leader of each group, which receives the next request. */
     private final Map<Long, Address> leaders = new HashMap<>();
 
+    private final ServerRotation rotation = new ServerRotation();
+
     /** A command that is queued or in progress. */
     private static final class PendingCommand {
         private final KvCommand command;
@@ -72,10 +75,10 @@ final class RoutingClient implements KvClient {
     }
 
     /** The receiver of a request: a server of the group that owns the bucket. */
-    private record Route(long gid, List<Address> members, Address server, long configVersion) {
-        /** The member after {@code server}, in cyclic order. */
+    private record Route(long gid, List<Address> members, Address server, long configVersion, ServerRotation rotation) {
+        /** Chooses the member to try after {@code server} has failed. All get a turn, wherever hints lead. */
         Address nextMember() {
-            return members.get((members.indexOf(server) + 1) % members.size());
+            return rotation.next(members, server);
         }
     }
 
@@ -139,7 +142,7 @@ final class RoutingClient implements KvClient {
         }
         Address server =
                 Optional.ofNullable(leaders.get(gid)).filter(members::contains).orElse(members.get(0));
-        return Optional.of(new Route(gid, members, server, config.get().version()));
+        return Optional.of(new Route(gid, members, server, config.get().version(), rotation));
     }
 
     /** Queries the latest configuration, unless a query is in progress. */

@@ -79,6 +79,12 @@ class PatchTest {
     }
 
     @Test
+    void aPatchOfTheEarlierClientsStillCompiles() throws Exception {
+        Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/clients-1.3.0.patch");
+        assertThat(reference.compile(PatchFile.read(file, PatchFile.Kind.MUTANT), "lab4", folder)).hasSize(2);
+    }
+
+    @Test
     void anIncompleteHeaderIsRejected() throws IOException {
         assertRejected(majorityDiff(), "has no header line \"bug:\"");
         assertRejected("bug: x\n" + majorityDiff(), "has no header line \"expected:\"");
