@@ -76,7 +76,7 @@ public final class EarlierApi {
     private static EarlierApi secondRelease() {
         EarlierApi api = new EarlierApi("15bfc1c8");
         api.newConstants.add(new Member(Type.getInternalName(BucketStatus.class), "GARBAGE"));
-        api.symptoms.add("cover"); // "the switch expression does not cover all possible input values"
+        api.symptoms.add("exhaustive"); // the key of the error for such a switch is compiler.err.not.exhaustive
         return api;
     }
 

@@ -100,7 +100,7 @@ public final class SourceTranslation extends TreePathScanner<Void, Void> {
         String name = tree.getName().toString();
         if (isUnknown(name)) {
             renamedType(name)
-                    .or(() -> parent() instanceof CaseTree ? renamedConstant(name) : Optional.empty())
+                    .or(() -> isCaseLabel() ? renamedConstant(name) : Optional.empty())
                     .or(() -> renamedMember(typesInScope(), name))
                     .ifPresent(today -> addEdit(endOf(tree), name, today));
         }
@@ -162,6 +162,17 @@ public final class SourceTranslation extends TreePathScanner<Void, Void> {
 
     private String erasureOf(ExecutableElement method) {
         return task.getTypes().erasure(method.asType()).toString();
+    }
+
+    /** Since JDK 21, a tree for the label lies between a constant and its case. Java 17 has no name for its type. */
+    private boolean isCaseLabel() {
+        Tree name = getCurrentPath().getLeaf();
+        for (Tree ancestor : getCurrentPath()) {
+            if (ancestor instanceof CaseTree enclosing) {
+                return enclosing.getExpressions().contains(name);
+            }
+        }
+        return false;
     }
 
     private boolean isUnknown(String name) {

@@ -6,6 +6,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import com.sun.source.util.JavacTask;
 import io.multiraft.grader.compat.EarlierApi;
 import io.multiraft.grader.compat.SourceTranslation;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SizeLimit;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
@@ -36,13 +39,31 @@ final class Javac {
      */
     private static final long MAX_CLASS_BYTES = 16 << 20;
 
+    /** The error for a member points at the dot before its name. */
+    private static final Pattern NAME = Pattern.compile("\\.?\\s*+\\w++");
+
     private record Attempt(boolean compiled, List<Diagnostic<? extends JavaFileObject>> diagnostics, String output) {
         long errorsExplainedBy(EarlierApi api) {
             return diagnostics.stream()
                     .filter(diagnostic -> diagnostic.getKind() == Diagnostic.Kind.ERROR)
-                    .filter(error -> api.mayExplain(error.getMessage(Locale.ROOT)))
+                    .filter(error -> api.mayExplain(wordsOf(error)))
                     .count();
         }
+    }
+
+    /**
+     * The key of an error, its message, and the name at which it points. Messages differ between compilers, and some do
+     * not repeat the name.
+     */
+    private static String wordsOf(Diagnostic<? extends JavaFileObject> error) {
+        String words = error.getCode() + " " + error.getMessage(Locale.ROOT);
+        if (error.getSource() == null || error.getPosition() == Diagnostic.NOPOS) {
+            return words;
+        }
+        CharSequence source = FileAccess.unchecked(() -> error.getSource().getCharContent(true));
+        int position = (int) Math.min(error.getPosition(), source.length());
+        Matcher name = NAME.matcher(source).region(position, source.length());
+        return name.lookingAt() ? words + " " + name.group() : words;
     }
 
     private final SourceTree tree;

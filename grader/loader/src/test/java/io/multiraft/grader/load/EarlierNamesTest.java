@@ -200,4 +200,19 @@ class EarlierNamesTest {
                     .get();
         }
     }
+
+    @Test
+    void anOldNameThatOccursOnlyAsACaseLabelCompiles() throws Exception {
+        assertThat(evaluate("""
+                        import io.multiraft.shard.record.GroupCommand;
+                        public class Example implements java.util.function.Supplier<Object> {
+                            public Object get() {
+                                switch (GroupCommand.CommandCase.NO_OP) {
+                                    case NOTHING: return "nothing";
+                                    default: return "other";
+                                }
+                            }
+                        }
+                        """)).isEqualTo("nothing");
+    }
 }
