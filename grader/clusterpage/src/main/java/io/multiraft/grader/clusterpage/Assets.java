@@ -43,6 +43,7 @@ record Assets(String index, String words, List<String> own) {
                     "explore-controls.js",
                     "explore-envelopes.js",
                     "explore-history.js",
+                    "explore-input.js",
                     "explore-links.js",
                     "explore-picture.js",
                     "redraw.js",

@@ -7,7 +7,7 @@ import { html, say } from './shared.js';
 /**
  * @typedef {import('./explore-run.js').View} View
  * @typedef {import('./explore-cards.js').SimNode} SimNode
- * @typedef {{label: string, line: string, key?: string, action?: string}} Choice
+ * @typedef {{label: string, line: string, key?: string, action?: string, identity?: string}} Choice
  * @typedef {{view: View, offers: (control: string) => boolean, shows: (node: SimNode) => boolean, selected: string[]}} Scene
  */
 
@@ -71,8 +71,8 @@ export function disabledIf(isDisabled) {
  * @param {Choice} choice
  * @param {Record<string, string>} [attributes]
  */
-export function lineButton({ label, line, key, action = 'add' }, attributes = {}) {
-  return withKey(key, actionButton(label, { action, line }, { 'data-line': line, title: line, ...attributes }));
+export function lineButton({ label, line, key, action = 'add', identity = '' }, attributes = {}) {
+  return withKey(key, actionButton(label, { action, line, identity }, { 'data-line': line, title: line, ...attributes }));
 }
 
 /**

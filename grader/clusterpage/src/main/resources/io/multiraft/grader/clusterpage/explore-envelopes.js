@@ -2,6 +2,7 @@
 // Draws each message in flight as an envelope, finds a free place for it near its link, and moves it.
 
 import { disabledIf, lineButton, menuButton } from './explore-controls.js';
+import { identityOf } from './explore-input.js';
 import { edgeOf } from './explore-links.js';
 import { html, say, svg } from './shared.js';
 
@@ -46,14 +47,15 @@ export function looksAlike(one, other) {
  */
 export function envelope(message, offers) {
   const { from, to, label, text, selector, held, ineffective } = message;
+  const identity = identityOf(message);
   const isBucket = label.topic === 'chunk';
   const remarks = [`${from}→${to}`, !isBucket && label.detail, held && say('held'), ineffective && say('ineffective')].filter(Boolean).join(' · ');
-  const button = lineButton({ label: '', line: `deliver ${selector}` }, { title: `${label.title}\n${remarks}\n${text}`, ...disabledIf(!offers('deliver')) });
+  const button = lineButton({ label: '', line: `deliver ${selector}`, identity }, { title: `${label.title}\n${remarks}\n${text}`, ...disabledIf(!offers('deliver')) });
   button.append(icon(isBucket), html('b', {}, label.title), isBucket ? html('small', { class: 'load' }, label.detail) : '', html('small', {}, remarks));
   const others = Object.entries(KEYS)
     .filter(([verb]) => offers(verb) && !(held && verb === 'hold'))
-    .map(([verb, key]) => ({ label: say(verb), line: `${verb} ${selector}`, key }));
-  return html('div', { class: `envelope ${looksOf(message)}`, 'data-selector': selector }, button, menuButton(others));
+    .map(([verb, key]) => ({ label: say(verb), line: `${verb} ${selector}`, key, identity }));
+  return html('div', { class: `envelope ${looksOf(message)}`, 'data-selector': selector, 'data-identity': identity }, button, menuButton(others));
 }
 
 /**

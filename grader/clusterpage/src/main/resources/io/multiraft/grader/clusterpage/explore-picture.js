@@ -4,6 +4,7 @@
 import { card } from './explore-cards.js';
 import { menuButton } from './explore-controls.js';
 import { FLIGHT_MILLIS, at, envelope, freePlace, icon, looksAlike, looksOf, move } from './explore-envelopes.js';
+import { identityOf } from './explore-input.js';
 import { edgeOf, handovers, links, route } from './explore-links.js';
 import { part, redraw } from './redraw.js';
 import { html, say, svg } from './shared.js';
@@ -136,7 +137,11 @@ export class Picture {
       if (!before.has(key)) move(element, [{ ...at(edgeOf(from, place)), scale: 0.3, opacity: 0 }, {}]);
       return false;
     });
-    const choices = unplaced.map(({ from, to, label, selector }) => ({ label: `${from}→${to} ${label.title}`, line: `deliver ${selector}` }));
+    const choices = unplaced.map((message) => ({
+      label: `${message.from}→${message.to} ${message.label.title}`,
+      line: `deliver ${message.selector}`,
+      identity: identityOf(message),
+    }));
     this.mail.append(menuButton(choices, say('more-messages', { count: unplaced.length + moreMessages })) ?? '');
   }
 

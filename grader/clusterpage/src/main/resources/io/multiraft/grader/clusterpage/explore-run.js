@@ -79,8 +79,8 @@ function testBanner({ fork, position: { origin, steps } }) {
     fork.failure ? 'failed' : '',
     [html('p', {}, say(fork.failure ? 'test-fails' : 'test-passes', { test: fork.title })), html('b', {}, fork.failure), html('p', {}, steps.length ? say('left-test') : step)],
     [
-      withKey(',', actionButton(say('step-back'), { action: 'fork', event: origin?.previousEvent ?? 0 }, disabledIf(!fork.event || steps.length > 0))),
-      withKey('.', actionButton(say('step-forward'), { action: 'fork', event: next?.event ?? 0 }, { class: 'main', ...disabledIf(!next) })),
+      withKey(',', actionButton(say('step-back'), { action: 'fork', by: -1 }, disabledIf(!fork.event || steps.length > 0))),
+      withKey('.', actionButton(say('step-forward'), { action: 'fork', by: 1 }, { class: 'main', ...disabledIf(!next) })),
     ],
   );
 }

@@ -4,12 +4,16 @@
 import { request } from './api.js';
 import { drawTools, openMenu } from './explore-controls.js';
 import { drawHistory } from './explore-history.js';
+import { endOfClick, findMessage, resolveAction } from './explore-input.js';
 import { Picture } from './explore-picture.js';
 import { drawFields, drawHeader, drawTexts } from './explore-run.js';
 import { part, redraw } from './redraw.js';
 import { html, say } from './shared.js';
 
-/** @typedef {import('./api.js').Action} Action */
+/**
+ * @typedef {import('./api.js').Action} Action
+ * @typedef {{ok: boolean, message: string}} Reply
+ */
 
 /** @type {import('./explore-run.js').View | undefined} */
 let view;
@@ -23,6 +27,8 @@ const input = /** @type {HTMLInputElement} */ (part('line'));
 /** Requests are sent one after the other, because each depends on the view before it. */
 let lastRequest = Promise.resolve();
 let waitingRequests = 0;
+/** @type {string[]} the notices about typed lines that were refused while the user was already typing the next */
+let refusedLines = [];
 
 function envelopes() {
   return /** @type {HTMLElement[]} */ ([...part('picture').querySelectorAll('.envelope > :first-child')]);
@@ -36,6 +42,7 @@ function draw() {
   const shows = (/** @type {{name: string}} */ { name }) => name !== 'admin' || hasAdmin;
   const scene = { view, selected, shows, offers: (/** @type {string} */ control) => !position.end && !task?.correct && (needed?.includes(control) ?? true) };
   const focused = envelopes().findIndex((each) => each.parentElement?.contains(document.activeElement));
+  const { identity = '', selector = '' } = envelopes()[focused]?.parentElement?.dataset ?? {};
   document.body.className = task?.correct ? 'both' : task?.lesson ? 'is-solved' : '';
   part('fields').hidden = !settings.fields;
   drawHeader(view, settings);
@@ -46,20 +53,40 @@ function draw() {
   picture.draw(position, task?.correct ?? (task?.lesson ? undefined : before), scene);
   if (task?.correct) correctPicture.draw(task.correct, position, scene);
   else drawHistory(view, (count) => send({ action: 'go-to', count }));
-  if (focused >= 0) (envelopes()[focused] ?? envelopes().at(-1))?.focus();
+  if (focused >= 0) {
+    const message = findMessage(position, identity, selector);
+    const same = envelopes().find((each) => each.parentElement?.dataset.selector === message?.selector);
+    (same ?? envelopes()[focused] ?? envelopes().at(-1))?.focus();
+  }
 }
 
 /**
- * @param {Action | undefined} action none to fetch the view again
- * @param {() => void} [onSuccess]
+ * @param {string} message
+ * @param {boolean} isOk
  */
-async function exchange(action, onSuccess) {
+function showNotice(message, isOk) {
+  const lines = [...refusedLines, ...message.split('\n')].filter(Boolean);
+  redraw('notice', ...lines.map((text) => html('span', {}, text)));
+  part('notice').className = isOk && !refusedLines.length ? 'ok' : '';
+}
+
+/**
+ * @param {Action | undefined} requested none to fetch the view again
+ * @param {(reply: Reply) => void} [onReply] is called before the reply is shown
+ */
+async function exchange(requested, onReply) {
+  const action = requested && view ? resolveAction(requested, view.position) : requested;
+  if (requested && !action) {
+    showNotice(say('message-gone'), false);
+    return;
+  }
   const after = view?.position.steps.length ?? 0;
   const line = String(action?.line ?? '');
   const body = JSON.stringify({ after, count: after + Number(action?.by ?? 0), ...action });
   const [reply] = await Promise.all([action ? request('/api/action', { method: 'POST', body }) : request('/api/view', {}), picture.depart(line)]);
-  redraw('notice', ...String(reply.message).split('\n').filter(Boolean).map((text) => html('span', {}, text)));
-  part('notice').className = reply.ok ? 'ok' : '';
+  await endOfClick();
+  onReply?.(reply);
+  showNotice(String(reply.message), reply.ok);
   if (!action && view && JSON.stringify(reply.view) === JSON.stringify(view)) return; // a click may be under way
   if (reply.view) {
     const isOtherPuzzle = reply.view.task?.name !== view?.task?.name;
@@ -67,7 +94,6 @@ async function exchange(action, onSuccess) {
     if (isOtherPuzzle || line.startsWith('partition')) selected = [];
     if (action) before = isOtherPuzzle || action.action === 'compare' || reply.view.position.events < (view?.position.events ?? 0) ? undefined : view?.position;
     view = reply.view;
-    onSuccess?.();
   }
   draw();
   if (line && reply.view) picture.replay(reply.view.position);
@@ -75,13 +101,14 @@ async function exchange(action, onSuccess) {
 
 /**
  * @param {Action} [action]
- * @param {() => void} [onSuccess]
+ * @param {(reply: Reply) => void} [onReply]
  */
-function send(action, onSuccess) {
+function send(action, onReply) {
+  if (action && !waitingRequests) refusedLines = [];
   waitingRequests++;
   document.body.ariaBusy = 'true';
   lastRequest = lastRequest
-    .then(() => exchange(action, onSuccess))
+    .then(() => exchange(action, onReply))
     .catch(reportError)
     .finally(() => {
       document.body.ariaBusy = String(--waitingRequests > 0);
@@ -100,7 +127,7 @@ const OWN_ACTIONS = {
 document.addEventListener('click', ({ target }) => {
   const button = target instanceof Element ? target.closest('button') : null;
   if (button?.dataset.menu) openMenu(button);
-  // a second click on an envelope that is leaving would deliver the next message of its link
+  // a second click on an envelope that is leaving would deliver a duplicate of its message
   if (!button?.dataset.request || button.matches('.leaving > *')) return;
   button.closest('.envelope')?.classList.add('leaving');
   part('menu').togglePopover(false);
@@ -112,13 +139,27 @@ document.addEventListener('click', ({ target }) => {
 
 document.addEventListener('submit', (event) => {
   event.preventDefault();
-  send({ action: 'add', line: input.value }, () => (input.value = ''));
+  const line = input.value;
+  input.value = '';
+  if (!line.trim()) return;
+  send({ action: 'add', line }, ({ ok }) => {
+    if (ok) return;
+    if (input.value || waitingRequests > 1) refusedLines.push(say('line-refused', { line }));
+    else input.value = line;
+  });
 });
 
 document.addEventListener('change', ({ target }) => {
   const field = /** @type {HTMLInputElement} */ (target);
-  if (field.id === 'puzzle') send({ action: 'open', puzzle: field.value });
-  else if (field.id === 'fork') send({ action: 'fork', event: Number(field.value) }, () => field.remove());
+  const { id, value } = field;
+  if (id === 'puzzle') {
+    send({ action: 'open', puzzle: value });
+  } else if (id === 'fork') {
+    // the field is drawn again with the event that was reached, unless the user has typed on
+    send({ action: 'fork', event: Number(value) }, ({ ok }) => {
+      if (ok && field.value === value) field.remove();
+    });
+  }
 });
 
 /**
@@ -141,7 +182,7 @@ document.addEventListener('keydown', (event) => {
   const choices = JSON.parse(target.closest('.envelope')?.querySelector('.more')?.getAttribute('data-menu') ?? '[]');
   const choice = choices.find(({ key }) => key === event.key);
   const button = [...document.querySelectorAll('button')].find((each) => each.getAttribute('aria-keyshortcuts') === event.key && each.offsetWidth);
-  if (choice) send({ action: 'add', line: choice.line });
+  if (choice) send({ action: 'add', line: choice.line, identity: choice.identity ?? '' });
   else if (button) button.click();
   else if (isArrow) focusNext(['ArrowRight', 'ArrowDown'].includes(event.key) ? 1 : -1);
   else if (event.key === '/') input.focus();

@@ -175,4 +175,56 @@ class ExplorePageTest {
         assertThat(textOf("[data-node=g1-1] .serving .fact.changed")).isEqualTo("k = \"<i>你好\"|session c1 #1");
         assertThat(browser.evaluate("movements").asInt()).isPositive();
     }
+
+    /** All statements of a script run before the page gets any reply, as for a user who is quicker than the server. */
+    private static void atOnce(String script) throws IOException, InterruptedException {
+        browser.evaluate("""
+                window.button = (line) => document.querySelector(`[data-line='${line}']`);
+                window.type = (text) => { document.getElementById('line').value += text; };
+                window.enter = (text) => { type(text); document.forms.typed.requestSubmit(); };
+                window.drop = (line) => button(line).dispatchEvent(new KeyboardEvent('keydown', {key: 'x', bubbles: true}));
+                """ + script + ";" + IDLE);
+    }
+
+    private static String typedText() throws IOException, InterruptedException {
+        return browser.evaluate("document.getElementById('line').value").asText();
+    }
+
+    @Test
+    void textThatIsTypedDuringAnActionIsKept() throws IOException, InterruptedException {
+        open("system raft", /* reducesMotion= */ true);
+
+        atOnce("enter('timeout n1'); type('timeout')");
+        assertThat(typedText()).isEqualTo("timeout");
+
+        atOnce("enter(' n9'); enter('timeout n2'); type('crash')");
+        assertThat(textOf("#notice")).isEqualTo("This line was refused: timeout n9");
+
+        atOnce("enter(' n9')");
+        assertThat(typedText()).isEqualTo("crash n9");
+        press("s");
+        assertThat(TextFile.read(folder.resolve("my.run"))).endsWith("timeout n1\ntimeout n2\n");
+    }
+
+    @Test
+    void quickClicksAndKeysActOnTheMessagesThatWereChosen() throws IOException, InterruptedException {
+        open("system raft;timeout n1;timeout n1;timeout n1;timeout n1", /* reducesMotion= */ true);
+
+        atOnce("""
+                button('deliver n1 n2 RequestVote').click();
+                button('deliver n1 n2 RequestVote 2').click();
+                drop('deliver n1 n2 RequestVote 3');
+                drop('deliver n1 n2 RequestVote 3');
+                button('deliver n1 n3 RequestVote 2').focus()""");
+
+        assertThat(textOf("#notice")).isEqualTo("That message is no longer in flight.");
+        press("Enter", "s");
+        assertThat(TextFile.read(folder.resolve("my.run"))).endsWith("""
+                timeout n1
+                deliver n1 n2 RequestVote
+                deliver n1 n2 RequestVote
+                drop n1 n2 RequestVote
+                deliver n1 n3 RequestVote 2
+                """);
+    }
 }

@@ -1,0 +1,72 @@
+// Keeps the meaning of input that arrives while an earlier action still runs. A run file names a message by its position
+// on its link, and that position changes when an earlier message leaves.
+
+/**
+ * @typedef {import('./api.js').Action} Action
+ * @typedef {import('./explore-envelopes.js').Message} Message
+ * @typedef {import('./explore-picture.js').Position} Position
+ */
+
+/**
+ * What tells a message from all others, except from its own duplicates.
+ *
+ * @param {Message} message
+ */
+export function identityOf({ id, from, to, text }) {
+  return `${id} ${from} ${to} ${text}`;
+}
+
+/**
+ * Finds a message of an earlier position again. Among its duplicates, the one that has kept its place is preferred.
+ *
+ * @param {Position} position
+ * @param {string} identity
+ * @param {string} selector how a run file has named the message in the earlier position
+ * @returns {Message | undefined}
+ */
+export function findMessage(position, identity, selector) {
+  const copies = position.messages.filter((message) => identityOf(message) === identity);
+  return copies.find((copy) => copy.selector === selector) ?? copies.at(-1);
+}
+
+/**
+ * Expresses an action in the terms of the position in which it is performed.
+ *
+ * @param {Action} action
+ * @param {Position} position
+ * @returns {Action | undefined} undefined if its message is no longer in flight
+ */
+export function resolveAction(action, position) {
+  if (action.identity) {
+    const [verb, ...selector] = String(action.line).split(' ');
+    const message = findMessage(position, String(action.identity), selector.join(' '));
+    return message && { action: action.action, line: `${verb} ${message.selector}` };
+  }
+  if (action.action === 'fork' && action.by) {
+    const event = Number(action.by) < 0 ? position.origin?.previousEvent : position.origin?.next?.event;
+    return { action: 'fork', event: event ?? position.events };
+  }
+  return action;
+}
+
+/** @type {Promise<void>} */
+let click = Promise.resolve();
+
+/** Resolves when no button is pressed. The browser drops a click whose button is replaced before it is released. */
+export function endOfClick() {
+  return click;
+}
+
+document.addEventListener('pointerdown', ({ target, button }) => {
+  if (button !== 0 || !(target instanceof Element) || !target.closest('button:enabled')) return;
+  click = new Promise((resolve) => {
+    const listeners = new AbortController();
+    const end = () => {
+      listeners.abort();
+      setTimeout(resolve); // the click follows the release
+    };
+    for (const type of ['pointerup', 'pointercancel', 'contextmenu', 'blur']) {
+      window.addEventListener(type, end, { signal: listeners.signal });
+    }
+  });
+});
