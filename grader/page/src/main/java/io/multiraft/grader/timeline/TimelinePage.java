@@ -178,7 +178,7 @@ public final class TimelinePage {
     }
 
     private static String escape(String text) {
-        return text.replaceAll("[\\p{Cntrl}\\p{Cf}\\p{Cs}]", "?")
+        return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}]", "?")
                 .replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace("\"", "&quot;");

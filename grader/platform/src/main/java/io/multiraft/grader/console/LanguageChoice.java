@@ -63,7 +63,7 @@ public final class LanguageChoice {
                 .orElseThrow(() -> new IllegalArgumentException(Text.format(
                         "usage.unknown-language",
                         source,
-                        name.replaceAll("\\p{Cntrl}", "?"),
+                        name.replaceAll("\\p{Cc}", "?"),
                         Text.join("text.join.or", codes))));
     }
 

@@ -8,6 +8,7 @@ import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.grader.listing.UnfinishedTransactions;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
@@ -149,7 +150,7 @@ public sealed interface Destination {
                 return keys.stream()
                         .filter(unfinished.lockedKeys()::contains)
                         .findFirst()
-                        .map(key -> Text.format("cluster.missing-unlock", key.toStringUtf8()));
+                        .map(key -> Text.format("cluster.missing-unlock", UntrustedText.printable(key.toStringUtf8())));
             }
         }
     }

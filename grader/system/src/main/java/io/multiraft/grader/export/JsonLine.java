@@ -34,8 +34,12 @@ public final class JsonLine {
     private static final Set<String> FIELDS = Set.of(KEY, VALUE, KEY + BASE64, VALUE + BASE64);
     private static final int MAX_SHOWN_CHARACTERS = 40;
 
+    /** Characters that a terminal or an editor obeys: controls, line separators, and changes of the writing direction. */
+    private static final Pattern CONTROL_CHARACTER =
+            Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]");
+
     /** Keys that would not be one visible line, or could be taken for the JSON of another key. */
-    private static final Pattern NEEDS_JSON = Pattern.compile("^$|^\\{\"key|\\p{Cntrl}");
+    private static final Pattern NEEDS_JSON = Pattern.compile("^$|^\\{\"key|" + CONTROL_CHARACTER);
 
     /** The message says what is wrong with a line. */
     static final class InvalidLineException extends Exception {
@@ -74,7 +78,12 @@ public final class JsonLine {
     private static String quote(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         JsonStringEncoder.getInstance().quoteAsString(text, quoted);
-        return quoted.append("\"").toString();
+        quoted.append("\"");
+        // JSON itself demands an escape only below U+0020
+        return CONTROL_CHARACTER
+                .matcher(quoted)
+                .replaceAll(
+                        found -> String.format("\\\\u%04X", (int) found.group().charAt(0)));
     }
 
     /** The Put for a line. */
