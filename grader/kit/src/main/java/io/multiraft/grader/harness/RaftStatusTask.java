@@ -19,7 +19,8 @@ public final class RaftStatusTask {
 
     private RaftStatusTask() {}
 
-    static void register(Services services, Supplier<RaftStatus> status) {
+    /** Lets the task return what {@code status} supplies. */
+    public static void register(Services services, Supplier<RaftStatus> status) {
         services.handleTask(
                 NAME, (ignored, reply) -> reply.send(encode(status.get()).toByteString()));
     }

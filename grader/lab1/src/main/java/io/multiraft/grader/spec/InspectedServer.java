@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.RaftDimensions;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.CountedView;
+import io.multiraft.grader.harness.RaftStatusTask;
 import io.multiraft.grader.harness.WriteObservingContext;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Node;
@@ -100,6 +101,7 @@ final class InspectedServer implements Node {
         machine = new CommandListMachine(context.storage());
         raft = Objects.requireNonNull(
                 factory.create(config, machine, this::onRoleChange), Text.english("raft-spec.no-raft"));
+        RaftStatusTask.register(services, raft::status);
         services.handleTask(PROPOSE, (command, reply) -> {
             propose(command);
             reply.send(ByteString.EMPTY);

@@ -63,7 +63,8 @@ public final class ServerFacts {
      * Reads the state again, and returns what has changed.
      *
      * @param buckets the status of a server of lab 4; otherwise the default instance
-     * @param isReplaced whether data has come or gone as a whole, with a restart, a snapshot or a bucket
+     * @param isReplaced whether data has come or gone as a whole, with a restart, a snapshot, a bucket or several
+     *     entries
      */
     public List<Change> update(ShownState server, StatusReply buckets, boolean isReplaced) {
         Map<String, Fact> before = facts;

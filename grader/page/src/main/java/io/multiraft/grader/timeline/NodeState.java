@@ -66,6 +66,9 @@ final class NodeState {
     private String votedFor;
     private long voteTerm;
 
+    /** Whether the server is known to have {@link #votedFor} still. A crash may come before the vote is on its disk. */
+    private boolean isVoteCertain;
+
     NodeState(SimNode node, RunNames names) {
         this.names = names;
         this.replicated = new ReplicatedState(node, names);
@@ -106,6 +109,8 @@ final class NodeState {
         lastIndexBeforeStart = status == null ? 0 : status.getLastIndex();
         status = StatusReply.getDefaultInstance();
         leaderTerm = 0;
+        candidateTerm = 0;
+        isVoteCertain = false;
         log.doubt();
     }
 
@@ -135,7 +140,7 @@ final class NodeState {
             } else if (effect instanceof NodeEffect.TaskResult result
                     && cause instanceof NodeEvent.Task task
                     && task.name().equals(RaftHarness.PROPOSE)) {
-                observeProposal(event, task.argument(), result.result());
+                observeProposal(event, task.argument(), result.result(), before);
             }
         }
         if (cause instanceof NodeEvent.Request request
@@ -207,13 +212,15 @@ final class NodeState {
     private void observeLeadership(Event event, long term) {
         if (term != leaderTerm) {
             leaderTerm = term;
-            event.markTerm("leader", Text.format("page.becomes-leader", term), term);
+            boolean agrees = status == null || (status.getRole() == ServerRole.LEADER && status.getTerm() == term);
+            event.markTerm("leader", Text.format(agrees ? "page.becomes-leader" : "page.sends-as-leader", term), term);
         }
     }
 
     private void vote(long term, String candidate) {
         voteTerm = term;
         votedFor = candidate;
+        isVoteCertain = candidate != null;
     }
 
     /** See {@link LiveState#checkVote}. */
@@ -231,13 +238,14 @@ final class NodeState {
                 .setLastLogTerm(voteTerm)
                 .setLastLogIndex(status.getLastIndex() + 1)
                 .build();
-        return ServerFacts.attempt(() -> copyGrants(request))
-                .filter(isGranted -> isGranted)
-                .map(any -> {
-                    String words = Text.format("page.forgets-vote", voteTerm, votedFor);
-                    vote(0, null);
-                    return words;
-                });
+        Optional<Boolean> isGranted = ServerFacts.attempt(() -> copyGrants(request));
+        if (!isGranted.orElse(false)) {
+            isVoteCertain = isGranted.isPresent();
+            return Optional.empty();
+        }
+        String words = Text.format("page.forgets-vote", voteTerm, votedFor);
+        vote(0, null);
+        return Optional.of(words);
     }
 
     private boolean copyGrants(RequestVoteRequest request) {
@@ -275,9 +283,7 @@ final class NodeState {
                     describeConflict(event, request);
                     log.addConfirmed(request);
                 } else {
-                    event.mark(
-                            "refusal",
-                            Text.format("page.replies-false", cause.from(), MessageLabels.reasonOf(request, result)));
+                    event.mark("refusal", describeRejection(cause.from(), request, result));
                 }
             }
         } catch (InvalidProtocolBufferException e) {
@@ -285,13 +291,23 @@ final class NodeState {
         }
     }
 
+    /** A rejected AppendEntries, with the rule of Figure 2 that explains it, if one is known to apply. */
+    private String describeRejection(Address leader, AppendEntriesRequest request, AppendEntriesReply reply) {
+        boolean isExplained = request.getTerm() < reply.getTerm()
+                || (status != null && status.getLastIndex() < request.getPrevLogIndex())
+                || log.contradicts(request);
+        return isExplained
+                ? Text.format("page.replies-false", leader, MessageLabels.reasonOf(request, reply))
+                : Text.format("page.replies-false-to", leader);
+    }
+
     /** A refused vote, with the rule of Figure 2 that explains it, if one does. */
     private Text describeRefusal(RequestVoteRequest request) {
         Text refusal = Text.of("page.refuses-vote", request.getCandidate(), request.getTerm());
-        Long lastTerm = status == null ? null : log.termAt(status.getLastIndex());
+        Long lastTerm = status == null ? null : log.certainTermAt(status.getLastIndex());
         if (status != null && status.getTerm() > request.getTerm()) {
             return Text.of("page.has-newer-term", refusal, status.getTerm());
-        } else if (votedFor != null && voteTerm == request.getTerm() && !votedFor.equals(request.getCandidate())) {
+        } else if (isVoteCertain && voteTerm == request.getTerm() && !votedFor.equals(request.getCandidate())) {
             return Text.of("page.has-voted", refusal, votedFor);
         }
         boolean isLogNewer = lastTerm != null
@@ -333,11 +349,18 @@ final class NodeState {
                     1,
                     Math.max(1, report.number()));
         } else if (report.kind().equals("compacted")) {
-            event.markEntries("compact", Text.format("page.compacts", report.number()), 1, report.number());
+            // Raft may defer a compaction, or keep some entries
+            boolean isDone = status != null && status.getFirstIndex() == report.number() + 1;
+            String words = Text.format(isDone ? "page.compacts" : "page.may-compact", report.number());
+            event.markEntries("compact", words, 1, report.number());
         }
     }
 
-    private void observeProposal(Event event, ByteString command, ByteString result) {
+    /** Only some tests return the entry as the result. Without one, the log shows what has become of the command. */
+    private void observeProposal(Event event, ByteString command, ByteString result, StatusReply before) {
+        if (status == null || before == null) {
+            return;
+        }
         String name = TxnText.value(Optional.of(command)).shown();
         Optional<RaftHarness.ProposedEntry> accepted =
                 result.size() == 2 * Long.BYTES ? RaftHarness.decodeProposedEntry(result) : Optional.empty();
@@ -349,8 +372,9 @@ final class NodeState {
                     Text.format("page.accepts", name, index, accepted.get().term()),
                     index,
                     index);
-        } else {
-            event.mark("ignored", Text.format("page.rejects", name));
+        } else if (status.getLastIndex() == before.getLastIndex()) {
+            boolean isLeader = status.getRole() == ServerRole.LEADER;
+            event.mark("ignored", Text.format(isLeader ? "page.does-not-append" : "page.not-leader", name));
         }
     }
 
@@ -448,10 +472,7 @@ final class NodeState {
         if (status != null) {
             set(event, "role", status.getRole().name().toLowerCase(Locale.ROOT));
             set(event, "currentTerm", status.getTerm());
-            set(
-                    event,
-                    "votedFor",
-                    votedFor != null && voteTerm == status.getTerm() ? votedFor : Text.format("page.ui.no-known-vote"));
+            set(event, "votedFor", voteText());
             set(event, "leader", status.getLeader().isEmpty() ? Text.format("page.ui.unknown") : status.getLeader());
             set(event, "commitIndex", status.getCommitIndex());
             set(event, "lastApplied", status.getLastApplied());
@@ -461,6 +482,13 @@ final class NodeState {
             reportedState.clear();
         }
         replicated.forEachPart((key, value) -> set(event, key, value));
+    }
+
+    private String voteText() {
+        if (votedFor == null || voteTerm != status.getTerm()) {
+            return Text.format("page.ui.no-known-vote");
+        }
+        return isVoteCertain ? votedFor : Text.format("page.before-restart", votedFor);
     }
 
     private String logText() {

@@ -65,6 +65,11 @@ final class ObservedLog {
         terms.headMap(firstIndex - 1, false).clear();
     }
 
+    /** Null also if the entry may have changed unobserved. */
+    Long certainTermAt(long index) {
+        return index > doubtfulUpTo ? terms.get(index) : null;
+    }
+
     Long termAt(long index) {
         return terms.get(index);
     }

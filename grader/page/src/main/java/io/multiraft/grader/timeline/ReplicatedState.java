@@ -57,10 +57,11 @@ final class ReplicatedState {
         } catch (InvalidProtocolBufferException | RuntimeException | StackOverflowError e) {
             status = null;
         }
-        status().map(StatusReply::getConfigVersion)
-                .filter(version -> version != before)
-                .ifPresent(version ->
-                        event.markTerm("config", Text.format("page.adopts-configuration", version), version));
+        long version = status().map(StatusReply::getConfigVersion).orElse(before);
+        if (version != before) {
+            String key = version > before ? "page.adopts-configuration" : "page.configuration-falls";
+            event.markTerm("config", Text.format(key, version), version);
+        }
     }
 
     /** Reads the replicated state if {@code event} may have changed it, and marks the event with the changes. */
@@ -85,8 +86,11 @@ final class ReplicatedState {
         bucketsOfFacts = buckets.getBucketsList().stream()
                 .<Object>map(each -> List.of(each.getBucket(), each.getStatus()))
                 .toList();
+        // Only the state after the last entry is seen: a lock that has another owner now may have been released first.
+        boolean appliesSeveral = event.marks.stream()
+                .anyMatch(mark -> mark.kind().equals("apply") && mark.firstIndex() < mark.lastIndex());
         List<ServerFacts.Change> changes =
-                facts.update(shown.get(), buckets, isReplaced || !before.equals(bucketsOfFacts));
+                facts.update(shown.get(), buckets, isReplaced || appliesSeveral || !before.equals(bucketsOfFacts));
         changes.stream().limit(MAX_CHANGES).forEach(change -> event.mark(change.kind(), change.text()));
         if (changes.size() > MAX_CHANGES) {
             event.mark("value", Text.format("page.more-changes", changes.size() - MAX_CHANGES));
