@@ -4,10 +4,17 @@ package io.multiraft.grader.cli;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.SourceMethods;
+import io.multiraft.grader.load.Gaps;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
+import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -21,9 +28,7 @@ final class TodoCommand extends Subcommand {
     @Override
     public Integer call() {
         LabStep step = HintCommand.stepOrCurrent(stepName);
-        List<UnwrittenMethod> open = SourceMethods.unwrittenMethods(LabHome.path()).stream()
-                .filter(method -> method.step().equals(step.name()))
-                .toList();
+        List<UnwrittenMethod> open = methodsToWrite(step);
         printLine(
                 open.isEmpty()
                         ? Text.format("cli.nothing-to-write", step.name(), step.title())
@@ -39,5 +44,29 @@ final class TodoCommand extends Subcommand {
                         ? Text.format("cli.run-tests", step.name())
                         : Text.format("cli.see-handout", Text.page(step.handout())));
         return ExitCode.OK;
+    }
+
+    /** Once the tests of a step have passed, its remaining TODO comments are no tasks any more. */
+    private static List<UnwrittenMethod> methodsToWrite(LabStep step) {
+        Path home = LabHome.path();
+        LayerCompiler compiler = new LayerCompiler(home);
+        List<Layer> layers = new ArrayList<>();
+        step.extendsLayer().ifPresent(layers::add);
+        layers.add(Layer.firstOf(step.lab()));
+
+        List<UnwrittenMethod> open = new ArrayList<>();
+        boolean isUnfinished = false;
+        for (Layer layer : layers) {
+            Gaps gaps = compiler.gaps(SourceTree.ofStudent(home, layer));
+            open.addAll(gaps.toWriteIn(step.name(), LabStep::isOptional));
+            isUnfinished |= gaps.unfinishedSteps().containsKey(step.name());
+        }
+        return open.isEmpty() || isUnfinished || !hasPassed(step) ? open : List.of();
+    }
+
+    private static boolean hasPassed(LabStep step) {
+        return new ProgressFile(LabHome.path())
+                .steps(new TestCatalogue().all()).stream()
+                        .anyMatch(each -> each.step().equals(step.name()) && each.passed() == each.tests());
     }
 }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.grader.text.Text;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** An implementation cannot be found, compiled or loaded. The message is printed to the user. */
@@ -10,6 +11,8 @@ public final class ImplementationException extends RuntimeException {
 
     /** Names of files can contain control characters. */
     private static final Pattern CONTROL = Pattern.compile("[\\p{C}&&[^\n\t]]");
+
+    private static final Pattern PLACE = Pattern.compile("[^\\s/\\\\]{1,100}\\.java(:\\d+)?");
 
     /** Kinds of problems. */
     public enum Kind {
@@ -43,6 +46,12 @@ public final class ImplementationException extends RuntimeException {
     /** The message as a value. Like the message, it has no control characters. */
     public Text text() {
         return text;
+    }
+
+    /** {@code summary} with the first source file that the message names, and its line. */
+    public Text withPlace(Text summary) {
+        Matcher place = PLACE.matcher(getMessage());
+        return place.find() ? Text.of("load.problem-at", summary, place.group()) : summary;
     }
 
     /** The kind of problem. */

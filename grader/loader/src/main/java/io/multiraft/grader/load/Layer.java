@@ -10,6 +10,7 @@ import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardFactory;
 import io.multiraft.txn.TxnFactory;
 import io.multiraft.warmup.WarmUp;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -61,6 +62,15 @@ public enum Layer {
     /** The interfaces that an implementation of the layer provides. */
     List<Class<?>> factories() {
         return factories;
+    }
+
+    /** All interfaces through which the given code reaches the code of a lab, including the optional ones. */
+    static List<Class<?>> allFactories() {
+        List<Class<?>> all = new ArrayList<>(List.of(WarmUp.class, TxnFactory.class));
+        for (Layer layer : values()) {
+            all.addAll(layer.factories);
+        }
+        return all;
     }
 
     /** The layer that provides {@code factory}. */

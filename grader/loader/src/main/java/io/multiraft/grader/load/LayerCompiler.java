@@ -2,7 +2,6 @@
 package io.multiraft.grader.load;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.google.common.collect.Sets;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.MessageLite;
@@ -30,8 +29,10 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -69,6 +70,7 @@ public final class LayerCompiler {
     private final Path home;
     private final Path cache;
     private final Compilation compilation;
+    private final Map<String, Gaps> knownGaps = new ConcurrentHashMap<>();
 
     /** Creates a compiler for the repository {@code home}. It caches classes in the folder {@code .lab/classes}. */
     public LayerCompiler(Path home) {
@@ -119,8 +121,8 @@ public final class LayerCompiler {
     }
 
     /**
-     * Replaces each unfinished layer by the reference implementation. A layer is unfinished if its sources still throw
-     * {@link io.multiraft.node.TodoException}. Layers that the user has chosen individually are never replaced. In a
+     * Replaces each unfinished layer by the reference implementation. {@link Gaps} defines which are
+     * unfinished. Layers that the user has chosen individually are never replaced. In a
      * repository without the reference, the choice remains unchanged.
      *
      * @param isOptional whether a step may stay unwritten
@@ -131,37 +133,55 @@ public final class LayerCompiler {
         ImplementationChoice completed = choice;
         Set<String> notices = new LinkedHashSet<>();
         for (Layer layer : layers) {
-            Set<String> unfinished = choice.overrides().containsKey(layer)
-                    ? Set.of()
-                    : Sets.filter(
-                            SourceMethods.unfinishedSteps(SourceTree.of(home, choice.of(layer), layer)),
-                            step -> !isOptional.test(step));
-            if (!unfinished.isEmpty()
-                    && hasReference(layer)
-                    && !withheldSteps(layer).containsAll(unfinished)) {
+            if (choice.overrides().containsKey(layer) || !hasReference(layer)) {
+                continue;
+            }
+            Gaps gaps = gaps(SourceTree.of(home, choice.of(layer), layer));
+            NavigableMap<String, UnwrittenMethod> unfinished = gaps.unfinishedSteps();
+            unfinished.keySet().removeIf(isOptional);
+            if (!withheldSteps(layer).containsAll(unfinished.keySet())) {
                 completed = completed.with(layer, REFERENCE);
-                notices.add(Text.format("load.running-reference", layer.lab(), Text.list(unfinished)));
+                UnwrittenMethod first = unfinished.firstEntry().getValue();
+                Text reason = gaps.compilerError().isPresent()
+                        ? gaps.compilerError().get().withPlace(Text.of("load.does-not-compile"))
+                        : Text.of("load.unwritten", first.step(), first.place());
+                notices.add(Text.format("load.running-reference", layer.lab(), reason));
             }
         }
         notices.forEach(onNotice);
         return completed;
     }
 
+    /** What is still to be written in {@code tree}. It is compiled if it marks any gap. */
+    public Gaps gaps(SourceTree tree) {
+        return knownGaps.computeIfAbsent(tree.folder() + tree.hash(), key -> Gaps.of(tree, this));
+    }
+
     /** The steps for which the chosen implementation of {@code layer} is still unwritten. */
     public Collection<String> unfinishedSteps(ImplementationChoice choice, Layer layer) {
         return choice.of(layer).equals(REFERENCE)
                 ? withheldSteps(layer)
-                : SourceMethods.unfinishedSteps(SourceTree.of(home, choice.of(layer), layer));
+                : gaps(SourceTree.of(home, choice.of(layer), layer))
+                        .unfinishedSteps()
+                        .keySet();
+    }
+
+    /** Names the gap for which {@code step} is one of the {@link #unfinishedSteps} of a student's code. */
+    public Text describeGap(ImplementationChoice choice, Layer layer, String step) {
+        UnwrittenMethod gap = gaps(SourceTree.of(home, choice.of(layer), layer))
+                .unfinishedSteps()
+                .get(step);
+        return Text.of("load.unwritten", step, gap.place());
     }
 
     /** The methods of {@code step} that are still to be written; the reference has none. */
-    public List<UnwrittenMethod> unwrittenMethods(ImplementationChoice choice, List<Layer> layers, String step) {
+    public List<UnwrittenMethod> unwrittenMethods(
+            ImplementationChoice choice, List<Layer> layers, String step, Predicate<String> isOptional) {
         return layers.stream()
                 .filter(layer -> !choice.of(layer).equals(REFERENCE))
                 .map(layer -> SourceTree.of(home, choice.of(layer), layer))
                 .distinct()
-                .flatMap(tree -> SourceMethods.unwrittenMethods(tree).stream())
-                .filter(method -> method.step().equals(step))
+                .flatMap(tree -> gaps(tree).toWriteIn(step, isOptional).stream())
                 .limit(MAX_UNWRITTEN_METHODS)
                 .toList();
     }

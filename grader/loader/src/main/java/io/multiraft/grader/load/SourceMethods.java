@@ -12,12 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,8 +52,15 @@ public final class SourceMethods {
      * @param line the number of the line that marks it as unwritten
      * @param name class and name, for example {@code RaftNode.requestVote}
      * @param instruction what the method must do; empty if this is unknown
+     * @param throwsException whether a {@code TodoException} marks it, and not only a comment
      */
-    public record UnwrittenMethod(String step, Path file, int line, String name, String instruction) {
+    public record UnwrittenMethod(
+            String step, Path file, int line, String name, String instruction, boolean throwsException) {
+        /** The place in the form {@code File.java:LINE}. */
+        public String place() {
+            return file.getFileName() + ":" + line;
+        }
+
         /** The instruction in the reader's language. */
         public String shownInstruction() {
             return TodoTexts.of(instruction).shown();
@@ -85,23 +90,14 @@ public final class SourceMethods {
         this.className = file.getFileName().toString().replace(".java", "");
     }
 
-    /** All methods in the sources of a lab that are still to be written, in the order of the files. */
+    /** All marked methods of a lab, in the order of the files. {@link Gaps} tells which of them count. */
     public static List<UnwrittenMethod> unwrittenMethods(SourceTree tree) {
         return tree.files().stream()
                 .flatMap(file -> new SourceMethods(file).unwrittenMethods().stream())
                 .toList();
     }
 
-    /** The steps for which the sources of a lab still throw a {@link io.multiraft.node.TodoException}. */
-    public static NavigableSet<String> unfinishedSteps(SourceTree tree) {
-        return tree.files().stream()
-                .flatMap(file ->
-                        TODO_EXCEPTION.matcher(new SourceMethods(file).text).results())
-                .map(exception -> exception.group(1))
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    /** All methods that students still have to write in the repository {@code home}. */
+    /** All marked methods in the repository {@code home}. */
     public static List<UnwrittenMethod> unwrittenMethods(Path home) {
         return packagesOfStudent(home)
                 .flatMap(tree -> unwrittenMethods(tree).stream())
@@ -116,24 +112,38 @@ public final class SourceMethods {
 
     List<UnwrittenMethod> unwrittenMethods() {
         List<UnwrittenMethod> unwritten = new ArrayList<>();
-        for (MatchResult found : markers(TODO_EXCEPTION)) {
+        for (MatchResult found : markers(TODO_EXCEPTION, withoutComments())) {
             String instruction =
                     found.group(2).replaceAll("\"\\s*\\+\\s*\"", "").replaceAll("^\"|\"\\s*$", "");
-            unwritten.add(unwrittenMethod(found, instruction));
+            unwritten.add(unwrittenMethod(found, instruction, /* throwsException= */ true));
         }
-        for (MatchResult found : markers(TODO_COMMENT)) {
+        for (MatchResult found : markers(TODO_COMMENT, text)) {
             String words = found.group(2).strip(); // only a translated skeleton has some
-            unwritten.add(unwrittenMethod(found, TodoTexts.find(words).isPresent() ? words : summaryAbove(found)));
+            String instruction = TodoTexts.find(words).isPresent() ? words : summaryAbove(found);
+            unwritten.add(unwrittenMethod(found, instruction, /* throwsException= */ false));
         }
         unwritten.sort((one, other) -> Integer.compare(one.line(), other.line()));
         return unwritten;
     }
 
-    private List<MatchResult> markers(Pattern marker) {
-        return marker.matcher(text).results().limit(MAX_MARKERS).toList();
+    /** The text with blanks in place of the comments, in which students often keep a marker that they have replaced. */
+    private String withoutComments() {
+        if (!TODO_EXCEPTION.matcher(text).find()) {
+            return text;
+        }
+        StringBuilder code = new StringBuilder();
+        for (JavaTokens.Token token : JavaTokens.of(text)) {
+            code.append(token.spaceBefore())
+                    .append(token.isComment() ? " ".repeat(token.text().length()) : token.text());
+        }
+        return code.toString();
     }
 
-    private UnwrittenMethod unwrittenMethod(MatchResult marker, String instruction) {
+    private static List<MatchResult> markers(Pattern marker, String source) {
+        return marker.matcher(source).results().limit(MAX_MARKERS).toList();
+    }
+
+    private UnwrittenMethod unwrittenMethod(MatchResult marker, String instruction, boolean throwsException) {
         int line = lineOf(marker);
         String method = Optional.ofNullable(declarations.get().lowerEntry(line))
                 .map(Map.Entry::getValue)
@@ -141,7 +151,7 @@ public final class SourceMethods {
                 .map(name -> className + "." + name)
                 .orElse(className);
         return new UnwrittenMethod(
-                marker.group(1), file, line, method, TodoTexts.of(instruction).toString());
+                marker.group(1), file, line, method, TodoTexts.of(instruction).toString(), throwsException);
     }
 
     private int lineOf(MatchResult match) {

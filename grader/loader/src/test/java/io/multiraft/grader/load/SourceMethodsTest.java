@@ -46,10 +46,11 @@ class SourceMethodsTest {
         Path file = Files.writeString(folder.resolve("Log.java"), CODE);
         assertThat(SourceMethods.unwrittenMethods(home))
                 .containsExactly(
-                        new SourceMethods.UnwrittenMethod("1B", file, 6, "Log", "Creates an empty log"),
-                        new SourceMethods.UnwrittenMethod("1B", file, 12, "Log.append", "append the \\\"entry\\\""),
+                        new SourceMethods.UnwrittenMethod("1B", file, 6, "Log", "Creates an empty log", false),
                         new SourceMethods.UnwrittenMethod(
-                                "1D", file, 22, "Log.compactTo", "Removes all entries up to index"));
+                                "1B", file, 12, "Log.append", "append the \\\"entry\\\"", true),
+                        new SourceMethods.UnwrittenMethod(
+                                "1D", file, 22, "Log.compactTo", "Removes all entries up to index", false));
         assertThat(SourceMethods.locate(home, "Log.compactTo")).contains(home.relativize(file) + ":21");
         assertThat(SourceMethods.locate(home, "Log.removeUpTo")).isEmpty();
         assertThat(SourceMethods.locateFrame(

@@ -22,9 +22,15 @@ class UnfinishedLayersTest {
 
     @BeforeEach
     void createUnfinishedLab1AndFinishedLab2() throws IOException {
-        write(
-                "lab1-raft/src/main/java/io/multiraft/lab1/A.java",
-                "throw new TodoException(\"1C\", \"x\"); throw new TodoException(\n\"1A\", \"x\");");
+        write("lab1-raft/src/main/java/io/multiraft/lab1/A.java", """
+                package io.multiraft.lab1;
+                import io.multiraft.node.TodoException;
+                class A {
+                    void save() { throw new TodoException("1C", "x"); }
+                    void vote() { throw new TodoException(
+                        "1A", "x"); }
+                }
+                """);
         write("lab2-kv/src/main/java/io/multiraft/lab2/B.java", "class B {}");
     }
 
@@ -45,7 +51,11 @@ class UnfinishedLayersTest {
         ImplementationChoice completed = replaceUnfinishedLayers(MINE);
         assertThat(completed.of(Layer.RAFT)).isEqualTo("reference");
         assertThat(completed.of(Layer.KV)).isEqualTo("mine");
-        assertThat(notices).singleElement().asString().startsWith("lab1: ").contains("1A, 1C");
+        assertThat(notices)
+                .singleElement()
+                .asString()
+                .startsWith("lab1: ")
+                .contains("step 1A is not finished (TodoException in A.java:5)");
     }
 
     @Test
@@ -69,5 +79,14 @@ class UnfinishedLayersTest {
     void unfinishedLayersAreKeptIfThereIsNoReference() {
         assertThat(replaceUnfinishedLayers(MINE).of(Layer.RAFT)).isEqualTo("mine");
         assertThat(notices).isEmpty();
+    }
+
+    @Test
+    void unfinishedCodeThatDoesNotCompileIsReplacedBecauseOfItsError() throws IOException {
+        write("solutions/src/main/java/io/multiraft/solutions/lab1/R.java", "class R {}");
+        write("lab1-raft/src/main/java/io/multiraft/lab1/Log.java", "\nclass Log {");
+
+        assertThat(replaceUnfinishedLayers(MINE).of(Layer.RAFT)).isEqualTo("reference");
+        assertThat(notices).singleElement().asString().contains("does not compile (Log.java:2)");
     }
 }

@@ -110,7 +110,7 @@ final class EarlierLabResults {
             classes = compiler.compile(choice, layer);
         } catch (ImplementationException e) {
             Text problem = e.kind() == ImplementationException.Kind.CODE
-                    ? Text.of("run.earlier-lab-does-not-compile")
+                    ? e.withPlace(Text.of("run.earlier-lab-does-not-compile"))
                     : Text.of("run.earlier-lab-missing");
             LabResult result = new LabResult(Map.of(ALL_STEPS, problem), /* nextTask= */ Text.EMPTY);
             return new Results(result, result);
@@ -172,23 +172,37 @@ final class EarlierLabResults {
      */
     private static Optional<Text> whyStepDoesNotPass(GradeReport.Step step, Set<String> hiddenTests) {
         if (step.status() == Status.NOT_STARTED) {
-            return Optional.of(Text.of("run.step-not-started", step.step()));
+            return Optional.of(withCause(Text.of("run.step-not-started", step.step()), step, hiddenTests));
         }
         return step.tests().stream()
                 .filter(test -> test.status() != Status.PASSED)
                 .findFirst()
                 .map(test -> hiddenTests.contains(test.name())
                         ? Text.of("run.step-fails-hidden-test", step.step())
-                        : describeFailure(step.step(), test));
+                        : describeFailure(step, test, hiddenTests));
     }
 
-    private static Text describeFailure(String step, GradeReport.Test test) {
+    /** Adds the name of the first test of {@code step} that has reached unwritten code. */
+    private static Text withCause(Text problem, GradeReport.Step step, Set<String> hiddenTests) {
+        for (GradeReport.Test test : step.tests()) {
+            if (test.status() == Status.NOT_STARTED && !hiddenTests.contains(test.name())) {
+                return Text.of("load.problem-at", problem, test.name());
+            }
+        }
+        return problem;
+    }
+
+    private static Text describeFailure(GradeReport.Step step, GradeReport.Test test, Set<String> hiddenTests) {
         // Only started steps get here, so a NOT_STARTED test means that the step is partly written.
         if (test.status() == Status.NOT_STARTED) {
-            return Text.of("run.step-not-finished", step);
+            return withCause(Text.of("run.step-not-finished", step.step()), step, hiddenTests);
         }
         return test.failure().property() == null
-                ? Text.of("run.step-inconclusive", step, test.name())
-                : Text.of("run.step-fails", step, test.name(), test.failure().property());
+                ? Text.of("run.step-inconclusive", step.step(), test.name())
+                : Text.of(
+                        "run.step-fails",
+                        step.step(),
+                        test.name(),
+                        test.failure().property());
     }
 }

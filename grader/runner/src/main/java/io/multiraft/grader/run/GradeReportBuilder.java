@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import com.google.common.collect.Multimaps;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
@@ -69,7 +70,7 @@ record GradeReportBuilder(
         Status status = Status.worst(statuses);
         boolean wasRun = !(first.outcomeWithoutRun().orElse(null) instanceof RunOutcome.NotRun);
         List<UnwrittenMethod> open = wasRun && status != Status.PASSED
-                ? compiler.unwrittenMethods(first.choice(), first.test().layers(), name)
+                ? compiler.unwrittenMethods(first.choice(), first.test().layers(), name, LabStep::isOptional)
                 : List.of();
         return GradeReport.Step.of(
                 name, !open.isEmpty() && Status.isNotStarted(statuses) ? Status.NOT_STARTED : status, tests, open);

@@ -153,7 +153,7 @@ final class TestPlanner {
                         "run.graded-with-reference",
                         test.lab(),
                         lower.label(),
-                        Text.of("run.step-not-finished", step.name())));
+                        compiler.describeGap(choice, lower, step.name())));
             }
         }
         return complete;

@@ -6,7 +6,7 @@ import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.SourceMethods;
+import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport.Status;
 import java.io.UncheckedIOException;
@@ -28,8 +28,10 @@ record StepStart(boolean hasTodos) {
                     .filter(layer -> layer.belongsTo(step.lab()))
                     .map(layer -> SourceTree.of(home, "mine", layer))
                     .distinct()
-                    .anyMatch(tree -> !SourceMethods.unfinishedSteps(tree)
-                            .headSet(step.name(), true)
+                    .anyMatch(tree -> !new LayerCompiler(home)
+                            .gaps(tree)
+                            .unfinishedSteps()
+                            .headMap(step.name(), true)
                             .isEmpty()));
         } catch (ImplementationException | UncheckedIOException e) {
             return new StepStart(false); // the tests say what is wrong with the files

@@ -99,8 +99,8 @@ class TextReportTest {
                 GradeReport.Failure.of(Text.of("run.to-do", "1A", "1A: reply to RequestVote")));
         GradeReport.Test failed = failed("second", "1A", Property.LIVENESS, Text.verbatim("There is no leader."));
         List<UnwrittenMethod> open = List.of(
-                new UnwrittenMethod("1A", Path.of("RaftNode.java"), 117, "requestVote", "reply to RequestVote"),
-                new UnwrittenMethod("1A", Path.of("Quorum.java"), 9, "majority", ""));
+                new UnwrittenMethod("1A", Path.of("RaftNode.java"), 117, "requestVote", "reply to RequestVote", true),
+                new UnwrittenMethod("1A", Path.of("Quorum.java"), 9, "majority", "", false));
         String text = reportOf(new GradeReport.Step("1A", 0, 2, Status.NOT_STARTED, List.of(failed, todo), open));
         assertThat(text)
                 .contains("      to do in step 1A: reply to RequestVote\n")

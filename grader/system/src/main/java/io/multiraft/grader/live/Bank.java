@@ -85,8 +85,7 @@ final class Bank implements AutoCloseable {
         LayerCompiler compiler = new LayerCompiler(LabHome.path());
         return Stream.of("4E", "4F", "4G")
                 .filter(step -> code.factory(TxnFactory.class) instanceof NoTransactions
-                        || !compiler.unwrittenMethods(choice, List.of(Layer.SHARD), step)
-                                .isEmpty())
+                        || compiler.unfinishedSteps(choice, Layer.SHARD).contains(step))
                 .findFirst();
     }
 

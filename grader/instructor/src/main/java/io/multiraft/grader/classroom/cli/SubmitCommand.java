@@ -16,7 +16,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.SourceMethods;
+import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.plan.GradedWork;
@@ -128,7 +128,8 @@ public final class SubmitCommand extends Subcommand {
         return LabDescription.ALL.stream()
                 .map(each -> each.steps().get(0))
                 .filter(step -> !filesOf(step.lab()).isEmpty())
-                .filter(step -> !SourceMethods.unfinishedSteps(SourceTree.of(home, "mine", Layer.firstOf(step.lab())))
+                .filter(step -> !new LayerCompiler(home)
+                        .unfinishedSteps(ImplementationChoice.all("mine"), Layer.firstOf(step.lab()))
                         .contains(step.name()))
                 .map(LabStep::lab)
                 .reduce((first, second) -> second)
