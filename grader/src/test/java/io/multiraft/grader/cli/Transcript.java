@@ -16,17 +16,26 @@ import io.multiraft.grader.text.Language;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Plays commands in a copy of this repository. {@code src/test/resources/terms/README.md} explains the lines. */
 final class Transcript {
+    private static final Pattern WARNING = Pattern.compile("(?i)\\bwarning:|警告：");
+
+    /** A {@code line} in the output of the command with this {@code number}. */
+    private record Warning(int number, String command, String line) {}
+
+    private final List<Warning> unexpectedWarnings = new ArrayList<>();
     private final Path clone;
     private final Path folder;
     private Path home;
     private Path file;
+    private int commandCount;
     private String output = "";
 
     /** Several transcripts can use one {@code clone} in turns, and so share its compiled classes. */
@@ -45,14 +54,65 @@ final class Transcript {
 
     /** Returns the last output. */
     String play(String lines) throws IOException {
-        for (String line : lines.lines().filter(each -> !each.matches("|#.*")).toList()) {
-            String rest = line.substring(line.indexOf(' ') + 1);
-            List<String> words = Stream.of(rest.split(" "))
-                    .map(word -> word.replace("~/", folder + "/"))
-                    .toList();
-            play(line.substring(0, line.indexOf(' ')), rest, words);
+        for (String line : lines.lines().toList()) {
+            playLine(line);
         }
+        assertThat(unexpectedWarnings)
+                .as("warnings that no line with + expects")
+                .isEmpty();
         return output;
+    }
+
+    /** Returns {@code lines} with the whole output of each command below it, in place of the output that they had. */
+    String playWithScreens(String lines) throws IOException {
+        StringBuilder played = new StringBuilder();
+        for (String line : lines.lines().filter(each -> !each.startsWith(">")).toList()) {
+            playLine(line);
+            played.append(line).append('\n');
+            if (hasOutput(line)) {
+                masked(output).lines().forEach(shown -> played.append(shown.isEmpty() ? ">\n" : "> " + shown + "\n"));
+            }
+        }
+        return played.toString();
+    }
+
+    /** Hides what differs between two computers: temporary paths, and real times. Virtual times stay. */
+    private String masked(String screen) {
+        return screen.replace(folder.toUri().toString(), "file://~/")
+                .replace(folder.toString(), "~")
+                .replace(clone.toString(), "CLONE")
+                .replaceAll("took [\\d.,]+ s \\([\\d,]+ events/s\\)", "took TIME")
+                .replaceAll("\\(about [^)]+ left\\)", "(about TIME left)");
+    }
+
+    private static boolean hasOutput(String line) {
+        return line.matches("(\\d\\$|show)( .*)?");
+    }
+
+    /** A warning has a line of its own, or is an item in the list of warnings about a class. */
+    private void noteWarnings(List<String> arguments) {
+        commandCount++;
+        boolean isInList = false;
+        for (String line : output.replaceAll(" +", " ").lines().toList()) {
+            isInList &= line.startsWith(" ");
+            if (isInList || WARNING.matcher(line).find()) {
+                unexpectedWarnings.add(new Warning(commandCount, String.join(" ", arguments), line));
+            }
+            isInList |= line.matches("warnings: \\d+");
+        }
+    }
+
+    private void playLine(String line) throws IOException {
+        if (line.isEmpty() || line.startsWith("#")) {
+            return;
+        }
+        String[] verbAndRest = line.split(" ", 2);
+        String rest = verbAndRest.length > 1 ? verbAndRest[1] : "";
+        List<String> words = Stream.of(rest.split(" "))
+                .filter(word -> !word.isEmpty())
+                .map(word -> word.replace("~/", folder + "/"))
+                .toList();
+        play(verbAndRest[0], rest, words);
     }
 
     private void play(String verb, String rest, List<String> words) throws IOException {
@@ -60,7 +120,12 @@ final class Transcript {
         switch (verb) {
             case "0$", "1$", "2$" ->
                 assertThat(run(words) + "$").as("%s%n%s", rest, output).isEqualTo(verb);
-            case "+" -> assertThat(output.replaceAll(" +", " ")).contains(rest);
+            case "+" -> {
+                assertThat(output.replaceAll(" +", " ")).contains(rest);
+                unexpectedWarnings.removeIf(warning ->
+                        warning.number() == commandCount && warning.line().contains(rest));
+            }
+            case "missing" -> assertThat(path.apply(0)).doesNotExist();
             case "-" -> assertThat(output.replaceAll(" +", " ")).doesNotContain(rest);
             case "in" -> home = path.apply(0);
             case "write" -> {
@@ -80,11 +145,7 @@ final class Transcript {
             }
             case "delete" -> MoreFiles.deleteRecursively(path.apply(0), RecursiveDeleteOption.ALLOW_INSECURE);
             case "unpack" -> DownloadArchive.unpack(path.apply(0), path.apply(1));
-            case "show" ->
-                output = FileAccess.filesIn(folder).stream()
-                        .filter(each -> each.startsWith(path.apply(0)))
-                        .map(each -> SampleFiles.text(FileAccess.readBytes(each)))
-                        .collect(Collectors.joining());
+            case "show" -> output = textOf(path.apply(0));
             case "solve" ->
                 words.stream()
                         .skip(2)
@@ -103,11 +164,20 @@ final class Transcript {
         }
     }
 
+    private static String textOf(Path path) {
+        List<Path> files = Files.isRegularFile(path) ? List.of(path) : FileAccess.filesIn(path);
+        assertThat(files).as("the files to show in %s", path).isNotEmpty();
+        return files.stream()
+                .map(each -> SampleFiles.text(FileAccess.readBytes(each)))
+                .collect(Collectors.joining());
+    }
+
     private int run(List<String> arguments) {
         String before = System.setProperty("lab.home", home.toString());
         try {
             LabCommand command = LabCommand.run(arguments.toArray(String[]::new));
             output = command.out() + command.err();
+            noteWarnings(arguments);
             return command.exitCode();
         } finally {
             System.setProperty("lab.home", before);

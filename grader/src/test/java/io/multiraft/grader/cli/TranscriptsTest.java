@@ -2,14 +2,16 @@
 package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.testing.RandomCourse;
-import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,9 +48,35 @@ class TranscriptsTest {
     }
 
     private static Stream<DynamicTest> terms(String level) {
-        return FileAccess.list(SampleFiles.HOME.resolve("grader/src/test/resources/terms/" + level)).stream()
+        return FileAccess.list(Path.of("src/test/resources/terms", level)).stream()
                 .filter(file -> file.getFileName().toString().matches(System.getProperty("terms", "") + ".*"))
-                .map(file -> DynamicTest.dynamicTest(file.toString(), () -> begin().play(FileAccess.read(file))));
+                .map(file -> DynamicTest.dynamicTest(file.toString(), () -> play(file)));
+    }
+
+    private static void play(Path file) throws IOException {
+        String lines = FileAccess.read(file);
+        if (!file.toString().endsWith(".screens")) {
+            begin().play(lines);
+        } else if ("update".equals(System.getProperty("screens"))) {
+            FileAccess.write(file, begin().playWithScreens(lines));
+        } else {
+            List<String> expected = lines.lines().toList();
+            List<String> actual = begin().playWithScreens(lines).lines().toList();
+            List<String> difference = UnifiedDiffUtils.generateUnifiedDiff(
+                    file.toString(), "now", expected, DiffUtils.diff(expected, actual), /* contextSize= */ 3);
+            assertThat(String.join("\n", difference))
+                    .as("the screens have changed; if the new ones are right, run this test with -Dscreens=update")
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void aTranscriptFailsForAMissingFileAndForAWarningThatItDoesNotExpect() throws IOException {
+        Transcript term = begin();
+        assertThatThrownBy(() -> term.play("show ~/missing.csv")).hasMessageContaining("the files to show");
+        assertThatThrownBy(() -> term.play("0$ submit 3A --schedules 1 --to ~/a.zip\n+ 0/30"))
+                .hasMessageContaining("warning: the code is the unchanged skeleton");
     }
 
     private static Transcript begin() throws IOException {

@@ -3,18 +3,20 @@ package io.multiraft.grader.classroom.submission;
 
 import com.google.common.collect.Maps;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.publish.ReleasedFiles;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,6 +25,9 @@ import java.util.stream.Collectors;
 public record Skeletons(Path home) {
     private static final Pattern DECLARED = Pattern.compile("\\b(?:class|record|enum|interface) (\\w+)");
     private static final Pattern FACTORY = Pattern.compile("implements (\\w+Factory)");
+
+    /** Generating the skeleton from the reference takes too long to repeat it for each student. */
+    private static final Map<Path, Map<String, String>> GENERATED = new ConcurrentHashMap<>();
 
     /** Whether each of the {@code files} of {@code lab} has the code of a skeleton. */
     boolean isUnchanged(String lab, Collection<byte[]> files) {
@@ -85,9 +90,18 @@ public record Skeletons(Path home) {
                 .toList();
     }
 
+    /** The packages of the labs in {@code home} cannot serve, because a student's hold the solution. */
     private Map<String, String> filesOf(String lab) {
-        return Maps.transformValues(
-                FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))),
-                file -> TextFile.decode(file).text());
+        Map<String, String> all = Files.exists(home.resolve(Skeleton.PUBLISHED))
+                ? Skeleton.allFiles(home)
+                : GENERATED.computeIfAbsent(home, Skeleton::allFiles);
+        String folder = StudentCode.folderOf(lab);
+        Map<String, String> files = new TreeMap<>();
+        all.forEach((path, text) -> {
+            if (path.startsWith(folder)) {
+                files.put(path.substring(folder.length()), text);
+            }
+        });
+        return files;
     }
 }
