@@ -69,7 +69,7 @@
     <!-- the version that this gRPC is built with -->
     <netty.version>4.2.15.Final</netty.version>
     <junit.version>5.14.4</junit.version>
-    <!-- a decision of the project: never newer -->
+    <!-- Never newer: from 1.10 on, its authors ask that coding agents do not use it, and every run says so. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jackson.version>2.23.0</jackson.version>
     <picocli.version>4.7.7</picocli.version>
@@ -402,7 +402,6 @@
             <!-- not for students -->
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial</arg>
-              <arg>-Werror</arg>
             </compilerArgs>
             <!-- end -->
           </configuration>
@@ -542,6 +541,8 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.children="append">
+                <!-- Only here, because a new warning of a future compiler must not break a user's build. -->
+                <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/(generated-sources|io/multiraft/lab[1-4])/.*</arg>

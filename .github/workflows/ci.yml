@@ -19,5 +19,11 @@ jobs:
       options: --privileged --init # the sandbox and the test of a full disk create namespaces
     steps:
       - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: |
+            25
+            17
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

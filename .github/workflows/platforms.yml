@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: Apache-2.0
+# A short check on other systems and processors. Their trace hashes must equal those of Linux on x86.
+name: platforms
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  linux:
+    timeout-minutes: 20
+    runs-on: ubuntu-latest
+    outputs:
+      hashes: ${{ steps.check.outputs.hashes }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - id: check
+        run: |
+          .ci/platform
+          echo "hashes=$(cat .lab/platform/hashes)" >>"$GITHUB_OUTPUT"
+
+  other:
+    needs: linux
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { system: windows-latest, jdk: 21 }
+          - { system: macos-latest, jdk: 25 }
+          - { system: ubuntu-24.04-arm, jdk: 21 }
+    runs-on: ${{ matrix.system }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.jdk }}
+          cache: maven
+      - run: .ci/platform "$HASHES"
+        env:
+          HASHES: ${{ needs.linux.outputs.hashes }}
