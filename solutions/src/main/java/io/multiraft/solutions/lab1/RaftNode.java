@@ -467,6 +467,7 @@ final class RaftNode implements Raft {
         if (role instanceof Leader leader) {
             leader.followers().forEach(follower -> sendAppendEntries(follower, heartbeatTo(follower)));
             context.setTimer(HEARTBEAT_TIMER, options.heartbeatInterval(), this::sendHeartbeats);
+            leader.endSnapshotsOfSilentFollowers(context.nowMicros()); // 1D
         }
         // endregion
     }

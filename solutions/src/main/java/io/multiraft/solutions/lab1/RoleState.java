@@ -62,6 +62,7 @@ sealed interface RoleState {
      */
     record Leader(Address self, List<Progress> followers, PendingReads pendingReads, Set<Address> nonVoters)
             implements RoleState {
+        private static final long MAX_SILENCE_MICROS = 10_000_000;
 
         /**
          * The state of a leader after its election.
@@ -82,6 +83,19 @@ sealed interface RoleState {
         @Override
         public Optional<Address> leader() {
             return Optional.of(self);
+        }
+
+        /**
+         * Closes each snapshot whose current chunk has been overdue for ten seconds, because an open snapshot keeps old
+         * data on the disk. If the follower replies again, it gets a new snapshot.
+         */
+        void endSnapshotsOfSilentFollowers(long nowMicros) {
+            for (Progress follower : followers) {
+                Optional<SnapshotSender> sender = follower.snapshotSender();
+                if (sender.isPresent() && sender.get().isOverdue(nowMicros - MAX_SILENCE_MICROS)) {
+                    follower.endSnapshot();
+                }
+            }
         }
 
         /** The progress of {@code peer}. */

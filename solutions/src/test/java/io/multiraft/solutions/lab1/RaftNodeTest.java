@@ -318,6 +318,29 @@ class RaftNodeTest {
     }
 
     @Test
+    void theSnapshotOfASilentFollowerIsClosedAndItGetsANewOneWhenItReturns() {
+        TinyCluster cluster = clusterWithLaggingFollower(60, 100);
+        int lagging = cluster.follower();
+        cluster.dropRequests(request -> isChunk(request) && chunksSent(cluster) > 3);
+        cluster.boot(lagging);
+        cluster.run(15_000);
+        proposeAndCompact(cluster, 10);
+        assertThat(logLength(cluster))
+                .as("entries for a follower that replies to heartbeats")
+                .isEqualTo(10);
+
+        cluster.crash(lagging);
+        cluster.run(11_000);
+        assertThat(logLength(cluster)).isZero();
+
+        cluster.dropRequests(request -> false);
+        cluster.boot(lagging);
+        cluster.run(2000);
+        assertThat(indicesOfSentSnapshots(cluster)).containsExactly(60L, 70L);
+        assertThat(cluster.commands(lagging)).hasSize(70);
+    }
+
+    @Test
     void aLeaderDefersAtMostEightCompactions() {
         TinyCluster cluster = clusterWithLaggingFollower(60, 100);
         cluster.boot(cluster.follower());
