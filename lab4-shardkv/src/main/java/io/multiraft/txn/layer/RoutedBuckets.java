@@ -30,7 +30,6 @@ final class RoutedBuckets implements Buckets {
     private final NodeContext context;
     private final Supplier<KvClient> newClient;
     private final int bucketCount;
-    private final Map<Integer, ByteString> keys = new HashMap<>();
 
     /** The first request of each bucket is in progress. */
     private final Map<Integer, Deque<Request>> queues = new HashMap<>();
@@ -63,7 +62,7 @@ final class RoutedBuckets implements Buckets {
     }
 
     ByteString keyIn(int bucket) {
-        return keys.computeIfAbsent(bucket, ignored -> TxnCommands.keyIn(bucket, bucketCount));
+        return TxnCommands.keyIn(bucket, bucketCount);
     }
 
     @Override

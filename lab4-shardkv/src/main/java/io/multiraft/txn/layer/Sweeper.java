@@ -33,6 +33,7 @@ import java.util.function.IntFunction;
  */
 final class Sweeper {
     private static final int UNSEEN_BUCKETS_PER_SWEEP = 200;
+    private static final int LISTED_BUCKETS_PER_SWEEP = 1_000;
     private static final long DELAY_MICROS = TxnCoordinator.RECOVERY_DELAY.toNanos() / 1_000;
 
     /** A client may prepare one bucket after the other, and must have time for all of them. */
@@ -50,6 +51,9 @@ final class Sweeper {
 
     /** By bucket: when each of its records was first seen or last recovered. */
     private final Map<Integer, Map<TxnRecord, Long>> waitingSince = new HashMap<>();
+
+    /** From this bucket on, {@link #owned} has not been brought up to date yet. */
+    private int firstUnlisted;
 
     private long term;
     private long configVersion;
@@ -77,11 +81,13 @@ final class Sweeper {
         if (currentTerm != term || currentVersion != configVersion) {
             term = currentTerm;
             configVersion = currentVersion;
-            findOwnedBuckets();
+            owned.clear();
+            firstUnlisted = 0;
         }
+        findOwnedBuckets();
         unseen.stream().limit(UNSEEN_BUCKETS_PER_SWEEP).forEach(watched::add);
         watched.forEach(unseen::remove);
-        List<Integer> due = watched.stream().filter(owned::contains).toList();
+        List<Integer> due = watched.stream().filter(this::mayBeOwned).toList();
         watched.clear();
         due.forEach(bucket -> inspect(bucket, ByteString.EMPTY, new ArrayList<>()));
     }
@@ -90,20 +96,25 @@ final class Sweeper {
         return member.status(StatusRequest.newBuilder().setFirstBucket(bucket).build());
     }
 
+    private boolean mayBeOwned(int bucket) {
+        return bucket >= firstUnlisted || owned.contains(bucket);
+    }
+
+    /** Continues the list. A member counts the records of each bucket, so a long list would stall the event loop. */
     private void findOwnedBuckets() {
-        owned.clear();
-        for (int first = 0, previous = -1; first > previous; ) {
-            StatusReply page = statusFrom(first);
+        int listed = 0;
+        while (firstUnlisted < bucketCount && listed < LISTED_BUCKETS_PER_SWEEP) {
+            StatusReply page = statusFrom(firstUnlisted);
             for (BucketState state : page.getBucketsList()) {
                 if (state.getStatus() == BucketStatus.SERVING || state.getStatus() == BucketStatus.PULLING) {
                     owned.add(state.getBucket());
                     unseen.add(state.getBucket());
                 }
             }
-            previous = first;
-            first = page.getNextBucket();
+            listed += page.getBucketsCount();
+            firstUnlisted = page.getNextBucket() > firstUnlisted ? page.getNextBucket() : bucketCount;
         }
-        waitingSince.keySet().retainAll(owned);
+        waitingSince.keySet().removeIf(bucket -> !mayBeOwned(bucket));
     }
 
     private void inspect(int bucket, ByteString cursor, List<TxnRecord> found) {

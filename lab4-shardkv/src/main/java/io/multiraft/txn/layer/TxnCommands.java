@@ -47,11 +47,7 @@ public final class TxnCommands {
     /** A key that belongs to {@code bucket}. */
     public static ByteString keyIn(int bucket, int bucketCount) {
         Objects.checkIndex(bucket, bucketCount);
-        long number = 0;
-        while (Key2BucketID.of(Keys.ofLong(number), bucketCount) != bucket) {
-            number++;
-        }
-        return Keys.ofLong(number);
+        return RoutingKeys.of(bucketCount).keyIn(bucket);
     }
 
     /** The command that carries {@code request} to the bucket of {@code key}. */

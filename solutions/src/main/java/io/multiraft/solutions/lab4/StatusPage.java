@@ -21,9 +21,12 @@ final class StatusPage {
     /** Maximum number of records scanned for one reply, so that a large store does not block the event loop. */
     private static final int MAX_SCANNED_RECORDS = 20_000;
 
+    private static final long MAX_SCANNED_BYTES = 64 << 20;
+
     private final StateReader state;
     private final StatusReply.Builder page = StatusReply.newBuilder();
     private int scanBudget = MAX_SCANNED_RECORDS;
+    private long byteBudget = MAX_SCANNED_BYTES;
 
     StatusPage(StateReader state) {
         this.state = state;
@@ -77,11 +80,12 @@ final class StatusPage {
         long records = 0;
         long bytes = 0;
         try (Cursor stored = new BucketReader(state, bucket).scan(ByteString.EMPTY, ByteString.EMPTY)) {
-            for (; stored.hasNext() && scanBudget > 0; scanBudget--) {
+            for (; stored.hasNext() && scanBudget > 0 && bytes < byteBudget; scanBudget--) {
                 StoredRecord next = stored.next();
                 records++;
                 bytes += next.key().size() + next.value().size();
             }
+            byteBudget -= bytes;
             result.setRecords(records).setBytes(bytes).setAtLeast(stored.hasNext());
         }
     }
