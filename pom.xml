@@ -78,7 +78,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <leveldbjni.version>1.8</leveldbjni.version>
     <leveldb.version>0.12</leveldb.version>
-    <snappy.version>0.4</snappy.version>
+    <snappy.version>0.5</snappy.version>
     <assertj.version>3.27.7</assertj.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-csv.version>1.14.1</commons-csv.version>

@@ -2,7 +2,6 @@
 package io.multiraft.host.storage;
 
 import java.nio.file.Path;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 
 /** Opens storages with the pure-Java LevelDB, even if the native one is available. */
 public final class PureJavaLevelDb {
@@ -14,7 +13,7 @@ public final class PureJavaLevelDb {
                 path,
                 identity,
                 warning -> {},
-                Iq80DBFactory.factory,
+                LevelDb.pureJavaFactory(),
                 LevelDbStorage.Limits.DEFAULT,
                 Background.THREADS);
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * <pre>
  * LOCK     locked while a process uses the directory; contains the id of that process
  * FORMAT   name and version of the format, and the node that owns the directory
- * db/      LevelDB
+ * db/      LevelDB, and the files with large values
  * log/     the write-ahead log
  * </pre>
  */

@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * <pre>
  * multi-raft data directory
- * version 7
+ * version 8
  * node kv 1
  * migrating from 3
  * </pre>

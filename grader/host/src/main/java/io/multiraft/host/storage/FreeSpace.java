@@ -42,6 +42,15 @@ final class FreeSpace {
         }
     }
 
+    /** Checks that the disk has room for a compaction that rewrites all tables at once. */
+    static void requireRoomForAllTables(Path directory) throws DiskFullException {
+        long free = directory.toFile().getUsableSpace();
+        long needed = BASE_BYTES + databaseBytes(directory);
+        if (free < needed && directory.toFile().getTotalSpace() > 0) {
+            throw new DiskFullException(directory, free, needed);
+        }
+    }
+
     /** How much space is missing, if any. */
     static Optional<DiskFullException> shortage(Path directory) {
         // Some network file systems report no sizes at all.
@@ -72,6 +81,7 @@ final class FreeSpace {
         File[] files = directory.resolve(DataDirectory.DATABASE).toFile().listFiles();
         return Stream.ofNullable(files)
                 .flatMap(Arrays::stream)
+                .filter(file -> !file.getName().endsWith(ValueFile.SUFFIX))
                 .mapToLong(File::length)
                 .summaryStatistics();
     }

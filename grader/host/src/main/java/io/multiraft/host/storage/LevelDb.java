@@ -3,16 +3,16 @@ package io.multiraft.host.storage;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import java.io.Closeable;
+import io.multiraft.host.storage.RecordIterator.PhysicalRecord;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -23,7 +23,6 @@ import org.iq80.leveldb.DBFactory;
 import org.iq80.leveldb.DBIterator;
 import org.iq80.leveldb.Options;
 import org.iq80.leveldb.ReadOptions;
-import org.iq80.leveldb.Snapshot;
 import org.iq80.leveldb.WriteBatch;
 import org.iq80.leveldb.WriteOptions;
 import org.iq80.leveldb.impl.DbConstants;
@@ -36,22 +35,36 @@ import org.iq80.leveldb.util.Slice;
  * snapshot is used after it was closed. So all calls go through this class, and {@link #close} waits for running calls
  * and closes all iterators and snapshots. Several threads may use the database at once, but not the same iterator or
  * snapshot.
+ *
+ * <p>This class also avoids the known bugs of both implementations, which ADR 40 lists.
  */
 final class LevelDb implements AutoCloseable {
     /** With a smaller buffer, LevelDB's compactions cannot keep up with large values, and writes stall. */
-    private static final int WRITE_BUFFER_BYTES = 32 << 20;
+    static final int WRITE_BUFFER_BYTES = 32 << 20;
 
     /** For the pure-Java LevelDB, whose buffer is on the heap, and for a disk without room for large compactions. */
     private static final int SMALL_WRITE_BUFFER_BYTES = 4 << 20;
 
     private static final int CACHE_BYTES = 16 << 20;
 
+    /** The system property with which {@code --engine java} chooses the pure-Java LevelDB. */
+    private static final String ENGINE_PROPERTY = "lab.engine";
+
+    /**
+     * Every batch writes this key, so that all tables of level 0 overlap and are compacted together. Otherwise, the
+     * pure-Java LevelDB can move a newer table down and leave an older one, whose records then hide the newer ones.
+     */
+    private static final PhysicalKey COMMON_KEY = KeyRange.ALL.first();
+
+    /** A table that is missing in so many reads in a row was not removed by a compaction. */
+    private static final int MAX_FAILED_READS = 10;
+
     private final DB db;
+    private final AtomicLong startedWrites = new AtomicLong();
 
     /** Only {@link #close} takes the write lock, so reads do not wait for a write to the database. */
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    private final Set<RangeIterator> openIterators = ConcurrentHashMap.newKeySet();
     private final Set<ReadSnapshot> openSnapshots = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
@@ -66,13 +79,41 @@ final class LevelDb implements AutoCloseable {
      * @throws IOException if the database cannot be opened
      */
     static LevelDb open(DBFactory factory, Path folder, boolean createIfMissing) throws IOException {
+        return open(factory, folder, createIfMissing, WRITE_BUFFER_BYTES);
+    }
+
+    /** Opens the database with a write buffer of at most {@code maxBufferBytes}. */
+    static LevelDb open(DBFactory factory, Path folder, boolean createIfMissing, int maxBufferBytes)
+            throws IOException {
         boolean needsSmallBuffer = factory instanceof Iq80DBFactory || !FreeSpace.isAmple(folder.getParent());
+        int bufferBytes = needsSmallBuffer ? Math.min(SMALL_WRITE_BUFFER_BYTES, maxBufferBytes) : maxBufferBytes;
+        return openWithBuffer(factory, folder, createIfMissing, bufferBytes);
+    }
+
+    /** Merges all tables of level 0 and the logs of a closed database. Only the newest version of each key remains. */
+    static void mergeLevel0(DBFactory factory, Path folder) throws IOException {
+        // With this buffer, each of the at most two logs becomes a single table.
+        try (LevelDb opened = openWithBuffer(factory, folder, /* createIfMissing= */ false, 2 * WRITE_BUFFER_BYTES)) {
+            opened.withLock("cannot compact LevelDB", () -> {
+                if (opened.db instanceof DbImpl pureJava) {
+                    compactLevel(pureJava, 0, KeyRange.ALL);
+                } else {
+                    opened.compactNatively(KeyRange.ALL);
+                }
+                return true;
+            });
+            opened.write(Map.of()); // fails if the compaction has failed
+        }
+    }
+
+    private static LevelDb openWithBuffer(DBFactory factory, Path folder, boolean createIfMissing, int bufferBytes)
+            throws IOException {
         Options options = new Options()
                 .createIfMissing(createIfMissing)
                 .paranoidChecks(true)
                 .verifyChecksums(true)
                 .compressionType(CompressionType.NONE)
-                .writeBufferSize(needsSmallBuffer ? SMALL_WRITE_BUFFER_BYTES : WRITE_BUFFER_BYTES)
+                .writeBufferSize(bufferBytes)
                 .cacheSize(CACHE_BYTES);
         try {
             return new LevelDb(factory.open(folder.toFile(), options));
@@ -81,15 +122,24 @@ final class LevelDb implements AutoCloseable {
         }
     }
 
-    /** The native LevelDB if its library can be loaded here, otherwise the pure-Java one, with a warning. */
+    /** The native LevelDB, unless the user has chosen the pure-Java one, or its library cannot be loaded here. */
     static DBFactory chooseFactory(Consumer<String> warnings) {
+        if ("java".equals(System.getProperty(ENGINE_PROPERTY))) {
+            return pureJavaFactory();
+        }
         try {
             return NativeLibrary.load();
         } catch (LinkageError e) {
             warnings.accept("cannot load the native library of LevelDB on " + System.getProperty("os.name") + " ("
                     + System.getProperty("os.arch") + "): using the slower pure-Java LevelDB");
-            return Iq80DBFactory.factory;
+            return pureJavaFactory();
         }
+    }
+
+    /** The pure-Java LevelDB without memory mappings: it would not sync a record that spans two of them. */
+    static DBFactory pureJavaFactory() {
+        System.setProperty("leveldb.mmap", "false");
+        return Iq80DBFactory.factory;
     }
 
     /**
@@ -105,18 +155,18 @@ final class LevelDb implements AutoCloseable {
 
     /** The current value of {@code key}. */
     Optional<ByteString> get(PhysicalKey key) {
-        return withLock("cannot read from LevelDB", () -> read(key, readOptions()));
+        return withLock("cannot read from LevelDB", () -> db instanceof DbImpl ? readUntilUndisturbed(key) : read(key));
     }
 
     /** Iterates over the current records in {@code range}. */
     RangeIterator iterate(KeyRange range) {
-        return iterate(range, readOptions());
+        return new RangeIterator(snapshot(), range, /* ownsSnapshot= */ true);
     }
 
     /** Takes a snapshot of the current records. */
     ReadSnapshot snapshot() {
         return withLock("cannot read from LevelDB", () -> {
-            ReadSnapshot snapshot = new ReadSnapshot(db.getSnapshot());
+            ReadSnapshot snapshot = new ReadSnapshot(db.iterator(readOptions()));
             openSnapshots.add(snapshot);
             return snapshot;
         });
@@ -126,6 +176,8 @@ final class LevelDb implements AutoCloseable {
     void write(Map<PhysicalKey, Optional<ByteString>> records) {
         withLock("cannot write to LevelDB", () -> {
             try (WriteBatch batch = db.createWriteBatch()) {
+                startedWrites.incrementAndGet();
+                add(batch, COMMON_KEY, Optional.of(ByteString.EMPTY));
                 records.forEach((key, value) -> add(batch, key, value));
                 // Every write is synced, because LevelDB does not sync its old log when it starts a new one: after a
                 // power failure an unsynced write could be missing although a later, synced one is there.
@@ -148,10 +200,6 @@ final class LevelDb implements AutoCloseable {
 
     /** Whether an iterator or a snapshot is open. */
     boolean hasReaders() {
-        return !openIterators.isEmpty() || hasSnapshots();
-    }
-
-    boolean hasSnapshots() {
         return !openSnapshots.isEmpty();
     }
 
@@ -159,6 +207,7 @@ final class LevelDb implements AutoCloseable {
     void compact(KeyRange range) {
         withLock("cannot compact LevelDB", () -> {
             if (db instanceof DbImpl pureJava) {
+                startedWrites.incrementAndGet();
                 compactLevels(pureJava, range);
             } else {
                 compactNatively(range);
@@ -185,12 +234,16 @@ final class LevelDb implements AutoCloseable {
     private static void compactLevels(DbImpl db, KeyRange range) {
         db.flushMemTable();
         for (int level = 0; level < DbConstants.NUM_LEVELS - 1; level++) {
-            KeyRange keys = level == 0 ? KeyRange.ALL : range;
-            db.compactRange(
-                    level,
-                    new Slice(keys.first().bytes()),
-                    new Slice(keys.endExclusive().bytes()));
+            compactLevel(db, level, level == 0 ? KeyRange.ALL : range);
         }
+    }
+
+    /** The request is dropped if another compaction is running. If it was not, the second one finds nothing to do. */
+    private static void compactLevel(DbImpl db, int level, KeyRange range) {
+        Slice first = new Slice(range.first().bytes());
+        Slice end = new Slice(range.endExclusive().bytes());
+        db.compactRange(level, first, end);
+        db.compactRange(level, first, end);
     }
 
     /** Closes all iterators and snapshots, then the database; does nothing if it is already closed. */
@@ -200,7 +253,6 @@ final class LevelDb implements AutoCloseable {
         try {
             if (!closed) {
                 closed = true;
-                openIterators.forEach(RangeIterator::close);
                 openSnapshots.forEach(ReadSnapshot::close);
                 db.close();
             }
@@ -215,20 +267,34 @@ final class LevelDb implements AutoCloseable {
         return new ReadOptions().verifyChecksums(true);
     }
 
-    private Optional<ByteString> read(PhysicalKey key, ReadOptions options) {
-        return Optional.ofNullable(db.get(key.bytes(), options)).map(UnsafeByteOperations::unsafeWrap);
+    private Optional<ByteString> read(PhysicalKey key) {
+        return Optional.ofNullable(db.get(key.bytes(), readOptions())).map(UnsafeByteOperations::unsafeWrap);
     }
 
-    private RangeIterator iterate(KeyRange range, ReadOptions options) {
-        return withLock("cannot read from LevelDB", () -> {
-            RangeIterator iterator = new RangeIterator(db.iterator(options), range);
-            openIterators.add(iterator);
-            iterator.seek(range.first());
-            return iterator;
-        });
+    /**
+     * A get of the pure-Java LevelDB does not retain the tables that it reads. A compaction can remove one meanwhile,
+     * or, after further writes, drop the version of the key that the get is looking for.
+     */
+    private Optional<ByteString> readUntilUndisturbed(PhysicalKey key) {
+        int failures = 0;
+        while (true) {
+            long writesBefore = startedWrites.get();
+            try {
+                Optional<ByteString> value = read(key);
+                if (startedWrites.get() == writesBefore) {
+                    return value;
+                }
+            } catch (RuntimeException e) {
+                failures++;
+                if (!(e.getCause() instanceof FileNotFoundException) || failures == MAX_FAILED_READS) {
+                    throw e;
+                }
+            }
+        }
     }
 
-    private <R> R withLock(String errorMessage, Supplier<R> action) {
+    /** Runs {@code action} if the database is open, and keeps it open meanwhile. */
+    <R> R withLock(String errorMessage, Supplier<R> action) {
         lock.readLock().lock();
         try {
             requireOpen();
@@ -242,30 +308,40 @@ final class LevelDb implements AutoCloseable {
         }
     }
 
-    /** Iterates over the records of a range as they were when the iterator was created. */
+    /** Iterates over the records that a snapshot has in a range. */
     final class RangeIterator implements RecordIterator, AutoCloseable {
-        private final DBIterator iterator;
+        private final ReadSnapshot snapshot;
         private final KeyRange range;
-        private boolean atEnd;
+        private final boolean ownsSnapshot;
 
-        private RangeIterator(DBIterator iterator, KeyRange range) {
-            this.iterator = iterator;
+        /** The next record is the first one whose key is not lower. */
+        private PhysicalKey position;
+
+        private boolean isClosed;
+
+        private RangeIterator(ReadSnapshot snapshot, KeyRange range, boolean ownsSnapshot) {
+            this.snapshot = snapshot;
             this.range = range;
+            this.ownsSnapshot = ownsSnapshot;
+            this.position = range.first();
         }
 
         @Override
         public Optional<PhysicalRecord> next() {
-            return whileOpen(() -> {
-                if (atEnd || !iterator.hasNext()) {
-                    return Optional.empty();
+            requireOpen();
+            if (range.contains(position)) {
+                Optional<PhysicalRecord> record = snapshot.firstFrom(position);
+                if (record.isPresent() && range.contains(record.get().key())) {
+                    position = record.get().key().successor();
+                    return record;
                 }
-                Map.Entry<byte[], byte[]> record = iterator.next();
-                PhysicalKey key = PhysicalKey.wrap(record.getKey());
-                atEnd = !range.contains(key);
-                return atEnd
-                        ? Optional.empty()
-                        : Optional.of(new PhysicalRecord(key, UnsafeByteOperations.unsafeWrap(record.getValue())));
-            });
+                position = range.endExclusive();
+            }
+            return Optional.empty();
+        }
+
+        boolean isOpen() {
+            return !isClosed && snapshot.isOpen();
         }
 
         /**
@@ -274,55 +350,71 @@ final class LevelDb implements AutoCloseable {
          * @throws IllegalStateException if it is closed
          */
         void requireOpen() {
-            whileOpen(() -> true);
+            LevelDb.this.requireOpen();
+            if (!isOpen()) {
+                throw new IllegalStateException("the cursor is closed");
+            }
         }
 
         @Override
         public void seek(PhysicalKey key) {
-            whileOpen(() -> {
-                atEnd = !range.contains(key);
-                if (!atEnd) {
-                    iterator.seek(key.bytes());
-                }
-                return true;
-            });
-        }
-
-        private <R> R whileOpen(Supplier<R> action) {
-            return withLock("cannot read from LevelDB", () -> {
-                if (!openIterators.contains(this)) {
-                    throw new IllegalStateException("the cursor is closed");
-                }
-                return action.get();
-            });
+            position = key;
         }
 
         @Override
         public void close() {
-            release(this, openIterators, iterator);
+            isClosed = true;
+            if (ownsSnapshot) {
+                snapshot.close();
+            }
         }
     }
 
-    /** The records as they were when the snapshot was taken. */
+    /**
+     * The records as they were when the snapshot was taken. All reads share one iterator of LevelDB, which keeps the
+     * tables of that moment. {@code DB.getSnapshot} must not be used: it loses data in both implementations.
+     */
     final class ReadSnapshot implements AutoCloseable {
-        private final Snapshot snapshot;
-        private final List<RangeIterator> iterators = new CopyOnWriteArrayList<>();
+        private final DBIterator iterator;
 
-        private ReadSnapshot(Snapshot snapshot) {
-            this.snapshot = snapshot;
+        /** A seek to this key would not move the iterator; null if no such key is known. */
+        private PhysicalKey position;
+
+        private ReadSnapshot(DBIterator iterator) {
+            this.iterator = iterator;
         }
 
         /** The value of {@code key} in the snapshot. */
         Optional<ByteString> get(PhysicalKey key) {
-            return withLock("cannot read from LevelDB", () -> read(key, snapshotReadOptions()));
+            return firstFrom(key).filter(record -> record.key().equals(key)).map(PhysicalRecord::value);
         }
 
         /** Iterates over the records of the snapshot in {@code range}. Closing the snapshot closes the iterator. */
         RangeIterator iterate(KeyRange range) {
-            RangeIterator iterator = LevelDb.this.iterate(range, snapshotReadOptions());
-            iterators.retainAll(openIterators);
-            iterators.add(iterator);
-            return iterator;
+            requireOpen();
+            return new RangeIterator(this, range, /* ownsSnapshot= */ false);
+        }
+
+        private Optional<PhysicalRecord> firstFrom(PhysicalKey from) {
+            return withLock("cannot read from LevelDB", () -> {
+                requireOpen();
+                if (!from.equals(position)) {
+                    iterator.seek(from.bytes());
+                    position = from;
+                }
+                if (!iterator.hasNext()) {
+                    return Optional.empty();
+                }
+                Map.Entry<byte[], byte[]> record = iterator.next();
+                PhysicalKey key = PhysicalKey.wrap(record.getKey());
+                position = key.successor();
+                return Optional.of(new PhysicalRecord(key, UnsafeByteOperations.unsafeWrap(record.getValue())));
+            });
+        }
+
+        /** May be called from any thread. */
+        boolean isOpen() {
+            return openSnapshots.contains(this);
         }
 
         /**
@@ -331,34 +423,23 @@ final class LevelDb implements AutoCloseable {
          * @throws IllegalStateException if it is closed
          */
         void requireOpen() {
-            if (!openSnapshots.contains(this)) {
+            if (!isOpen()) {
                 throw new IllegalStateException("the view is closed");
             }
         }
 
-        private ReadOptions snapshotReadOptions() {
-            requireOpen();
-            return readOptions().snapshot(snapshot);
-        }
-
         @Override
         public void close() {
-            iterators.forEach(RangeIterator::close);
-            release(this, openSnapshots, snapshot);
-        }
-    }
-
-    /** Closes the resource of {@code owner} if it is still open. */
-    private <T> void release(T owner, Set<T> open, Closeable resource) {
-        lock.readLock().lock();
-        try {
-            if (open.remove(owner)) {
-                resource.close();
+            lock.readLock().lock();
+            try {
+                if (openSnapshots.remove(this)) {
+                    iterator.close();
+                }
+            } catch (IOException e) {
+                throw new StorageException("cannot close an iterator of LevelDB", e);
+            } finally {
+                lock.readLock().unlock();
             }
-        } catch (IOException e) {
-            throw new StorageException("cannot close an iterator or snapshot of LevelDB", e);
-        } finally {
-            lock.readLock().unlock();
         }
     }
 }

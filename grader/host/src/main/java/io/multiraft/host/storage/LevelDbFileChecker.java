@@ -22,8 +22,8 @@ final class LevelDbFileChecker {
     private static final Pattern NUMBERED = Pattern.compile("(\\d+)\\.(log|sst|ldb)");
 
     /**
-     * When the pure-Java LevelDB compacts tables, it records a size that is too large by this many bytes. It can open
-     * such tables itself, but the native LevelDB cannot, because it does not find the footer at the end.
+     * When the pure-Java LevelDB compacts tables, it records a size that is too large by this many bytes. The native
+     * LevelDB would not find the footer of such a table, so the size is corrected.
      */
     private static final int JAVA_TABLE_SIZE_EXCESS = 4;
 
@@ -33,8 +33,8 @@ final class LevelDbFileChecker {
         ABSENT,
         /** Both implementations of LevelDB can open the database. */
         READY,
-        /** Only the pure-Java LevelDB can open the database, because it has compacted some of the tables. */
-        JAVA_ONLY
+        /** The database is of an earlier release, and must not be read before {@link LevelDb#mergeLevel0}. */
+        NEEDS_MERGE
     }
 
     private final DataDirectory directory;
@@ -43,7 +43,6 @@ final class LevelDbFileChecker {
     private final TreeMap<Long, Path> logs = new TreeMap<>();
     private final TreeMap<Long, Path> tables = new TreeMap<>();
     private final Map<Path, LogFile.Content> tornLogs = new TreeMap<>();
-    private boolean javaOnly;
 
     private LevelDbFileChecker(DataDirectory directory, Consumer<String> warnings) {
         this.directory = directory;
@@ -52,7 +51,8 @@ final class LevelDbFileChecker {
     }
 
     /**
-     * Checks all files, and removes a torn record at the end of the newest log or of the manifest.
+     * Checks all files, and removes a torn record at the end of the newest log or of the manifest. Corrects the
+     * manifest where LevelDB would otherwise go wrong.
      *
      * @throws DataDirectoryException if a file is corrupt or missing; no file is changed in this case
      */
@@ -63,12 +63,16 @@ final class LevelDbFileChecker {
         checker.list();
         if (Files.exists(checker.folder.resolve("CURRENT"))) {
             checker.check();
-            return checker.javaOnly ? DatabaseState.JAVA_ONLY : DatabaseState.READY;
+            return checker.needsMerge() ? DatabaseState.NEEDS_MERGE : DatabaseState.READY;
         }
         if (!checker.logs.isEmpty() || !checker.tables.isEmpty()) {
             throw directory.corrupt("db/CURRENT is missing");
         }
         return DatabaseState.ABSENT;
+    }
+
+    private boolean needsMerge() {
+        return directory.dataFormat() < Migrations.FIRST_FORMAT_WITH_ORDERED_TABLES;
     }
 
     private void list() throws IOException {
@@ -90,27 +94,34 @@ final class LevelDbFileChecker {
             throw directory.corrupt("db/CURRENT does not name an existing manifest");
         }
         Manifest manifest = Manifest.of(readLog(manifestFile, true));
-        checkTables(manifest.tables());
+        checkTables(manifest);
         checkLogs(manifest);
+        if (needsMerge()) {
+            FreeSpace.requireRoomForAllTables(directory.path());
+            manifest.moveAllTablesToLevel0();
+        }
+        // The pure-Java LevelDB would start a log with a lower number, and replay the old one again at its next start.
+        logs.keySet().forEach(manifest::markFileNumberUsed);
         // Change files only now that all checks have passed.
         for (Map.Entry<Path, LogFile.Content> log : tornLogs.entrySet()) {
             LogFile.truncate(log.getKey(), log.getValue());
             warnings.accept("removed an incomplete batch at the end of " + log.getKey()
                     + ": it was being written when the machine or the process stopped");
         }
+        manifest.saveChanges(manifestFile);
     }
 
-    private void checkTables(Map<Long, Long> sizes) throws IOException, DataDirectoryException {
-        for (Map.Entry<Long, Long> table : sizes.entrySet()) {
-            Path path = tables.get(table.getKey());
+    private void checkTables(Manifest manifest) throws IOException, DataDirectoryException {
+        for (Manifest.Table table : manifest.tables()) {
+            Path path = tables.get(table.number());
             if (path == null) {
-                throw directory.corrupt("LevelDB's table " + table.getKey() + " is missing");
+                throw directory.corrupt("LevelDB's table " + table.number() + " is missing");
             }
-            long excess = table.getValue() - Files.size(path);
+            long excess = table.bytes() - Files.size(path);
             if ((excess != 0 && excess != JAVA_TABLE_SIZE_EXCESS) || !TableFile.isIntact(path)) {
                 throw directory.corrupt("db/" + path.getFileName() + " has an invalid size or checksum");
             }
-            javaOnly |= excess != 0;
+            manifest.setSize(table, Files.size(path));
         }
     }
 

@@ -44,6 +44,8 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
  * <ul>
  *   <li>{@code k} and the name of a keyspace: the number of that keyspace (four bytes)
  *   <li>{@code c}: the checkpoint, which is the number of the first log segment that recovery replays (eight bytes)
+ *   <li>{@code v} and the number of a value file: its {@link ValueFileUsage}
+ *   <li>the empty key, which {@link LevelDb} writes with every batch
  * </ul>
  */
 public final class LevelDbStorage implements DurableStorage {
@@ -61,8 +63,10 @@ public final class LevelDbStorage implements DurableStorage {
      * @param segmentBytes size of a segment of the write-ahead log
      * @param flushBytes the memtable is flushed when it uses this much memory, or when its changes take this many bytes
      *     in the write-ahead log
+     * @param largeValueBytes values of at least this size are flushed to {@link ValueFiles}
+     * @param writeBufferBytes maximum size of LevelDB's write buffer
      */
-    record Limits(int segmentBytes, long flushBytes) {
+    record Limits(int segmentBytes, long flushBytes, int largeValueBytes, int writeBufferBytes) {
         /**
          * The memtable can hold all changes between two compactions of Raft's log, which by default is compacted after
          * every 8 MiB of commands.
@@ -71,6 +75,19 @@ public final class LevelDbStorage implements DurableStorage {
 
         private static final long MAX_SLOWDOWN_NANOS = 100_000_000;
         private static final long SLOWDOWN_NANOS_PER_BYTE = 200;
+        private static final int LARGE_VALUE_BYTES = 2 << 10;
+
+        Limits(int segmentBytes, long flushBytes) {
+            this(segmentBytes, flushBytes, LARGE_VALUE_BYTES, LevelDb.WRITE_BUFFER_BYTES);
+        }
+
+        int minValueFileBytes() {
+            return segmentBytes / 64;
+        }
+
+        int maxValueFileBytes() {
+            return 3 * segmentBytes;
+        }
 
         /**
          * How long a commit pauses while the previous flush is running. Many short pauses leave time for heartbeats,
@@ -89,6 +106,7 @@ public final class LevelDbStorage implements DurableStorage {
 
     private final DataDirectory directory;
     private final LevelDb db;
+    private final ValueFiles valueFiles;
     private final WriteAheadLog log;
     private final Limits limits;
     private final Background background;
@@ -125,19 +143,21 @@ public final class LevelDbStorage implements DurableStorage {
     private LevelDbStorage(
             DataDirectory directory,
             LevelDb db,
+            ValueFiles valueFiles,
             WriteAheadLog log,
             Memtable recovered,
             Limits limits,
             Background background) {
         this.directory = directory;
         this.db = db;
+        this.valueFiles = valueFiles;
         this.log = log;
         this.memtable = recovered;
         this.limits = limits;
         this.background = background;
         this.reclaimer = new SpaceReclaimer(db, directory, limits);
         loadKeyspaceNumbers();
-        startFlush();
+        startFlush(CollectionPolicy.UNDER_LOAD);
     }
 
     /**
@@ -210,14 +230,15 @@ public final class LevelDbStorage implements DurableStorage {
             DataDirectory directory, Consumer<String> warnings, DBFactory factory, Limits limits, Background background)
             throws IOException, DataDirectoryException {
         WriteAheadLogRecovery recovery = WriteAheadLogRecovery.read(directory, warnings);
-        LevelDb db = openDatabase(directory, warnings, factory);
+        LevelDb db = openDatabase(directory, warnings, factory, limits);
         try {
             Memtable memtable =
                     recovery.replay(db.get(MemtableFlush.CHECKPOINT_KEY).map(number -> Keys.toLong(number, 0)));
+            ValueFiles valueFiles = ValueFiles.open(db, directory);
             Migrations.begin(directory);
             WriteAheadLog log = startLog(directory, recovery, limits.segmentBytes(), background);
             try {
-                return new LevelDbStorage(directory, db, log, memtable, limits, background);
+                return new LevelDbStorage(directory, db, valueFiles, log, memtable, limits, background);
             } catch (RuntimeException e) {
                 log.close();
                 throw e;
@@ -228,21 +249,24 @@ public final class LevelDbStorage implements DurableStorage {
         }
     }
 
-    private static LevelDb openDatabase(DataDirectory directory, Consumer<String> warnings, DBFactory factory)
+    private static LevelDb openDatabase(
+            DataDirectory directory, Consumer<String> warnings, DBFactory factory, Limits limits)
             throws IOException, DataDirectoryException {
         LevelDbFileChecker.DatabaseState state = LevelDbFileChecker.prepare(directory, warnings);
         DBFactory compatibleFactory = factory;
-        if (state == LevelDbFileChecker.DatabaseState.JAVA_ONLY && !(factory instanceof Iq80DBFactory)) {
-            warnings.accept(directory.path() + " can only be opened by the pure-Java LevelDB, which has compacted it:"
-                    + " using it instead of the faster native one");
-            compatibleFactory = Iq80DBFactory.factory;
-        } else if (!(factory instanceof Iq80DBFactory) && !NativeLibrary.canOpen(directory.databasePath())) {
+        if (!(factory instanceof Iq80DBFactory) && !NativeLibrary.canOpen(directory.databasePath())) {
             warnings.accept("the native LevelDB cannot open " + directory.path()
                     + " because of a character in its path: using the slower pure-Java LevelDB");
-            compatibleFactory = Iq80DBFactory.factory;
+            compatibleFactory = LevelDb.pureJavaFactory();
+        }
+        if (state == LevelDbFileChecker.DatabaseState.NEEDS_MERGE) {
+            LevelDb.mergeLevel0(compatibleFactory, directory.databasePath());
         }
         return LevelDb.open(
-                compatibleFactory, directory.databasePath(), state == LevelDbFileChecker.DatabaseState.ABSENT);
+                compatibleFactory,
+                directory.databasePath(),
+                state == LevelDbFileChecker.DatabaseState.ABSENT,
+                limits.writeBufferBytes());
     }
 
     private static WriteAheadLog startLog(
@@ -391,7 +415,7 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     private Optional<ByteString> getOlder(PhysicalKey key) {
-        Optional<ByteString> value = immutableMemtable.get(key, db::get);
+        Optional<ByteString> value = immutableMemtable.get(key, valueFiles::get);
         if (value.isEmpty()) {
             absentKeys.add(key);
         }
@@ -406,7 +430,8 @@ public final class LevelDbStorage implements DurableStorage {
 
     /** Reads a range of physical keys. */
     Cursor scan(KeyRange range) {
-        MergingCursor cursor = new MergingCursor(memtable, immutableMemtable, db.iterate(range), range);
+        MergingCursor cursor =
+                new MergingCursor(memtable, immutableMemtable, valueFiles.iterate(range), valueFiles, range);
         cursorsOnMemtable.removeIf(MergingCursor::isClosed);
         cursorsOnMemtable.add(cursor);
         return cursor;
@@ -415,7 +440,11 @@ public final class LevelDbStorage implements DurableStorage {
     @Override
     public StorageView view() {
         return new LevelDbView(
-                Map.copyOf(keyspaceNumbers), memtable.copy(KeyRange.ALL), immutableMemtable, db.snapshot());
+                Map.copyOf(keyspaceNumbers),
+                memtable.copy(KeyRange.ALL),
+                immutableMemtable,
+                valueFiles.snapshot(),
+                valueFiles);
     }
 
     // ---- Commits ---------------------------------------------------------------------------------------------------
@@ -463,7 +492,7 @@ public final class LevelDbStorage implements DurableStorage {
         if (flush.isDone() && isFlushDue() && (log.isNextSegmentReady() || isFlushOverdue())) {
             isBusy = true;
             log.startSegment();
-            startFlush();
+            startFlush(CollectionPolicy.UNDER_LOAD);
         }
     }
 
@@ -475,10 +504,17 @@ public final class LevelDbStorage implements DurableStorage {
                 && flush.isDone()
                 && uncommittedChanges.size() == 0
                 && log.isNextSegmentReady()
-                && (memtable.hasDeletions() || (reclaimer.hasWork() && !db.hasSnapshots()))) {
+                && (memtable.hasDeletions() || hasGarbage())) {
             log.startSegment();
-            startFlush();
+            startFlush(CollectionPolicy.AT_REST);
         }
+    }
+
+    /** May only be called between two flushes. */
+    private boolean hasGarbage() {
+        return (reclaimer.hasWork() && !db.hasReaders())
+                || !valueFiles.removableFiles().isEmpty()
+                || !CollectionPolicy.AT_REST.select(valueFiles.usages(), limits).isEmpty();
     }
 
     private boolean isFlushOverdue() {
@@ -501,7 +537,7 @@ public final class LevelDbStorage implements DurableStorage {
      * Makes the memtable immutable, and writes it to LevelDB in the background. All of its changes must already be in
      * the write-ahead log, in segments older than the current one.
      */
-    private void startFlush() {
+    private void startFlush(CollectionPolicy policy) {
         Background.await(flush); // if the previous flush has failed, its memtable and its segments must stay
         Memtable flushed = memtable;
         long checkpoint = log.segmentNumber();
@@ -513,8 +549,8 @@ public final class LevelDbStorage implements DurableStorage {
         flushThrottle = throttle;
         flush = CompletableFuture.runAsync(
                 () -> {
-                    new MemtableFlush(db, directory, limits.batchBytes(), throttle, reclaimer)
-                            .write(flushed, checkpoint);
+                    new MemtableFlush(db, valueFiles, directory, limits, throttle, reclaimer)
+                            .write(flushed, checkpoint, policy);
                     log.removeBefore(checkpoint, throttle);
                     reclaimer.run(throttle);
                 },

@@ -8,7 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A consistent view of a {@link LevelDbStorage}: two memtables that no longer change, and a snapshot of LevelDB. */
-record LevelDbView(Map<String, Integer> keyspaceNumbers, Memtable newer, Memtable older, LevelDb.ReadSnapshot snapshot)
+record LevelDbView(
+        Map<String, Integer> keyspaceNumbers,
+        Memtable newer,
+        Memtable older,
+        LevelDb.ReadSnapshot snapshot,
+        ValueFiles valueFiles)
         implements StorageView {
     @Override
     public Optional<ByteString> get(String keyspace, ByteString key) {
@@ -16,14 +21,18 @@ record LevelDbView(Map<String, Integer> keyspaceNumbers, Memtable newer, Memtabl
         Integer number = keyspaceNumbers.get(keyspace);
         return number == null
                 ? Optional.empty()
-                : newer.get(PhysicalKey.of(number, key), physical -> older.get(physical, snapshot::get));
+                : newer.get(PhysicalKey.of(number, key), physical -> older.get(physical, this::getStored));
+    }
+
+    private Optional<ByteString> getStored(PhysicalKey key) {
+        return snapshot.get(key).map(valueFiles::resolve);
     }
 
     @Override
     public Cursor scan(String keyspace, ByteString from, ByteString to) {
         Integer number = keyspaceNumbers.get(keyspace);
         KeyRange range = number == null ? KeyRange.EMPTY : KeyRange.of(number, from, to);
-        return new MergingCursor(newer, older, snapshot.iterate(range), range);
+        return new MergingCursor(newer, older, snapshot.iterate(range), valueFiles, range);
     }
 
     @Override

@@ -2,9 +2,12 @@
 package io.multiraft.host.storage;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.host.storage.RecordIterator.PhysicalRecord;
 import io.multiraft.storage.Keys;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,41 +28,103 @@ final class MemtableFlush {
 
     private final LevelDb db;
     private final DataDirectory directory;
-    private final int maxBatchBytes;
+    private final ValueFiles valueFiles;
+    private final LevelDbStorage.Limits limits;
     private final Throttle throttle;
     private final SpaceReclaimer reclaimer;
     private final Map<PhysicalKey, Optional<ByteString>> batch = new LinkedHashMap<>();
     private long batchBytes;
 
+    /** The records for the next value file, which all belong to one keyspace. */
+    private final List<PhysicalRecord> largeRecords = new ArrayList<>();
+
+    private long largeBytes;
+
     /** The files of LevelDB before the last sync of its directory. */
     private String[] syncedFiles;
 
-    MemtableFlush(LevelDb db, DataDirectory directory, int maxBatchBytes, Throttle throttle, SpaceReclaimer reclaimer) {
+    MemtableFlush(
+            LevelDb db,
+            ValueFiles valueFiles,
+            DataDirectory directory,
+            LevelDbStorage.Limits limits,
+            Throttle throttle,
+            SpaceReclaimer reclaimer) {
         this.db = db;
         this.directory = directory;
-        this.maxBatchBytes = maxBatchBytes;
+        this.valueFiles = valueFiles;
+        this.limits = limits;
         this.throttle = throttle;
         this.reclaimer = reclaimer;
     }
 
     /**
-     * Writes {@code memtable}. Afterwards, the segments of the write-ahead log with a number lower than
-     * {@code checkpoint} are obsolete.
+     * Writes {@code memtable}, and collects value files. Afterwards, the segments of the write-ahead log with a number
+     * lower than {@code checkpoint} are obsolete.
      */
-    void write(Memtable memtable, long checkpoint) {
+    void write(Memtable memtable, long checkpoint, CollectionPolicy policy) {
         memtable.deletedRanges().forEach(this::deleteRange);
         memtable.forEachEntry((key, value) -> {
             if (value.isPresent()) {
-                add(key, value);
+                put(key, value.get());
             } else {
                 db.get(key).ifPresent(stored -> delete(key, stored));
             }
         });
+        addLargeRecords();
         writeBatchWithCheckpoint(checkpoint);
+        List<ValueFileUsage> collected = policy.select(valueFiles.usages(), limits);
+        if (!collected.isEmpty()) {
+            collect(collected);
+        }
         // The caller removes the obsolete segments next, so this flush must be completely durable. But when LevelDB is
         // opened after a crash, it can silently drop a damaged last batch. So the last batch must not
         // contain data: append one more batch that only repeats the checkpoint.
         writeBatchWithCheckpoint(checkpoint);
+        collected.forEach(file -> valueFiles.markObsolete(file.fileNumber()));
+        valueFiles.removeObsoleteFiles();
+    }
+
+    /** Stores the live values of {@code files} anew, and then deletes the records of their usage. */
+    private void collect(List<ValueFileUsage> files) {
+        files.forEach(file -> valueFiles.forEachLiveValue(file, this::put));
+        addLargeRecords();
+        if (!batch.isEmpty()) {
+            writeBatch();
+        }
+        files.forEach(file -> batch.put(file.key(), Optional.empty()));
+        writeBatch();
+    }
+
+    private void put(PhysicalKey key, ByteString value) {
+        if (value.size() < limits.largeValueBytes() && !ValuePointer.isPointer(value)) {
+            add(key, Optional.of(value));
+            return;
+        }
+        // The entries of Raft's log get files of their own, which soon contain only garbage.
+        boolean isOtherKeyspace =
+                !largeRecords.isEmpty() && largeRecords.get(0).key().keyspaceNumber() != key.keyspaceNumber();
+        if (isOtherKeyspace || largeBytes >= limits.maxValueFileBytes()) {
+            addLargeRecords();
+        }
+        largeRecords.add(new PhysicalRecord(key, value));
+        largeBytes += value.size();
+    }
+
+    /** Adds pointers into a new value file to the batch, or the values themselves if they are not worth a file. */
+    private void addLargeRecords() {
+        List<PhysicalRecord> stored = largeRecords;
+        if (largeBytes > limits.minValueFileBytes()
+                || largeRecords.stream().anyMatch(record -> ValuePointer.isPointer(record.value()))) {
+            stored = valueFiles.create(largeRecords);
+            syncDirectoryIfChanged();
+        }
+        stored.forEach(record -> addToBatch(record.key(), Optional.of(record.value())));
+        largeRecords.clear();
+        largeBytes = 0;
+        if (batchBytes >= limits.batchBytes()) {
+            writeBatch();
+        }
     }
 
     private void writeBatchWithCheckpoint(long checkpoint) {
@@ -82,12 +147,16 @@ final class MemtableFlush {
         add(key, Optional.empty());
     }
 
-    private void add(PhysicalKey key, Optional<ByteString> value) {
+    private void addToBatch(PhysicalKey key, Optional<ByteString> value) {
         batch.put(key, value);
         batchBytes += OVERHEAD_BYTES
                 + key.bytes().length
                 + value.orElse(ByteString.EMPTY).size();
-        if (batchBytes >= (throttle.isOn() ? THROTTLED_BATCH_BYTES : maxBatchBytes)) {
+    }
+
+    private void add(PhysicalKey key, Optional<ByteString> value) {
+        addToBatch(key, value);
+        if (batchBytes >= (throttle.isOn() ? THROTTLED_BATCH_BYTES : limits.batchBytes())) {
             writeBatch();
             throttle.pause();
         }
@@ -95,7 +164,7 @@ final class MemtableFlush {
 
     private void writeBatch() {
         FreeSpace.require(directory.path());
-        db.write(batch);
+        valueFiles.write(batch);
         syncDirectoryIfChanged();
         batch.clear();
         batchBytes = 0;

@@ -14,9 +14,10 @@ final class MergingCursor implements Cursor {
     private Optional<RecordIterator.PhysicalRecord> nextRecord;
 
     /** Creates a cursor. {@code stored} is closed together with the cursor. */
-    MergingCursor(Memtable newer, Memtable older, LevelDb.RangeIterator stored, KeyRange range) {
+    MergingCursor(Memtable newer, Memtable older, LevelDb.RangeIterator stored, ValueFiles valueFiles, KeyRange range) {
         this.stored = stored;
-        this.merged = new MergingIterator(newer, new MergingIterator(older, stored, range), range);
+        this.merged =
+                new MergingIterator(newer, new MergingIterator(older, valueFiles.resolveAll(stored), range), range);
         this.nextRecord = merged.next();
     }
 

@@ -14,14 +14,22 @@ import java.util.function.Consumer;
  */
 final class Migrations {
     /** The format that this program writes. */
-    static final int CURRENT_FORMAT = 7;
+    static final int CURRENT_FORMAT = 8;
+
+    /**
+     * In earlier formats, an old version of a key can be on a higher level of LevelDB than the newest one, or can get
+     * there. Their tables are merged before the first read, and thus before all steps.
+     */
+    static final int FIRST_FORMAT_WITH_ORDERED_TABLES = 8;
 
     /** One step for each format that a release has written, oldest first. Formats 1, 2 and 4 were never released. */
     static final List<Step> STEPS = List.of(
             new Step(3, 5, Format3Migration::apply),
             new Step(5, 6, IdentityRecord::migrate),
             // nothing changes, but a program that knows only format 6 would skip the transactions in a log
-            new Step(6, 7, (directory, storage) -> {}));
+            new Step(6, 7, (directory, storage) -> {}),
+            // a program that knows only format 7 would take the pointers into value files for values
+            new Step(7, 8, (directory, storage) -> {}));
 
     /** Turns data of the format {@code from} into data of the format {@code to}. */
     record Step(int from, int to, Change change) {}

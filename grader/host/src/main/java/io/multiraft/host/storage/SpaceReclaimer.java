@@ -59,11 +59,11 @@ final class SpaceReclaimer {
 
     /**
      * Compacts the ranges in which much has been deleted, piece by piece. Stops early if {@code throttle} is off, because
-     * the next flush is then needed soon, or if a snapshot still needs the deleted records.
+     * the next flush is then needed soon, or if a reader still keeps the tables with the deleted records.
      */
     void run(Throttle throttle) {
         selectRanges();
-        while (hasWork() && throttle.isOn() && !db.hasSnapshots()) {
+        while (hasWork() && throttle.isOn() && !db.hasReaders()) {
             Range<PhysicalKey> first = toCompact.asRanges().iterator().next();
             KeyRange piece = head(new KeyRange(first.lowerEndpoint(), first.upperEndpoint()), limits.flushBytes());
             FreeSpace.require(directory.path());

@@ -54,13 +54,23 @@ final class WriteAheadLog implements AutoCloseable {
      */
     private static final int SEGMENT_OVERHEAD_BYTES = 64;
 
+    /**
+     * A sync is faster if it overwrites zeros, because the file system need not allocate blocks. If commits have this
+     * size on average, writing the zeros costs more than it saves, and the next file only gets its length.
+     */
+    private static final int LARGE_COMMIT_BYTES = 96 << 10;
+
+    private static final int MAX_BUFFER_BYTES = 4 << 20;
+
     private final Path folder;
     private final int segmentBytes;
     private final Background background;
     private Segment segment;
 
     /** Reused for all records that fit, because less garbage means fewer pauses. */
-    private final ByteBuffer buffer = ByteBuffer.allocate(256 << 10);
+    private ByteBuffer buffer = ByteBuffer.allocate(256 << 10);
+
+    private int commitsInSegment;
 
     /** Fills the next file with zeros in the background, because this takes as long as many commits. */
     private CompletableFuture<Void> preallocation;
@@ -124,7 +134,8 @@ final class WriteAheadLog implements AutoCloseable {
         this.folder = folder;
         this.segmentBytes = segmentBytes;
         preallocate(number, Throttle.off());
-        this.segment = createSegment(new Header(number, segmentBytes, previousSegmentEnd));
+        this.segment =
+                createSegment(new Header(number, segmentBytes, previousSegmentEnd), /* hasLargeCommits= */ false);
     }
 
     /** File name of a segment. */
@@ -148,6 +159,9 @@ final class WriteAheadLog implements AutoCloseable {
      */
     synchronized void append(ByteBuffer record) {
         requireOpen();
+        if (record.limit() > buffer.capacity() && buffer.capacity() < MAX_BUFFER_BYTES) {
+            buffer = ByteBuffer.allocateDirect(2 * buffer.capacity());
+        }
         try {
             ByteBuffer bytes = LogFile.encode(record, segment.end(), buffer);
             if (segment.end() + bytes.remaining() > segment.header().size()) {
@@ -156,6 +170,7 @@ final class WriteAheadLog implements AutoCloseable {
             }
             write(segment.file(), bytes, segment.end());
             segment.file().force(false);
+            commitsInSegment++;
             segment = new Segment(segment.file(), segment.header(), segment.end() + bytes.limit());
             if (segment.end() > segmentBytes / 2) {
                 preallocationThrottle.turnOff();
@@ -191,7 +206,10 @@ final class WriteAheadLog implements AutoCloseable {
         preallocationThrottle.turnOff();
         Background.await(preallocation);
 
-        Segment next = createSegment(new Header(segmentNumber() + 1, Math.max(segmentBytes, minBytes), segment.end()));
+        boolean hasLargeCommits = segment.end() / Math.max(1, commitsInSegment) >= LARGE_COMMIT_BYTES;
+        commitsInSegment = 0;
+        Segment next = createSegment(
+                new Header(segmentNumber() + 1, Math.max(segmentBytes, minBytes), segment.end()), hasLargeCommits);
         segment.file().close();
         segment = next;
     }
@@ -213,8 +231,21 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
+    /** Creates the next file without writing its blocks, which are read as zeros all the same. */
+    private void createSparse(long number) {
+        try (FileChannel file = FileChannel.open(
+                nextFile(number),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE)) {
+            write(file, ZEROS.slice(0, 1), segmentBytes - 1);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
     /** Turns the next file into a segment. The rename comes last, so every file with a segment's name is complete. */
-    private Segment createSegment(Header header) throws IOException {
+    private Segment createSegment(Header header, boolean hasLargeCommits) throws IOException {
         ByteBuffer encodedHeader = LogFile.encode(header.toBytes(), 0);
         Path temporary = nextFile(header.number());
         try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
@@ -228,8 +259,9 @@ final class WriteAheadLog implements AutoCloseable {
         DataDirectory.sync(folder);
         Throttle throttle = new Throttle(background.pause());
         preallocationThrottle = throttle;
-        preallocation = CompletableFuture.runAsync(
-                () -> preallocate(header.number() + 1, throttle), background.preallocations());
+        long next = header.number() + 1;
+        Runnable preparation = hasLargeCommits ? () -> createSparse(next) : () -> preallocate(next, throttle);
+        preallocation = CompletableFuture.runAsync(preparation, background.preallocations());
         return new Segment(FileChannel.open(path, StandardOpenOption.WRITE), header, encodedHeader.limit());
     }
 

@@ -46,7 +46,12 @@ class AbsentKeysTest {
                 new NodeIdentity("test", "1"),
                 warning -> {},
                 new CountingFactory(),
-                new LevelDbStorage.Limits(2 * FLUSH_BYTES, FLUSH_BYTES),
+                // with value files, flushes would read, too
+                new LevelDbStorage.Limits(
+                        2 * FLUSH_BYTES,
+                        FLUSH_BYTES,
+                        /* largeValueBytes= */ Integer.MAX_VALUE,
+                        LevelDb.WRITE_BUFFER_BYTES),
                 new Background(Runnable::run, Runnable::run, Duration.ZERO));
         flush();
         levelDbReads = 0;

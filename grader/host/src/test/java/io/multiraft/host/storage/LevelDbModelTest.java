@@ -35,14 +35,14 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.fusesource.leveldbjni.JniDBFactory;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 
 /** Compares {@link LevelDbStorage} with the in-memory engine after random operations. */
 class LevelDbModelTest {
     private static final List<String> KEYSPACES = List.of("x", "y", "z");
 
-    /** So small that a few commits cause a flush to LevelDB. */
-    private static final LevelDbStorage.Limits LIMITS = new LevelDbStorage.Limits(6_000, 1 << 20);
+    /** So small that a few commits cause a flush to LevelDB, and that longer runs of puts get value files. */
+    private static final LevelDbStorage.Limits LIMITS =
+            new LevelDbStorage.Limits(6_000, 1 << 20, Long.BYTES, LevelDb.WRITE_BUFFER_BYTES);
 
     /** A random operation. */
     private interface Step {
@@ -85,7 +85,7 @@ class LevelDbModelTest {
                     folder,
                     SELF,
                     warning -> {},
-                    isNative ? JniDBFactory.factory : Iq80DBFactory.factory,
+                    isNative ? JniDBFactory.factory : LevelDb.pureJavaFactory(),
                     LIMITS,
                     new Background(pendingFlushes::add, Runnable::run, Duration.ZERO));
         }
@@ -102,6 +102,11 @@ class LevelDbModelTest {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.resolve("log"), "*.log")) {
                 for (Path file : files) {
                     segments.put(file, Files.readAllBytes(file));
+                }
+            }
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.resolve("db"), "*" + ValueFile.SUFFIX)) {
+                for (Path file : files) {
+                    segments.put(file, Files.readAllBytes(file)); // removed only after the last batch, like a segment
                 }
             }
             int earlierBatches = batchCount();

@@ -25,7 +25,6 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.iq80.leveldb.impl.Iq80DBFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,8 +55,9 @@ class SpaceReclaimerTest {
                 folder,
                 new NodeIdentity("test", "1"),
                 warning -> {},
-                isPureJava ? Iq80DBFactory.factory : LevelDb.chooseFactory(warning -> {}),
-                new LevelDbStorage.Limits(1 << 20, 1 << 20),
+                isPureJava ? LevelDb.pureJavaFactory() : LevelDb.chooseFactory(warning -> {}),
+                new LevelDbStorage.Limits(
+                        1 << 20, 1 << 20, /* largeValueBytes= */ Integer.MAX_VALUE, LevelDb.WRITE_BUFFER_BYTES),
                 background);
     }
 

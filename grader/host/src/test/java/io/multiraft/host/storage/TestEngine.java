@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.storage;
+
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.iq80.leveldb.DBFactory;
+
+/** The two implementations of LevelDB. */
+enum TestEngine {
+    NATIVE,
+    JAVA;
+
+    DBFactory factory() {
+        return this == JAVA ? LevelDb.pureJavaFactory() : LevelDb.chooseFactory(warning -> {});
+    }
+
+    /** Opens a storage whose flushes end before the commits that start them. */
+    LevelDbStorage open(Path folder, LevelDbStorage.Limits limits) throws DataDirectoryException {
+        Background inline = new Background(Runnable::run, Runnable::run, Duration.ZERO);
+        return LevelDbStorage.open(folder, new NodeIdentity("test", "1"), warning -> {}, factory(), limits, inline);
+    }
+
+    static Path manifestFile(Path folder) throws IOException {
+        return folder.resolve("db")
+                .resolve(Files.readString(folder.resolve("db/CURRENT")).strip());
+    }
+
+    static Manifest manifestOf(Path folder) throws IOException {
+        return Manifest.of(LogFile.read(manifestFile(folder)).records());
+    }
+
+    /** The files of {@code db} with a suffix, in the order of their numbers. */
+    static List<Path> filesOf(Path folder, String suffix) throws IOException {
+        return MoreFiles.listFiles(folder.resolve("db")).stream()
+                .filter(file -> file.toString().endsWith(suffix))
+                .sorted()
+                .toList();
+    }
+}

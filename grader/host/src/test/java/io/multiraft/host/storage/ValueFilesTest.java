@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Strings;
+import com.google.protobuf.ByteString;
+import io.multiraft.storage.Durability;
+import io.multiraft.storage.Keys;
+import io.multiraft.storage.StorageView;
+import io.multiraft.storage.WriteBatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ValueFilesTest {
+    private static final int KEYS = 100;
+    private static final int VALUE_BYTES = 3_000;
+    private static final LevelDbStorage.Limits LIMITS = new LevelDbStorage.Limits(20_000, 20_000);
+
+    @TempDir
+    Path folder;
+
+    private LevelDbStorage storage;
+
+    @BeforeEach
+    void fill() throws DataDirectoryException {
+        storage = TestEngine.NATIVE.open(folder, LIMITS);
+        put(LongStream.range(0, KEYS), 0);
+    }
+
+    @AfterEach
+    void close() {
+        storage.close();
+    }
+
+    private void reopen() throws DataDirectoryException {
+        storage.close();
+        storage = TestEngine.NATIVE.open(folder, LIMITS);
+    }
+
+    private static ByteString value(long key, long version) {
+        return Keys.ofText(Strings.padEnd(key + "/" + version, VALUE_BYTES, '.'));
+    }
+
+    private void put(LongStream keys, long version) {
+        keys.forEach(key ->
+                storage.write(Durability.DURABLE, WriteBatch.put("data", Keys.ofLong(key), value(key, version))));
+        storage.commit();
+    }
+
+    private long storedValues() throws IOException {
+        return TestEngine.filesOf(folder, ValueFile.SUFFIX).stream()
+                .mapToLong(file -> file.toFile().length() / VALUE_BYTES)
+                .sum();
+    }
+
+    private void rest() {
+        for (int i = 0; i < 10; i++) {
+            storage.reclaimSpace();
+        }
+    }
+
+    @Test
+    void overwritesTakeAtMostTwiceTheSpaceAndAViewKeepsOnlyItsOwnFiles() throws Exception {
+        reopen();
+        Random random = new Random(1);
+        try (StorageView view = storage.view()) {
+            for (int version = 1; version < 40; version++) {
+                put(random.longs(15, 0, KEYS), version);
+                assertThat(storedValues()).isLessThanOrEqualTo(3 * KEYS);
+            }
+            for (long key = 0; key < KEYS; key++) {
+                assertThat(view.get("data", Keys.ofLong(key))).contains(value(key, 0));
+            }
+        }
+        rest();
+        assertThat(storedValues()).isBetween((long) KEYS, KEYS * 4L / 3);
+    }
+
+    @Test
+    void deletedValuesAndThoseThatBecomeSmallAreFreedWithoutFurtherWrites() throws Exception {
+        WriteBatch.Builder batch = WriteBatch.builder().deleteRange("data", Keys.ofLong(50), ByteString.EMPTY);
+        LongStream.range(1, 50).forEach(key -> batch.put("data", Keys.ofLong(key), ByteString.EMPTY));
+        storage.write(Durability.DURABLE, batch.build());
+        storage.commit();
+        rest();
+
+        assertThat(storedValues()).isOne();
+        assertThat(storage.get("data", Keys.ofLong(0))).contains(value(0, 0));
+    }
+
+    @Test
+    void aValueThatLooksLikeAPointerIsReturnedAsItWasWritten() throws Exception {
+        ByteString value = new ValuePointer(1, 0, VALUE_BYTES, 0).encode();
+        storage.write(Durability.DURABLE, WriteBatch.put("other", value, value));
+        storage.commit();
+        reopen();
+        reopen();
+        assertThat(storage.get("other", value)).contains(value);
+    }
+
+    @Test
+    void aFileThatACrashHasLeftIsRemoved() throws Exception {
+        Path incomplete = Files.writeString(new ValueFile(folder.resolve("db"), 77).path(), "incomp");
+        reopen();
+        assertThat(incomplete).doesNotExist();
+        assertThat(storedValues()).isEqualTo(KEYS);
+    }
+
+    @Test
+    void aDamagedOrMissingFileIsNoticed() throws Exception {
+        reopen();
+        Path file = TestEngine.filesOf(folder, ValueFile.SUFFIX).get(0);
+        byte[] intact = Files.readAllBytes(file);
+        Files.write(file, new byte[intact.length]);
+        assertThatThrownBy(() -> storage.get("data", Keys.ofLong(0))).isInstanceOf(StorageException.class);
+        for (int fromEnd : List.of(1, 8, 12, 20, 30, 100, 5_000)) {
+            byte[] damaged = intact.clone();
+            damaged[damaged.length - fromEnd] ^= (byte) 0x80;
+            Files.write(file, damaged);
+            assertThatThrownBy(this::reopen).hasMessageEndingWith(".values has an invalid size or checksum");
+        }
+        Files.delete(file);
+        assertThatThrownBy(this::reopen).hasMessageEndingWith(".values is missing");
+    }
+}
