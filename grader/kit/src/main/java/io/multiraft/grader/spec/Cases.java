@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -33,6 +35,11 @@ final class Cases {
             steps.addAll(part);
         }
         return steps;
+    }
+
+    /** All sequences of {@code length} elements of {@code alphabet}. */
+    static <S> List<List<S>> sequences(List<S> alphabet, int length) {
+        return Lists.cartesianProduct(Collections.nCopies(length, alphabet));
     }
 
     /**

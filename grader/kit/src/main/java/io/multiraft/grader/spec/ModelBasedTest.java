@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +23,7 @@ public abstract class ModelBasedTest<S> {
     private final List<Text> transcript = new ArrayList<>();
     private final List<String> parts = new ArrayList<>();
     private Set<String> skippedParts = Set.of();
+    private BiConsumer<Object, Object> inputListener = (input, state) -> {};
 
     /**
      * Executes the steps, and compares the code under test with its specification.
@@ -43,6 +45,18 @@ public abstract class ModelBasedTest<S> {
         if (!skippedParts.contains(id)) {
             part.run();
         }
+    }
+
+    /**
+     * Says that the code under test is about to get {@code input}, which is no message, and what the model knows of its
+     * {@code state}. The project's own tests count which inputs meet which states.
+     */
+    protected final void announce(Object input, Object state) {
+        inputListener.accept(input, state);
+    }
+
+    final void setInputListener(BiConsumer<Object, Object> listener) {
+        inputListener = listener;
     }
 
     final void skip(Set<String> ids) {

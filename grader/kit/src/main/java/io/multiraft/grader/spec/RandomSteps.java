@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +78,13 @@ public final class RandomSteps<S> {
         List<Text> valuesThatPass = shrinker.valuesThatPass();
         throwIfFailed(execute(smallest, onStart), valuesThatPass);
         throw new Violation(Property.DETERMINISM, Text.of("spec.fails-sometimes", failure.getMessage()));
+    }
+
+    /** Executes the steps once, without shrinking. {@code onRun} gets the finished simulation, if there is one. */
+    public boolean fails(Consumer<Simulation> onRun) {
+        TestExecution<S> execution = execute(input);
+        execution.test().simulation().ifPresent(onRun);
+        return !execution.hasPassed();
     }
 
     TestExecution<S> execute(TestInput<S> candidate) {

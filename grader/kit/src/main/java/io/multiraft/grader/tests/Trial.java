@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.check.Property;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /**
  * One run of a graded test. Using the code under test and the run's seed, it builds the test's fixture: a cluster, or a
@@ -107,6 +109,31 @@ public abstract class Trial {
                     context.metrics().setTranscript(test.sentences());
                 },
                 isTraced());
+    }
+
+    /** Executes many fixed inputs in their order. Only the first one that fails is recorded and reported. */
+    final void executeAll(List<RandomSteps<?>> inputs) {
+        executeShare(inputs, 1);
+    }
+
+    /**
+     * Executes a share of {@code inputs}, so that any {@code runs} consecutive runs execute them all. If one fails, the
+     * report shows the first of all inputs that fails, so the shortest ones should come first.
+     */
+    final void executeShare(List<RandomSteps<?>> inputs, int runs) {
+        search(onRun -> {
+            Predicate<RandomSteps<?>> fails = input -> {
+                reportProgress();
+                return input.fails(onRun);
+            };
+            for (int i = Math.floorMod(seed(), runs); i < inputs.size(); i += runs) {
+                if (fails.test(inputs.get(i))) {
+                    List<RandomSteps<?>> earlier = inputs.subList(0, i);
+                    return Optional.of(Iterables.find(earlier, fails::test, inputs.get(i)));
+                }
+            }
+            return Optional.empty();
+        });
     }
 
     /**
