@@ -18,6 +18,23 @@ export function lab(parameters) {
   }
 }
 
+/**
+ * A site that does not contain the reference must not show parts of it on the page of a mutant.
+ *
+ * @param {string} file
+ */
+function removeCode(file) {
+  const page = fs.readFileSync(file, "utf8").replace(/(?<=id="timeline">)[^<]*/, (data) => {
+    const timeline = JSON.parse(data);
+    delete timeline.listing;
+    for (const event of timeline.events) {
+      delete event.code;
+    }
+    return JSON.stringify(timeline).replaceAll("<", "\\u003c");
+  });
+  fs.writeFileSync(file, page);
+}
+
 /** Writes those examples that do not exist yet. */
 export function writeExamples() {
   fs.mkdirSync(EXAMPLES, { recursive: true });
@@ -28,6 +45,9 @@ export function writeExamples() {
       lab(["mutants", path.basename(MUTANT), "--hints", "--pages", folder, "--lang", language]);
       fs.renameSync(path.join(folder, `${MUTANT}.html`), failure);
       fs.rmSync(folder, { recursive: true });
+    }
+    if (process.env.SITE_SOURCE_URL) {
+      removeCode(failure);
     }
     const charts = path.join(EXAMPLES, `scale-${language}.html`);
     if (!fs.existsSync(charts)) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.code.CodeText;
 import io.multiraft.grader.explore.PlayerProcess;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunReport;
@@ -9,11 +11,13 @@ import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.CodeRequest;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.RunInput;
 import io.multiraft.grader.run.RunOutcome;
@@ -27,6 +31,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,11 +60,17 @@ final class ReplayCommand extends Subcommand {
     @Option(names = "--html", paramLabel = "FILE")
     private Path html;
 
+    @Option(names = "--event", paramLabel = "N")
+    private Long event;
+
     @Option(names = "--debug", paramLabel = "PORT", arity = "0..1", fallbackValue = "5005")
     private Integer debugPort;
 
     @Override
     public Integer call() throws IOException {
+        if (event != null && (event < 0 || event == CodeRequest.MARKED_EVENTS)) {
+            throw new IllegalArgumentException(Text.format("code.invalid-event", event));
+        }
         if (file != null && !OpenRun.isSchedule(file)) {
             return replay(OpenRun.read(file));
         }
@@ -77,8 +88,12 @@ final class ReplayCommand extends Subcommand {
         Grading grading = new Grading(LabHome.path(), choice, input.seed(), jobs, (completed, total, events) -> {});
         try (TemporaryFolder folder = new TemporaryFolder("lab-replay")) {
             Path trace = folder.path().resolve("run.trace.txt");
-            RunOutcome outcome = grading.replay(testCase, input, trace, debuggerOptions(), html != null);
-            print(testCase, input.seed(), trace, outcome);
+            RunOutcome outcome = grading.replay(testCase, input, trace, debuggerOptions(), codeRequest(choice));
+            if (event == null) {
+                print(testCase, input.seed(), trace, outcome);
+            } else {
+                printEvent(testCase, input.seed(), trace, outcome);
+            }
             if (html != null) {
                 writePage(grading, testCase, outcome, trace);
             }
@@ -88,15 +103,26 @@ final class ReplayCommand extends Subcommand {
         }
     }
 
+    private CodeRequest codeRequest(ImplementationChoice choice) {
+        if (html == null && event == null) {
+            return CodeRequest.NONE;
+        }
+        return CodeRequest.of(ShownSource.of(choice), event == null ? CodeRequest.MARKED_EVENTS : event);
+    }
+
     private int replay(OpenRun run) {
         if (html != null || test != null || seed != null) {
             throw new IllegalArgumentException(Text.format("explore.not-for-runs", file));
         }
         ImplementationChoice choice = RunSession.chooseCode(layers, run.run(), this::printNotice);
         try (PlayerProcess player = new PlayerProcess(debuggerOptions())) {
-            return new RunReport(out()).print(new RunSession(LabHome.path(), choice, player, run))
-                    ? ExitCode.OK
-                    : ExitCode.FAILURE;
+            RunSession session = new RunSession(LabHome.path(), choice, player, run);
+            if (event != null) {
+                boolean hasFailed = session.view().problem() != null;
+                new CodeText(session.code(event).summary()).linesOf(event).forEach(this::printLine);
+                return hasFailed ? ExitCode.FAILURE : ExitCode.OK;
+            }
+            return new RunReport(out()).print(session) ? ExitCode.OK : ExitCode.FAILURE;
         }
     }
 
@@ -157,6 +183,27 @@ final class ReplayCommand extends Subcommand {
         try (Stream<String> lines = Files.lines(trace)) {
             lines.forEach(this::printLine);
         }
+        printOutcome(outcome);
+    }
+
+    private void printEvent(TestCase testCase, long runSeed, Path trace, RunOutcome outcome) throws IOException {
+        Optional<CodeSummary> summary = CodeSummary.readBeside(trace);
+        List<String> code = summary.isPresent()
+                ? new CodeText(summary.get()).linesOf(event)
+                : List.of(Text.format("code.no-recording"));
+        printLine(Text.format("cli.replay-heading", testCase.name(), runSeed));
+        printLine(Text.format("cli.replay-columns"));
+        try (Stream<String> lines = Files.lines(trace)) {
+            Pattern inSecondColumn = Pattern.compile("^ *\\S+ +" + event + " ");
+            lines.filter(inSecondColumn.asPredicate()).forEach(this::printLine);
+        }
+        printLine("");
+        code.forEach(this::printLine);
+        printLine("");
+        printOutcome(outcome);
+    }
+
+    private void printOutcome(RunOutcome outcome) {
         if (outcome.hasPassed()) {
             printLine(Text.format("cli.replay-passed"));
         } else {

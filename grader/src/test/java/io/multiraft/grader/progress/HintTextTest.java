@@ -15,10 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HintTextTest {
     @Test
-    void aHintNamesOnlyClassesThatTheStudentHas(@TempDir Path home) {
+    void aHintNamesOnlyClassesAndMethodsThatTheStudentHas(@TempDir Path home) {
         Path folder = home.resolve("lab2-kv/src/main/java/io/multiraft/lab2");
         Hint hint = Hints.withId("hints-lab2.acknowledged-without-execution").orElseThrow();
-        Supplier<String> words = () -> HintText.forFailure(home, hint, Text.EMPTY, Property.LINEARIZABILITY)
+        Supplier<String> words = () -> HintText.forFailure(home, hint, "aTest", Text.EMPTY, Property.LINEARIZABILITY)
                 .levels()
                 .toString();
         FileAccess.write(folder.resolve("Replica.java"), "class Replica {}");
@@ -26,6 +26,9 @@ class HintTextTest {
                 .contains("Look at your code for \"entry applied\".")
                 .doesNotContain("PendingRequests");
         FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {}");
-        assertThat(words.get()).contains("Look at PendingRequests.entryApplied.");
+        assertThat(words.get()).doesNotContain("entryApplied");
+
+        FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {\nvoid entryApplied() {\n}}");
+        assertThat(words.get()).contains("Look at PendingRequests.entryApplied (", "PendingRequests.java:2");
     }
 }

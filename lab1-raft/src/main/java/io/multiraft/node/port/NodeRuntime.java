@@ -19,6 +19,7 @@ import io.multiraft.storage.Storage;
 import io.multiraft.storage.WriteBatch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -102,6 +103,11 @@ public final class NodeRuntime implements NodePort {
         List<NodeEffect> eventEffects = effects;
         effects = new ArrayList<>(8);
         return eventEffects;
+    }
+
+    /** A view of the effects of the event in progress, or else of the next one. It grows while the node runs. */
+    public List<NodeEffect> effectsSoFar() {
+        return Collections.unmodifiableList(effects);
     }
 
     private void deliverRequest(NodeEvent.Request request) {

@@ -2,13 +2,11 @@
 package io.multiraft.grader.clusterpage;
 
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.timeline.TimelinePage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The files of a page. A request can only choose one of them by its exact path.
@@ -40,6 +38,7 @@ record Assets(String index, String words, List<String> own) {
                     "explore.js",
                     "explore-run.js",
                     "explore-cards.js",
+                    "explore-code.js",
                     "explore-controls.js",
                     "explore-envelopes.js",
                     "explore-history.js",
@@ -56,6 +55,10 @@ record Assets(String index, String words, List<String> own) {
             "messages.js",
             "log-cell.js",
             "variables.js",
+            "origins.js",
+            "code-lines.js",
+            "code-panel.js",
+            "code.css",
             "notation.js",
             "diagram.css",
             "labels.js",
@@ -64,8 +67,6 @@ record Assets(String index, String words, List<String> own) {
             "run.js");
 
     private static final String SHARED_PATH = "/page/src/main/resources/io/multiraft/grader/timeline/";
-
-    private static final String SHARED_WORDS = "page.ui.";
 
     record Asset(String contentType, String content) {}
 
@@ -85,19 +86,10 @@ record Assets(String index, String words, List<String> own) {
     }
 
     private String page() {
-        Map<String, String> patterns = patterns(SHARED_WORDS);
-        patterns.putAll(patterns(words));
+        Map<String, String> patterns = TimelinePage.patterns();
+        patterns.putAll(TimelinePage.patterns(words));
         return FileAccess.resource(Assets.class, index)
                 .replace("{{language}}", Language.current().tag())
                 .replace("{{messages}}", TimelinePage.embeddable(patterns));
-    }
-
-    private static Map<String, String> patterns(String prefix) {
-        Map<String, String> patterns = new TreeMap<>();
-        Catalogue.area(prefix.substring(0, prefix.indexOf('.'))).keySet().stream()
-                .filter(key -> key.startsWith(prefix))
-                .forEach(key ->
-                        patterns.put(key.substring(prefix.length()), Catalogue.pattern(key, Language.current())));
-        return patterns;
     }
 }

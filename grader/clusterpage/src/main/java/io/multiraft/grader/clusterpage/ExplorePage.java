@@ -21,8 +21,12 @@ public final class ExplorePage implements AutoCloseable {
     private final PageServer server;
     private final RunSession session;
 
-    /** {@code view} is null if the page stays as it is. */
-    record Reply(boolean ok, String message, RunView view) {}
+    /** {@code view} is null if the page stays as it is, and {@code code} unless the page has asked for it. */
+    record Reply(boolean ok, String message, RunView view, JsonNode code) {
+        Reply(boolean ok, String message, RunView view) {
+            this(ok, message, view, null);
+        }
+    }
 
     /**
      * Serves {@code session}; port 0 chooses a free one.
@@ -64,6 +68,12 @@ public final class ExplorePage implements AutoCloseable {
             case "compare" -> showing(session.compare(request.path("both").asBoolean()));
             case "open" -> showing(session.openPuzzle(request.path("puzzle").asText()));
             case "fork" -> showing(session.forkAt(request.path("event").asLong()));
+            case "code" ->
+                new Reply(
+                        true,
+                        "",
+                        null,
+                        session.code(request.path("event").asLong()).timeline());
             case "save" -> new Reply(true, session.save().shown(), session.view());
             default -> refusal(Text.of("clusterpage.no-action"));
         };

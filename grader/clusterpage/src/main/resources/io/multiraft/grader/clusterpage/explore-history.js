@@ -7,7 +7,7 @@ import { Lanes, Rows, Run, say, widthOf } from './shared.js';
 
 /**
  * @typedef {{node: string, kind: string, text: string, event: number, arrival: ?{from: string, method: string, sent: number}}} Effect
- * @typedef {{kind: string, name: string, number: number, count: number, marks: {kind: string}[], lane?: number, shade?: string, state?: {role: ?string}}} Row
+ * @typedef {{kind: string, name: string, number: number, count: number, node: string, marks: {kind: string}[], lane?: number, shade?: string, state?: {role: ?string}}} Row
  * @typedef {import('./explore-run.js').View} View
  */
 
@@ -85,7 +85,7 @@ function timelineOf({ actions, position: { steps, origin }, task }, nodes, fits)
     if (kind === 'restart') bands.filter((band) => band.lane === lane).forEach((band) => (band.to ??= row));
     wrapped(text, (line) => fits(`${node}    ${line}`, kind)).forEach((line, at) => {
       const dot = at === 0 && lane !== undefined ? { kind: 'message', lane, state: kind in ROLES ? { role: ROLES[kind] } : undefined } : { kind: 'step' };
-      events.push({ ...dot, name: at ? `    ${line}` : line, number, count, shade, marks: [{ kind }] });
+      events.push({ ...dot, name: at ? `    ${line}` : line, number, node, count, shade, marks: [{ kind }] });
     });
   };
   const heading = (/** @type {string} */ text, /** @type {number} */ count, /** @type {number} */ event) =>
@@ -109,8 +109,9 @@ let lanes;
 /**
  * @param {View} view
  * @param {(count: number) => void} goTo undoes or redoes actions, so that this many remain
+ * @param {(event: number, node: string) => void} showCode
  */
-export function drawHistory(view, goTo) {
+export function drawHistory(view, goTo, showCode) {
   const scroller = part('diagram');
   const font = `11.5px ${getComputedStyle(scroller).fontFamily}`;
   const { nodes: all, steps, origin } = view.position;
@@ -124,11 +125,30 @@ export function drawHistory(view, goTo) {
     lanes.rows.update();
     lanes.layout();
   };
-  const actions = { select: (/** @type {number} */ row) => goTo(lanes.run.events[row].count), toggle, open: () => [...lanes.rows.hiddenLanes].forEach(toggle) };
+  const select = (/** @type {number} */ row) => {
+    const { node, number, count } = lanes.run.events[row];
+    if (node && !view.task) showCode(number, node);
+    else goTo(count);
+  };
+  const actions = { select, toggle, open: () => [...lanes.rows.hiddenLanes].forEach(toggle) };
   lanes ??= new Lanes(run, rows, new Set(), part('lanes'), scroller, actions, SIZES);
-  Object.assign(lanes, { run, rows, share }).layout();
+  Object.assign(lanes, { run, rows, share, selected: undefined }).layout();
   const shown = run.events.filter((/** @type {Row} */ row) => row.count <= view.position.steps.length).length;
   const difference = run.events.findIndex((/** @type {Row} */ row) => row.shade === 'end');
   scroller.scrollTop = Math.min((shown + 1) * SIZES.rowHeight - scroller.clientHeight, difference < 0 ? Infinity : difference * SIZES.rowHeight - scroller.clientHeight / 3);
+  lanes.draw();
+}
+
+/**
+ * Marks the first row of the event whose code is shown. A routine event has no row.
+ *
+ * @param {{number: number, node: string} | undefined} event
+ */
+export function markInHistory(event) {
+  const row = lanes.run.events.findIndex((/** @type {Row} */ { number, node }) => {
+    return number === event?.number && node === event.node;
+  });
+  lanes.selected = row < 0 ? undefined : row;
+  if (row >= 0) lanes.reveal(row);
   lanes.draw();
 }

@@ -13,7 +13,7 @@ import { html, legend, say, variableSection } from './shared.js';
  * @typedef {{name: string, fault: string, goal: string, hints: string[], controls: string[], brokenRule: ?string, verdict: string, lesson: ?string, difference: ?Difference, correct: ?Position, others: {name: string, label: string, solved: boolean}[]}} Task
  * @typedef {{heading: string, paragraphs: Record<string, string>}} Problem
  * @typedef {{system: string, code: string, actions: {number: number, text: string}[], position: Position, problem: ?Problem, task: ?Task, fork: ?{event: number, title: string, failure: ?string}, keys: string[]}} View
- * @typedef {{fields: boolean, all: boolean, hints: number}} Settings
+ * @typedef {{code: boolean, fields: boolean, all: boolean, hints: number}} Settings
  */
 
 const MAX_COMPARED_ROWS = 6;
@@ -27,7 +27,7 @@ const LEGENDS = { raft: ['log'], kv: ['sessions'], config: ['sessions', 'version
  */
 export function drawHeader({ system, code, actions, position, task, fork }, settings) {
   const count = position.steps.length;
-  const toggle = (/** @type {'fields' | 'all'} */ name) => actionButton(say(name), { action: 'toggle', name }, { 'aria-pressed': String(settings[name]) });
+  const toggle = (/** @type {'code' | 'fields' | 'all'} */ name) => actionButton(say(name), { action: 'toggle', name }, { 'aria-pressed': String(settings[name]) });
   const puzzles = task?.others.map(({ name, label, solved }) => html('option', { value: name }, solved ? `✓ ${label}` : label));
   redraw(
     'controls',
@@ -37,6 +37,7 @@ export function drawHeader({ system, code, actions, position, task, fork }, sett
     fork ? html('label', {}, say('after-event'), html('input', { id: 'fork', type: 'number', min: 0, value: fork.event })) : undefined,
     html('span', { class: 'last faint' }, `${Math.round(position.micros / 1000)} ms`),
     task?.controls.length ? toggle('all') : undefined,
+    task ? undefined : withKey('c', toggle('code')),
     withKey('f', toggle('fields')),
     withKey('u', actionButton(say('undo'), { action: 'go-to', by: -1 }, disabledIf(!count))),
     withKey('r', actionButton(say('redo'), { action: 'go-to', by: 1 }, disabledIf(count === actions.length || Boolean(position.end)))),
@@ -157,13 +158,14 @@ export function drawTexts(view, { hints }) {
  *
  * @param {SimNode[]} nodes
  * @param {SimNode[]} before
+ * @param {boolean} hasCode false in a puzzle
  */
-export function drawFields(nodes, before) {
+export function drawFields(nodes, before, hasCode) {
   const tables = nodes.flatMap(({ name, fields }) => {
     const old = before.find((node) => node.name === name)?.fields ?? fields;
     const removed = Object.fromEntries(Object.keys(old).map((field) => [field, null]));
     const events = [{ kind: 'start', variables: old }, { kind: 'start', variables: { ...removed, ...fields } }];
-    return variableSection({ events }, 1, name) ?? [];
+    return variableSection({ events }, 1, name, hasCode) ?? [];
   });
   const isChanged = (/** @type {HTMLElement} */ table) => Number(Boolean(table.querySelector('.changed')));
   tables.sort((one, other) => isChanged(other) - isChanged(one));

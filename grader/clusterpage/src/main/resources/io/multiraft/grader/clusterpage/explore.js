@@ -2,13 +2,14 @@
 // The page of `./lab explore` and `./lab puzzle`. The server keeps the run, and answers each request with a whole view.
 
 import { request } from './api.js';
+import { ExploreCode } from './explore-code.js';
 import { drawTools, openMenu } from './explore-controls.js';
-import { drawHistory } from './explore-history.js';
+import { drawHistory, markInHistory } from './explore-history.js';
 import { endOfClick, findMessage, resolveAction } from './explore-input.js';
 import { Picture } from './explore-picture.js';
 import { drawFields, drawHeader, drawTexts } from './explore-run.js';
 import { part, redraw } from './redraw.js';
-import { html, say } from './shared.js';
+import { html, onFieldClick, say } from './shared.js';
 
 /**
  * @typedef {import('./api.js').Action} Action
@@ -21,7 +22,8 @@ let view;
 let before;
 /** @type {string[]} the names of the selected nodes */
 let selected = [];
-const settings = { fields: false, all: false, hints: 0 };
+const code = new ExploreCode();
+const settings = { code: false, fields: false, all: false, hints: 0 };
 const [picture, correctPicture] = [new Picture('picture'), new Picture('correct-picture')];
 const input = /** @type {HTMLInputElement} */ (part('line'));
 /** Requests are sent one after the other, because each depends on the view before it. */
@@ -45,14 +47,16 @@ function draw() {
   const { identity = '', selector = '' } = envelopes()[focused]?.parentElement?.dataset ?? {};
   document.body.className = task?.correct ? 'both' : task?.lesson ? 'is-solved' : '';
   part('fields').hidden = !settings.fields;
+  part('code').hidden = !settings.code;
   drawHeader(view, settings);
   if (task) /** @type {HTMLSelectElement} */ (part('puzzle')).value = task.name;
   drawTexts(view, settings);
   drawTools(scene);
-  if (settings.fields) drawFields(position.nodes.filter(({ name }) => !selected.length || selected.includes(name)), before?.nodes ?? []);
+  if (settings.fields) drawFields(position.nodes.filter(({ name }) => !selected.length || selected.includes(name)), before?.nodes ?? [], !task);
   picture.draw(position, task?.correct ?? (task?.lesson ? undefined : before), scene);
   if (task?.correct) correctPicture.draw(task.correct, position, scene);
-  else drawHistory(view, (count) => send({ action: 'go-to', count }));
+  else drawHistory(view, (count) => send({ action: 'go-to', count }), showCodeOf);
+  if (settings.code) enqueue(updateCode);
   if (focused >= 0) {
     const message = findMessage(position, identity, selector);
     const same = envelopes().find((each) => each.parentElement?.dataset.selector === message?.selector);
@@ -105,10 +109,15 @@ async function exchange(requested, onReply) {
  */
 function send(action, onReply) {
   if (action && !waitingRequests) refusedLines = [];
+  enqueue(() => exchange(action, onReply));
+}
+
+/** @param {() => Promise<void>} work runs when all earlier requests have been answered */
+function enqueue(work) {
   waitingRequests++;
   document.body.ariaBusy = 'true';
   lastRequest = lastRequest
-    .then(() => exchange(action, onReply))
+    .then(work)
     .catch(reportError)
     .finally(() => {
       document.body.ariaBusy = String(--waitingRequests > 0);
@@ -116,10 +125,41 @@ function send(action, onReply) {
     });
 }
 
+/** @param {() => Promise<void>} [choose] selects another event than the last one */
+async function updateCode(choose) {
+  if (!view || !settings.code) return;
+  await code.follow(view);
+  await choose?.();
+  markInHistory(code.selection());
+}
+
+/** @param {() => Promise<void>} choose */
+function openCode(choose) {
+  if (!settings.code) {
+    settings.code = true;
+    draw();
+  }
+  enqueue(() => updateCode(choose));
+}
+
+/**
+ * @param {number} event
+ * @param {string} node
+ */
+function showCodeOf(event, node) {
+  openCode(() => code.select(event, node));
+}
+
+onFieldClick((question) => openCode(() => code.showOrigin(question)));
+
 /** @type {Record<string, (action: Action) => void>} what the page does without the server */
 const OWN_ACTIONS = {
   hint: () => settings.hints++,
-  toggle: ({ name }) => (name === 'all' ? (settings.all = !settings.all) : (settings.fields = !settings.fields)),
+  toggle: ({ name }) => {
+    const setting = /** @type {'all' | 'code' | 'fields'} */ (name);
+    settings[setting] = !settings[setting];
+  },
+  'step-code': ({ by }) => openCode(() => code.step(Number(by))),
   select: ({ name }) => (selected = selected.includes(String(name)) ? selected.filter((each) => each !== name) : [...selected, String(name)]),
   type: ({ line }) => Object.assign(input, { value: line }).focus(),
 };

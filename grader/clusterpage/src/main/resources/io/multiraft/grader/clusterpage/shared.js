@@ -11,5 +11,16 @@ export { widthOf } from '../../../../../../../../page/src/main/resources/io/mult
 export { Lanes } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/lanes.js';
 export { Rows } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/rows.js';
 export { Run } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/run.js';
+export {
+  markOrigin,
+  showCode,
+} from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/code-panel.js';
+export {
+  findOrigin,
+  onFieldClick,
+} from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/origins.js';
 
 /** @typedef {import('../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/notation.js').Data} Data */
+/** @typedef {import('../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/code-panel.js').CodeEvent} CodeEvent */
+/** @typedef {import('../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/code-panel.js').Listing} Listing */
+/** @typedef {import('../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/origins.js').FieldQuestion} FieldQuestion */

@@ -9,6 +9,7 @@ import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunReport;
 import io.multiraft.grader.explore.session.RunSession;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -90,6 +91,49 @@ class ExplorePageTest {
             browser.click("[data-line^='" + line + "']");
             browser.evaluate(IDLE);
         }
+    }
+
+    private static String code(String selector) throws IOException, InterruptedException {
+        return browser.evaluate("document.querySelector('#code " + selector + "').innerText")
+                .asText();
+    }
+
+    @Test
+    void theRunOfTheBookMapShowsTheCodeOfEachEventAndTheOriginOfAField() throws IOException, InterruptedException {
+        open(FileAccess.read(LabHome.path().resolve("docs/examples/runs/moving-bucket.run")), true);
+        press("c");
+        assertThat(code(".code-body"))
+                .contains("GroupState.install", "lower layer: ")
+                .doesNotContain("// region");
+        press("k");
+        assertThat(code("h2")).contains("g2-1: Pull from g1-1");
+        press("j");
+        assertThat(code("h2")).contains("g1-1: Pull reply from g2-1");
+
+        String row = browser.evaluate("""
+                [...diagram.querySelectorAll('.event')]
+                  .findLast((row) => row.textContent.includes('replies to g1-1')).dataset.event""").asText();
+        browser.click("[data-event='" + row + "'] circle");
+        browser.evaluate(IDLE);
+        assertThat(code(".code-body")).contains("ShardKv.pull");
+
+        press("f");
+        String field = "[data-field$=curConfig]";
+        browser.evaluate("document.querySelector('" + field + "').scrollIntoView()");
+        browser.click(field);
+        browser.evaluate(IDLE);
+        assertThat(code(".origin")).contains("curConfig = ");
+    }
+
+    @Test
+    void theOriginOfAFieldIsFoundFarBackInALongRun() throws IOException, InterruptedException {
+        open("timeout n1;settle;run 9000", true);
+        press("f");
+        browser.evaluate("document.querySelector('[data-field$=currentTerm]').focus()");
+        press("Enter");
+
+        assertThat(code("h2")).contains("n1: timer election");
+        assertThat(code(".origin")).contains("currentTerm++", "currentTerm: 0 → 1");
     }
 
     private static void press(String... keys) throws IOException, InterruptedException {

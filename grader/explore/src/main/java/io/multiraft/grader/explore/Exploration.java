@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** One execution of a run, action by action. To undo an action, a new one performs all actions before it. */
@@ -34,6 +35,7 @@ final class Exploration {
 
     private final Start start;
     private final Implementations code;
+    private final Function<Simulation, RunRecorder> codeRecorders;
     private final Findings findings = new Findings();
     private final NavigableMap<Long, Position.Effect> stepsOfTest = new TreeMap<>();
     private final List<Position.Step> steps = new ArrayList<>();
@@ -52,13 +54,19 @@ final class Exploration {
 
     /** Runs no code yet; {@link #begin} does. */
     Exploration(Start start, Implementations code) {
+        this(start, code, started -> line -> {});
+    }
+
+    /** {@code codeRecorders} creates the recorder of the lines for a simulation. */
+    Exploration(Start start, Implementations code, Function<Simulation, RunRecorder> codeRecorders) {
+        this.codeRecorders = codeRecorders;
         this.start = start;
         this.code = code;
     }
 
     /** Brings the system to the state before the first action. {@code whole} matters only if a test is taken over. */
     void begin(WholeRun whole) {
-        journal = new Journal(simulation, start.setup().system());
+        journal = new Journal(simulation, start.setup().system(), codeRecorders.apply(simulation));
         attempt(start.fork() == null ? this::boot : () -> takeOver(whole));
         List<Position.Effect> before = journal.takeEffects();
         firstEvent = simulation.eventCount();
@@ -96,7 +104,7 @@ final class Exploration {
                 if (++simulationCount >= whole.simulations()) {
                     ManualControl.stopAfter(started, fork.event());
                     stepsOfTest.clear();
-                    journal = new Journal(started, start.setup().system());
+                    journal = new Journal(started, start.setup().system(), codeRecorders.apply(started));
                     journal.onEffect(effect -> stepsOfTest.putIfAbsent(effect.event(), effect));
                 }
             }

@@ -52,6 +52,7 @@ final class Journal implements RunRecorder {
     private final LiveState state = new LiveState(names);
     private final Simulation simulation;
     private final Narrator narrator;
+    private final RunRecorder code;
     private final Map<SimNode, Function<Object, String>> resultListeners = new HashMap<>();
 
     /** In lab 1, the command of each entry, by keys such as {@code 3@2}. */
@@ -74,7 +75,9 @@ final class Journal implements RunRecorder {
     /** What the code prints while its state is read does not belong to the run. */
     private boolean isInspecting;
 
-    Journal(Simulation simulation, SystemKind system) {
+    /** {@code code} learns when handlers begin and end. */
+    Journal(Simulation simulation, SystemKind system, RunRecorder code) {
+        this.code = code;
         this.simulation = simulation;
         this.system = system;
         this.narrator = new Narrator(system, state, labels);
@@ -116,10 +119,22 @@ final class Journal implements RunRecorder {
         eventsInAction++;
         sentInEvent.clear();
         lastEvent = null;
+        code.beforeHandler(node, event, message);
+    }
+
+    @Override
+    public void beforeCode(SimNode node) {
+        code.beforeCode(node);
+    }
+
+    @Override
+    public void afterCode() {
+        code.afterCode();
     }
 
     @Override
     public void afterHandler(SimNode node, List<NodeEffect> nodeEffects) {
+        code.afterHandler(node, nodeEffects);
         isInspecting = true;
         LiveState.Changes changes = state.update(node, cause, nodeEffects, simulation.nowMicros());
         List<Change> told = new ArrayList<>();

@@ -5,8 +5,10 @@ import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.run.CodeRequest;
 import io.multiraft.grader.run.InteractiveRuns;
 import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.LiveCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -46,6 +48,16 @@ public final class PlayerProcess implements Player, AutoCloseable {
             return Position.of(end);
         }
         return before.get().position().withUnfinishedStep(end);
+    }
+
+    @Override
+    public LiveCode.Result record(Start start, RunFile run, CodeRequest code) {
+        Optional<LocalPlayer.Reply> reply = ask(new LocalPlayer.Request(start, run, code));
+        if (reply.isPresent() && !reply.get().aborted()) {
+            return reply.get().code();
+        }
+        close();
+        return LiveCode.Result.missing(Text.of("code.process-ended"));
     }
 
     /** Empty if the process ends without a reply. */

@@ -14,6 +14,7 @@ import io.multiraft.txn.layer.TxnLayer;
 import io.multiraft.warmup.WarmUp;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -33,9 +34,17 @@ public final class Implementations {
         Object create(Class<?> factory);
     }
 
+    /** Provides the class loader of each package. */
+    @FunctionalInterface
+    interface Loaders {
+        LayerClassLoader loader(CompiledPackage classes, boolean showsFields);
+    }
+
     private final Source source;
     private final Map<Class<?>, Object> factories = new HashMap<>();
     private final Set<Layer> layers;
+    private final Function<ShownSource, ProbedCode> loadWithProbes;
+    private final Map<ShownSource, ProbedCode> probedCopies = new EnumMap<>(ShownSource.class);
 
     /** Loads the layers from compiled classes. */
     public Implementations(CompiledLayers classes) {
@@ -43,23 +52,33 @@ public final class Implementations {
     }
 
     Implementations(CompiledLayers classes, LoadedPackages packages) {
+        this(classes, packages, packages::loader);
+    }
+
+    Implementations(CompiledLayers classes, LoadedPackages packages, Loaders loaders) {
         boolean isAllReference = classes.layers().values().stream().allMatch(CompiledPackage::belongsToReference);
-        this.source = loadingFrom(packages, classes::packageOf, /* showsReference= */ isAllReference);
+        this.source = loadingFrom(loaders, classes::packageOf, /* showsReference= */ isAllReference);
         this.layers = classes.layers().keySet();
+        this.loadWithProbes = shown -> ProbedCode.load(this, classes, packages, shown);
     }
 
     /** Takes the factories from {@code source}. */
     public Implementations(Source source) {
         this.source = source;
         this.layers = Set.of(Layer.values());
+        this.loadWithProbes = shown -> ProbedCode.unavailable(this, Text.of("probe.runs-isolated"));
+    }
+
+    synchronized ProbedCode withProbes(ShownSource shown) {
+        return probedCopies.computeIfAbsent(shown, loadWithProbes);
     }
 
     private static Source loadingFrom(
-            LoadedPackages packages, Function<Layer, CompiledPackage> packageOf, boolean showsReference) {
+            Loaders loaders, Function<Layer, CompiledPackage> packageOf, boolean showsReference) {
         return type -> {
             CompiledPackage classes = packageOf.apply(Layer.providing(type));
             boolean showsFields = !classes.belongsToReference() || (showsReference && !classes.wasPublished());
-            Object factory = packages.loader(classes, showsFields).createFactory(type);
+            Object factory = loaders.loader(classes, showsFields).createFactory(type);
             return factory instanceof ServiceFactory services
                     ? ReadsThroughLog.ifNeeded(services, packageOf.apply(Layer.RAFT))
                     : factory;
@@ -80,7 +99,9 @@ public final class Implementations {
         LayerCompiler compiler = new LayerCompiler(home());
         ImplementationChoice finalChoice = choice;
         return new Implementations(loadingFrom(
-                new LoadedPackages(), layer -> compiler.compile(finalChoice, layer), /* showsReference= */ false));
+                new LoadedPackages()::loader,
+                layer -> compiler.compile(finalChoice, layer),
+                /* showsReference= */ false));
     }
 
     /**

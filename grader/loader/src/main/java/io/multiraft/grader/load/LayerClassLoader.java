@@ -2,18 +2,22 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.probe.Probes;
 import io.multiraft.grader.sim.CreatedObjects;
 import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.text.Text;
 import io.multiraft.txn.TxnFactory;
 import io.multiraft.txn.layer.NoTransactions;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -34,6 +38,9 @@ final class LayerClassLoader extends URLClassLoader {
     private final String ownPackage;
     private boolean showsFields;
 
+    /** Inserts probes into a class file; null if classes are loaded as they are. */
+    private final UnaryOperator<byte[]> insertProbes;
+
     /**
      * Creates a class loader for the package {@code ownPackage} in the folder {@code classes}.
      *
@@ -47,6 +54,34 @@ final class LayerClassLoader extends URLClassLoader {
         }
         this.classes = classes;
         this.ownPackage = ownPackage + ".";
+        this.insertProbes = null;
+    }
+
+    private LayerClassLoader(LayerClassLoader original, UnaryOperator<byte[]> insertProbes) {
+        super(original.getURLs(), original.getParent());
+        this.classes = original.classes;
+        this.ownPackage = original.ownPackage;
+        this.showsFields = original.showsFields;
+        this.insertProbes = insertProbes;
+    }
+
+    /** A loader for a second copy of the same classes, which have been checked already. */
+    LayerClassLoader withProbes(UnaryOperator<byte[]> insert) {
+        return new LayerClassLoader(this, insert);
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        if (insertProbes == null) {
+            return super.findClass(name);
+        }
+        try {
+            byte[] classFile =
+                    insertProbes.apply(Files.readAllBytes(classes.resolve(name.replace('.', '/') + ".class")));
+            return defineClass(name, classFile, 0, classFile.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
     }
 
     @Override
@@ -55,6 +90,9 @@ final class LayerClassLoader extends URLClassLoader {
             if (name.startsWith(ownPackage) || replacesFrameworkClass(name)) {
                 Class<?> loaded = findLoadedClass(name);
                 return loaded != null ? loaded : findClass(name);
+            }
+            if (insertProbes != null && name.equals(Probes.class.getName())) {
+                return Probes.class;
             }
             if (HIDDEN_CLASSES.matcher(name).matches()) {
                 throw new ClassNotFoundException(Text.english("load.class-not-available", name));

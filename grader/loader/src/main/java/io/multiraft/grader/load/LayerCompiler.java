@@ -15,6 +15,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.host.HostListener;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.DirectoryStream;
@@ -206,15 +207,25 @@ public final class LayerCompiler {
     public CompiledPackage compile(SourceTree tree, List<Path> classPath) {
         String hash = tree.hash();
         try {
-            return cached(tree.packageName(), hash + "-" + newestModification(classPath), folder -> {
+            CompiledPackage classes = cached(tree.packageName(), hash + "-" + newestModification(classPath), folder -> {
                 compilation.compile(tree, classPath, folder);
                 rejectClassesOutsidePackage(tree, folder);
                 if (!tree.hash().equals(hash)) {
                     throw new ConcurrentModificationException();
                 }
             });
+            keepSources(classes, tree, hash);
+            return classes;
         } catch (ConcurrentModificationException e) {
             return compile(tree, classPath); // the sources have changed since they were hashed
+        }
+    }
+
+    private static void keepSources(CompiledPackage classes, SourceTree tree, String hash) {
+        try {
+            CompiledSources.keep(classes, tree, hash);
+        } catch (IOException | UncheckedIOException e) {
+            // grading does not need them, and a page says that they are missing
         }
     }
 

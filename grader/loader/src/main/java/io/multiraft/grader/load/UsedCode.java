@@ -85,6 +85,11 @@ final class UsedCode {
         return next != null && next.getValue();
     }
 
+    /** Whether any method of the file is used. */
+    boolean contains(String file) {
+        return used.isEmpty() || !lines.containsKey(file) || lines.get(file).containsValue(true);
+    }
+
     private void read(Path file) {
         ClassNode type = new ClassNode();
         new ClassReader(FileAccess.readBytes(file)).accept(type, ClassReader.SKIP_FRAMES);

@@ -84,6 +84,10 @@ final class StepRegions {
         return numbers;
     }
 
+    static boolean isMarker(String line) {
+        return BEGIN.matcher(line).matches() || END.matcher(line).matches();
+    }
+
     private void processLine(int number, String line) {
         Matcher begin = BEGIN.matcher(line);
         if (begin.matches()) {

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 /** The content of the HTML page that shows a failed run. */
 public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages) {
     /** What the code under test has printed or traced, and the names of arguments. */
-    private static final Set<String> NOT_OUR_WORDS = Set.of("prints", "traces", "variables", "arguments");
+    private static final Set<String> NOT_OUR_WORDS =
+            Set.of("prints", "traces", "variables", "arguments", "listing", "code");
 
     /** What a page shows of its finding. */
     public enum Marks {

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,11 +32,13 @@ final class DirectCallRecorder {
         Object target;
         Supplier<Text> input;
         Supplier<Text> result = () -> Text.of("page.throws");
+        Map<String, String> variablesBefore = Map.of();
         Map<String, String> variables;
     }
 
     private final RunRecorder trace;
-    private final Function<List<Object>, Map<String, String>> readVariables;
+    private final Function<List<Object>, Variables> readVariables;
+    private final CodeRecorder code;
     private final Deque<Call> calls = new ArrayDeque<>();
 
     /** What was printed outside of a call, for example in a constructor, is shown with the next call. */
@@ -43,7 +46,8 @@ final class DirectCallRecorder {
 
     private long count;
 
-    DirectCallRecorder(RunRecorder trace, Function<List<Object>, Map<String, String>> readVariables) {
+    DirectCallRecorder(RunRecorder trace, Function<List<Object>, Variables> readVariables, CodeRecorder code) {
+        this.code = code;
         this.trace = trace;
         this.readVariables = readVariables;
     }
@@ -56,10 +60,16 @@ final class DirectCallRecorder {
         call.event.number = ++count;
         calls.addLast(call);
         if (calls.size() > MAX_CALLS) {
-            calls.removeFirst();
+            Call oldest = calls.removeFirst();
+            if (code.isAskedFor(oldest.event)) {
+                calls.removeFirst();
+                calls.addFirst(oldest);
+            }
         }
         if (count <= MAX_TRACED_CALLS) {
             trace.record(new TraceRecord(0, count, "test", "calls", input.get().toString()));
+            call.variablesBefore =
+                    readVariables.apply(Stream.ofNullable(target).toList()).rows();
         }
     }
 
@@ -71,8 +81,16 @@ final class DirectCallRecorder {
         if (count <= MAX_TRACED_CALLS) {
             trace.record(
                     new TraceRecord(0, count, "-", "returns", call.result.get().toString()));
-            call.variables = readVariables.apply(List.of(call.target));
+            readVariablesAndCode(call);
+        } else {
+            code.record(call.event, Map.of(), Variables.read(List.of()), output -> Optional.empty());
         }
+    }
+
+    private void readVariablesAndCode(Call call) {
+        Variables after = readVariables.apply(Stream.ofNullable(call.target).toList());
+        call.variables = after.rows();
+        code.record(call.event, call.variablesBefore, after, output -> Optional.empty());
     }
 
     void printed(String line) {
@@ -86,7 +104,7 @@ final class DirectCallRecorder {
             return Timeline.EMPTY;
         }
         Call last = calls.getLast();
-        last.variables = readVariables.apply(Stream.ofNullable(last.target).toList());
+        readVariablesAndCode(last);
         last.event.prints.addAll(prints);
         IdentityHashMap<Object, Integer> lanes = new IdentityHashMap<>();
         VariableChanges changes = new VariableChanges();
@@ -98,7 +116,7 @@ final class DirectCallRecorder {
                 changes.record(call.event, call.variables);
             }
         }
-        return Timeline.ofDirectCalls(
+        return Timeline.ofEvents(
                 IntStream.rangeClosed(1, lanes.size())
                         .mapToObj(number -> new Timeline.Lane("#" + number, "", "server"))
                         .toList(),

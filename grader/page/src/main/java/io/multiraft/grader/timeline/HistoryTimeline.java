@@ -74,7 +74,8 @@ public final class HistoryTimeline {
                 List.of(),
                 keyEvents,
                 0,
-                hasLineNumbers);
+                hasLineNumbers,
+                /* listing= */ null);
     }
 
     /** Adds an event for each call and each return, in their order. */

@@ -132,11 +132,14 @@ final class SimulationRecorder implements RunRecorder {
     private final TransactionCauses transactions;
     private final StorageDescription storage = new StorageDescription();
     private final VariableChanges variables = new VariableChanges();
+    private final OutputNotes outputs = new OutputNotes(storage);
+    private final CodeRecorder code;
 
     /** Fields and the replicated state are read from the event with this number on, because that is slow. */
     private final long detailsFromEvent;
 
-    SimulationRecorder(Simulation simulation, long detailsFromEvent) {
+    SimulationRecorder(Simulation simulation, long detailsFromEvent, CodeRecorder code) {
+        this.code = code;
         this.detailsFromEvent = detailsFromEvent;
         this.simulation = simulation;
         this.events = new EventList(simulation);
@@ -158,6 +161,7 @@ final class SimulationRecorder implements RunRecorder {
         int lane = lane(node.address());
         nodeEventInProgress = nodeEvent;
         nodeInProgress = node;
+        outputs.beforeHandler(node, nodeEvent, message);
         if (message != null) {
             recordHandledMessage(lane, message);
             if (nodeEvent instanceof NodeEvent.Request request) {
@@ -203,7 +207,7 @@ final class SimulationRecorder implements RunRecorder {
         int eventIndex = events.current();
         Event event = events.get(eventIndex);
         effects.forEach(effect -> recordEffect(node, lane, eventIndex, effect));
-        variables.record(event, variablesOf(node));
+        Variables fields = variablesOf(node);
         nodeInProgress = null;
         NodeState state = nodeStates.get(lane);
         state.observe(event, nodeEventInProgress, effects, simulation.nowMicros());
@@ -213,6 +217,7 @@ final class SimulationRecorder implements RunRecorder {
         state.addChangedState(event);
         state.shardStatus()
                 .ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, state.lastApplied(), status));
+        recordFieldsAndCode(node, event, fields);
     }
 
     @Override
@@ -223,7 +228,7 @@ final class SimulationRecorder implements RunRecorder {
         } else if (action instanceof Scripted.Records records) {
             storage.addKeysOfTest(records.keyPart());
         } else if (action instanceof Scripted.Request request) {
-            recordStateSoFar(node);
+            code.ignoring(() -> recordStateSoFar(node));
             names.observe(new Address(request.client()), request.content());
             scriptedRequests.request(lane, request);
         } else if (action instanceof Scripted.Result result) {
@@ -231,8 +236,13 @@ final class SimulationRecorder implements RunRecorder {
         }
     }
 
-    private Map<String, String> variablesOf(SimNode node) {
-        return simulation.eventCount() >= detailsFromEvent ? Variables.of(node.objectsUnderTest()) : Map.of();
+    private Variables variablesOf(SimNode node) {
+        return Variables.read(simulation.eventCount() >= detailsFromEvent ? node.objectsUnderTest() : List.of());
+    }
+
+    private void recordFieldsAndCode(SimNode node, Event event, Variables fields) {
+        code.record(event, variables.latest(lane(node.address())), fields, output -> outputs.of(node, output));
+        variables.record(event, fields.rows());
     }
 
     /** Ends the current event of {@code node} in the middle of its handler. */
@@ -245,7 +255,7 @@ final class SimulationRecorder implements RunRecorder {
             state.readFacts(event, List.of());
             state.addChangedState(event);
         }
-        variables.record(event, variablesOf(node));
+        recordFieldsAndCode(node, event, variablesOf(node));
     }
 
     /** The changes of buckets since the previous call, for example "group 1 freezes buckets 2, 3". */
@@ -441,7 +451,8 @@ final class SimulationRecorder implements RunRecorder {
                 bucketChanges.owners(),
                 eventsThatExplainFailure,
                 earlierSimulationCount,
-                /* hasLineNumbers= */ false);
+                /* hasLineNumbers= */ false,
+                /* listing= */ null);
     }
 
     /**

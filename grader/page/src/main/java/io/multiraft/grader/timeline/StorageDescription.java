@@ -108,7 +108,7 @@ final class StorageDescription {
         return head;
     }
 
-    private String of(WriteBatch.Operation operation) {
+    String of(WriteBatch.Operation operation) {
         if (operation instanceof WriteBatch.Put put) {
             return record(put.keyspace(), Map.entry(put.key(), put.value()));
         } else if (operation instanceof WriteBatch.Delete delete) {
@@ -120,7 +120,7 @@ final class StorageDescription {
         return Text.format("page.replace", replace.target(), replace.source());
     }
 
-    private static String key(ByteString key) {
+    static String key(ByteString key) {
         return key.isEmpty() ? Text.format("page.end-of-keys") : FieldText.ofKey(withoutRandomPart(key));
     }
 

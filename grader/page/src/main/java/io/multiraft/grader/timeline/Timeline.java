@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
+import io.multiraft.grader.code.EventCode;
+import io.multiraft.grader.code.Listing;
 import io.multiraft.grader.subject.Label;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import java.util.TreeSet;
  * @param keyEvents the events that the finding is about (see {@link ExplainingEvents})
  * @param earlierSimulationCount number of simulations of the same run that came before this one
  * @param hasLineNumbers whether the times are line numbers of a recorded history, not microseconds
+ * @param listing the source of the code that the events have run; null if nobody has asked for it
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record Timeline(
@@ -42,13 +45,45 @@ public record Timeline(
         List<Owner> owners,
         List<Integer> keyEvents,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int earlierSimulationCount,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasLineNumbers) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasLineNumbers,
+        Listing listing) {
 
     /** The timeline of a run without any simulation. */
-    static final Timeline EMPTY = ofDirectCalls(List.of(), List.of());
+    static final Timeline EMPTY = ofEvents(List.of(), List.of());
 
-    static Timeline ofDirectCalls(List<Lane> objects, List<Event> calls) {
-        return new Timeline(objects, calls, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false);
+    static Timeline ofEvents(List<Lane> lanes, List<Event> events) {
+        return new Timeline(
+                lanes, events, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false, null);
+    }
+
+    Timeline withKeyEvents(List<Integer> newKeyEvents) {
+        return new Timeline(
+                lanes,
+                events,
+                messages,
+                bands,
+                operations,
+                buckets,
+                owners,
+                newKeyEvents,
+                earlierSimulationCount,
+                hasLineNumbers,
+                listing);
+    }
+
+    Timeline with(Listing newListing) {
+        return new Timeline(
+                lanes,
+                events,
+                messages,
+                bands,
+                operations,
+                buckets,
+                owners,
+                keyEvents,
+                earlierSimulationCount,
+                hasLineNumbers,
+                newListing);
     }
 
     /**
@@ -115,6 +150,16 @@ public record Timeline(
 
         /** The same for the {@link Variables} of the code under test; null for a row that no longer exists. */
         public Map<String, String> variables = new LinkedHashMap<>();
+
+        /** Whether code has run whose source may be shown. */
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        public boolean ranCode;
+
+        /** Whether that code has changed a field, or the state of a service. */
+        boolean hasChangedState;
+
+        /** That code; null if there is none, or if the page has no room for it. */
+        public EventCode code;
 
         boolean hasMark(String markKind) {
             return marks.stream().anyMatch(mark -> mark.kind().equals(markKind));

@@ -46,6 +46,10 @@ public final class TimelinePage {
             "causes.js",
             "rows.js",
             "lanes.js",
+            "origins.js",
+            "code-lines.js",
+            "code-panel.js",
+            "page-code.js",
             "variables.js",
             "calls.js",
             "state-panel.js",
@@ -145,20 +149,34 @@ public final class TimelinePage {
         Map<String, String> content = new LinkedHashMap<>();
         content.put("title", escape(heading.title() + (heading.property() == null ? "" : ": " + heading.property())));
         content.put("language", Language.current().tag());
-        content.put("style", resource("theme.css") + resource("diagram.css") + resource("page.css"));
+        content.put(
+                "style", resource("theme.css") + resource("diagram.css") + resource("code.css") + resource("page.css"));
         content.put("heading", embeddable(heading));
         content.put("timeline", timelineJson);
         content.put("script", script());
-        Map<String, String> patterns = new TreeMap<>();
-        Catalogue.area("page").forEach((key, entry) -> {
-            if (key.startsWith(MESSAGES)) {
-                String pattern = Catalogue.pattern(key, Language.current());
-                patterns.put(key.substring(MESSAGES.length()), pattern);
-                content.put(key, escape(pattern));
-            }
-        });
+        Map<String, String> patterns = patterns();
+        patterns.forEach((name, pattern) -> content.put(MESSAGES + name, escape(pattern)));
         content.put("messages", embeddable(patterns));
         FileAccess.write(file, fill(resource("page.html"), content));
+    }
+
+    /** The words of the page and of its code panel in the reader's language, by the names that the script uses. */
+    public static Map<String, String> patterns() {
+        Map<String, String> patterns = patterns(MESSAGES);
+        patterns.putAll(patterns("code.ui."));
+        return patterns;
+    }
+
+    /** The entries of the catalogue whose keys have this prefix, by the rest of their keys. */
+    public static Map<String, String> patterns(String prefix) {
+        Map<String, String> patterns = new TreeMap<>();
+        for (String key :
+                Catalogue.area(prefix.substring(0, prefix.indexOf('.'))).keySet()) {
+            if (key.startsWith(prefix)) {
+                patterns.put(key.substring(prefix.length()), Catalogue.pattern(key, Language.current()));
+            }
+        }
+        return patterns;
     }
 
     /** Fills the template in a single pass, so that placeholders in the content are left alone. */

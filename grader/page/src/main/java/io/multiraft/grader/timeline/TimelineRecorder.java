@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.probe.CallRecorder;
+import io.multiraft.grader.probe.ProbeTable;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
@@ -12,7 +15,6 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,6 +37,10 @@ public final class TimelineRecorder implements RunRecorder {
     private int simulationCount;
     private long variablesFromEvent = Long.MAX_VALUE;
     private final DirectCallRecorder directCalls;
+    private final CallRecorder calls;
+    private final long codeEvent;
+    private final CodeRecorder codeOfDirectCalls;
+    private CodeRecorder codeOfSimulation;
 
     /** Whether the test has last called the code directly, and not in a simulation. */
     private boolean isDirect = true;
@@ -44,9 +50,23 @@ public final class TimelineRecorder implements RunRecorder {
 
     /** Creates a recorder. {@code trace} receives the lines of the trace. */
     public TimelineRecorder(RunRecorder trace) {
+        this(trace, new CallRecorder(new ProbeTable(), /* stopsLoops= */ false), Long.MAX_VALUE);
+    }
+
+    /**
+     * Creates a recorder for code with probes.
+     *
+     * @param codeEvent the number of the event whose code is wanted; {@link Long#MAX_VALUE} for the marked events
+     */
+    public TimelineRecorder(RunRecorder trace, CallRecorder calls, long codeEvent) {
+        this.calls = calls;
+        this.codeEvent = codeEvent;
+        this.codeOfDirectCalls = new CodeRecorder(calls, codeEvent);
         this.trace = trace;
         this.directCalls = new DirectCallRecorder(
-                trace, objects -> variablesFromEvent == Long.MAX_VALUE ? Map.of() : Variables.of(objects));
+                trace,
+                objects -> Variables.read(variablesFromEvent == Long.MAX_VALUE ? List.of() : objects),
+                codeOfDirectCalls);
     }
 
     /** Lets this recorder read the {@link Variables}, beginning with the event that has this number. */
@@ -58,12 +78,33 @@ public final class TimelineRecorder implements RunRecorder {
     @Override
     public void beforeDirectCall(Object target, Supplier<Text> call) {
         isDirect = true;
+        discardCode();
         directCalls.before(target, call);
+        calls.start(List.of());
     }
 
     @Override
     public void afterDirectCall(Supplier<Text> result) {
+        calls.stop();
         directCalls.after(result);
+    }
+
+    /** Code that has thrown may not have been assigned to an event. */
+    private void discardCode() {
+        calls.stop();
+        calls.take();
+    }
+
+    @Override
+    public void beforeCode(SimNode node) {
+        if (isComplete()) {
+            calls.start(node.effectsSoFar());
+        }
+    }
+
+    @Override
+    public void afterCode() {
+        calls.stop();
     }
 
     @Override
@@ -83,7 +124,9 @@ public final class TimelineRecorder implements RunRecorder {
     public void onStart(Simulation simulation) {
         simulationCount++;
         traceChars = 0;
-        lastSimulation = new SimulationRecorder(simulation, variablesFromEvent);
+        discardCode();
+        codeOfSimulation = new CodeRecorder(calls, codeEvent);
+        lastSimulation = new SimulationRecorder(simulation, variablesFromEvent, codeOfSimulation);
         isDirect = false;
     }
 
@@ -169,6 +212,19 @@ public final class TimelineRecorder implements RunRecorder {
      * @param thrown what the run has thrown; empty if it has passed
      */
     public Timeline finish(Optional<Throwable> thrown) {
+        calls.stop();
         return isDirect ? directCalls.finish() : lastSimulation.finish(thrown, simulationCount - 1);
+    }
+
+    /** Adds the code to the events of the finished {@code timeline}, or else the reason why that is not possible. */
+    public Timeline withCode(Timeline timeline) {
+        CodeRecorder code = isDirect ? codeOfDirectCalls : codeOfSimulation;
+        Timeline marked = LeadingEvents.addTo(timeline);
+        return marked.with(code.finish(marked.events(), MarkedCode.eventsOf(marked, codeEvent)));
+    }
+
+    /** The code of the events that were asked for, in the result of {@link #withCode}. */
+    public CodeSummary summaryOf(Timeline timeline) {
+        return MarkedCode.summaryOf(timeline, codeEvent);
     }
 }

@@ -22,6 +22,11 @@ final class VariableChanges {
 
     private long chars;
 
+    /** The rows that were last recorded for {@code lane}. */
+    Map<String, String> latest(int lane) {
+        return latest.getOrDefault(lane, Map.of());
+    }
+
     void record(Event event, Map<String, String> rows) {
         Map<String, String> before = Objects.requireNonNullElse(latest.put(event.lane, rows), Map.of());
         rows.forEach((name, value) -> {

@@ -13,7 +13,9 @@ import io.multiraft.raft.RaftConfig;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -44,7 +46,7 @@ public final class Variables {
     private static final int MAX_SKIPPED = 2_000;
 
     private static final Pattern SETTINGS = Pattern.compile("(Options|Limits)$");
-    private static final String MORE = "…";
+    static final String MORE = "…";
 
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
@@ -69,6 +71,11 @@ public final class Variables {
     /** The objects whose fields have rows, with the name of each. */
     private final IdentityHashMap<Object, String> names = new IdentityHashMap<>();
 
+    /** For each row, the objects and collections whose content it shows. */
+    private final Map<String, List<Object>> partsOfRows = new HashMap<>();
+
+    private List<Object> partsOfNextRow = new ArrayList<>();
+
     private Variables(Predicate<Class<?>> isShown) {
         this.isShown = isShown;
     }
@@ -79,11 +86,43 @@ public final class Variables {
     }
 
     static Map<String, String> of(List<Object> objects, Predicate<Class<?>> isShown) {
+        return read(objects, isShown).rows;
+    }
+
+    /** Like {@link #of(List)}, but also tells which objects the rows come from. */
+    static Variables read(List<Object> objects) {
+        return read(objects, CodeUnderTest::showsFields);
+    }
+
+    private static Variables read(List<Object> objects, Predicate<Class<?>> isShown) {
         Variables variables = new Variables(isShown);
         List<Object> roots = objects.stream().filter(variables::isOwn).toList();
         roots.forEach(root -> variables.names.put(root, nameOf(root.getClass())));
         roots.forEach(root -> variables.addFields(nameOf(root.getClass()), root, 0, /* isFixed= */ true));
-        return variables.rows;
+        return variables;
+    }
+
+    Map<String, String> rows() {
+        return rows;
+    }
+
+    /** What the rows for the fields of {@code object} begin with; null if they have no rows of their own. */
+    String nameOfObject(Object object) {
+        return names.get(object);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals could be code under test
+    boolean isPartOf(String row, Object object) {
+        for (Object part : partsOfRows.getOrDefault(row, List.of())) {
+            if (part == object) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean showsAllElements(String collection) {
+        return !rows.containsKey(collection + "[" + MORE + "]") && !rows.containsKey(MORE);
     }
 
     private boolean isOwn(Object value) {
@@ -151,6 +190,7 @@ public final class Variables {
                         && LibraryValues.isScalar(elements.iterator().next()))) {
             put(name, line(value, field));
         } else {
+            partsOfNextRow.add(value);
             put(name, "size=" + elements.size());
             forSome(
                     elements,
@@ -194,6 +234,9 @@ public final class Variables {
             rows.put(MORE, MORE);
         } else if (rows.putIfAbsent(name, text) != null) {
             put(name + "'", text); // different keys can look the same
+        } else {
+            partsOfRows.put(name, partsOfNextRow);
+            partsOfNextRow = new ArrayList<>();
         }
     }
 
@@ -238,6 +281,7 @@ public final class Variables {
             return;
         }
         Object value = LibraryValues.unwrap(wrapped);
+        partsOfNextRow.add(value);
         Optional<String> text = LibraryValues.text(value);
         if (text.isPresent()) {
             line.append(text.get());

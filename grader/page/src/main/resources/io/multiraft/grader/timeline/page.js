@@ -8,6 +8,7 @@ import { bucketOwners, bucketsOfFinding, logComparison, scriptedLogs } from './e
 import { Lanes } from './lanes.js';
 import { say } from './messages.js';
 import { legend } from './notation.js';
+import { PageCode } from './page-code.js';
 import { LEVELS, Rows } from './rows.js';
 import { Run } from './run.js';
 import { Search } from './search.js';
@@ -29,6 +30,7 @@ const causes = run.keyEvents.filter((index) => run.events[index].marks?.[0].kind
 const hasDiagram = run.events.some((event) => event.kind !== 'end' && event.kind !== 'direct');
 const rows = new Rows(run, chain);
 const search = new Search(run);
+const code = new PageCode(run, hasDiagram ? select : undefined);
 let lanes;
 let selected;
 
@@ -41,6 +43,7 @@ function select(index, position) {
   lanes.reveal(index, position);
   showEvent(byId('panel'), run, index, select);
   byId('panel').prepend(...[logComparison(run, heading, index), bucketOwners(run, heading, index), scriptedLogs(run, heading, index)].filter(Boolean));
+  code.showEvent(index);
   history.replaceState(null, '', `#event=${index}`);
 }
 
@@ -103,7 +106,7 @@ function showHeading() {
   byId('heading').replaceChildren(
     html('h1', { class: heading.failed ? 'failed' : 'passed' }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('small', {}, heading.meaning ?? '')),
     html('p', { class: 'facts' }, heading.facts),
-    html('dl', {}, ...line('marked', markedEvents()), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
+    html('dl', {}, ...line('marked', markedEvents()), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('note', run.listing?.problem), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
   );
 }
 
@@ -151,6 +154,7 @@ const KEYS = {
   ArrowLeft: () => select(run.neighbour(selected, -1)),
   c: () => select(run.events[selected].cause),
   v: () => select(violation()),
+  o: () => code.toggle(),
   n: () => find(1),
   N: () => find(-1),
   '+': () => zoom(1.25),
@@ -169,6 +173,8 @@ function onKey(press) {
     if (press.key === 'Escape') press.target.blur();
     return;
   }
+  if (['ArrowUp', 'ArrowDown'].includes(press.key) && press.target.closest?.('#code')) return; // these scroll the code
+  if (press.key === 'Escape') byId('diagram').focus();
   if (KEYS[press.key] && selected !== undefined) {
     press.preventDefault();
     KEYS[press.key]();
@@ -188,6 +194,7 @@ showHeading();
 if (!hasDiagram) {
   document.body.classList.add('empty');
   byId('values').append(valueTable(heading), callList(run, heading.failed));
+  code.connectCalls();
 } else {
   const eventful = run.events.filter((event, index) => run.isEventful(index)).length;
   rows.level = LEVELS[run.events.length <= SHORT_RUN && run.showsSteps ? 2 : eventful <= SHORT_RUN || run.keyEvents.length === 0 ? 1 : 0];

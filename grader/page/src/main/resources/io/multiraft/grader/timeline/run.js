@@ -31,6 +31,7 @@ export class Run {
     this.operations = data.operations ?? [];
     this.bucketChanges = data.buckets ?? [];
     this.owners = data.owners ?? [];
+    this.listing = data.listing;
     this.keyEvents = data.keyEvents ?? [];
     this.earlierSimulationCount = data.earlierSimulationCount ?? 0;
     this.hasLineNumbers = data.hasLineNumbers ?? false;

@@ -5,6 +5,7 @@ import { html } from './elements.js';
 import { lastEntries, logCell, progressOf } from './log-cell.js';
 import { roleName, say } from './messages.js';
 import { dataView } from './notation.js';
+import { originButton } from './origins.js';
 import { Run } from './run.js';
 import { variableSection } from './variables.js';
 
@@ -44,7 +45,8 @@ function stateTable(run, index) {
         : isChanged
           ? [html('del', {}, words(before[name])), ' → ', html('ins', {}, text)]
           : text;
-    return [html('tr', { class: isChanged ? 'changed' : '' }, html('th', {}, name), html('td', {}, ...[content].flat()))];
+    const label = originButton({ table: 'state', name, node: run.actorOf(index), index }, [name]);
+    return [html('tr', { class: isChanged ? 'changed' : '' }, html('th', {}, label), html('td', {}, ...[content].flat()))];
   });
   return rows.length ? html('table', { class: 'state' }, html('tbody', {}, ...rows)) : html('p', {}, say('unknown'));
 }

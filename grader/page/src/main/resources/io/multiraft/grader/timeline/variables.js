@@ -3,6 +3,7 @@
 
 import { html } from './elements.js';
 import { say } from './messages.js';
+import { originButton } from './origins.js';
 
 /** @typedef {{events: {lane?: number, kind: string, variables?: Record<string, string | null>}[]}} RecordedRun */
 
@@ -33,8 +34,9 @@ function variablesBefore(run, lane, end) {
  * @param {RecordedRun} run
  * @param {number} index
  * @param {string} node its name
+ * @param {boolean} [hasOrigins] whether a click on a field leads to the event that has changed it
  */
-export function variableSection(run, index, node) {
+export function variableSection(run, index, node, hasOrigins = true) {
   const { lane, kind } = run.events[index];
   const after = variablesBefore(run, lane, index + 1);
   if (kind === 'fault') return undefined;
@@ -48,7 +50,9 @@ export function variableSection(run, index, node) {
   const row = (/** @type {string} */ name) => {
     const [old, value] = [before.get(name), after.get(name)];
     const content = isChanged(name) ? [old && html('del', {}, old), old && value && ' → ', value && html('ins', {}, value)] : [value];
-    return html('tr', { class: isChanged(name) ? 'changed' : '' }, html('th', {}, ...name.slice(objectOf(name).length + 1).split(/(?=[.[])/).flatMap((part) => [part, html('wbr')])), html('td', {}, ...content));
+    const parts = name.slice(objectOf(name).length + 1).split(/(?=[.[])/).flatMap((part) => [part, html('wbr')]);
+    const label = hasOrigins ? originButton({ table: 'variables', name, node, index }, parts) : parts;
+    return html('tr', { class: isChanged(name) ? 'changed' : '' }, html('th', {}, label), html('td', {}, ...content));
   };
   const tables = [...new Set(names.map(objectOf))].flatMap((object) => [
     html('h3', {}, say('variables', { object, node })),

@@ -98,7 +98,8 @@ class TimelinePageTest {
                 owners,
                 keyEvents,
                 0,
-                false);
+                false,
+                /* listing= */ null);
         Path page = folder.resolve("page.html");
         TimelinePage.write(
                 page,

@@ -211,7 +211,7 @@ public final class ProgressFile {
     /** If this release has no hint with the stored {@code id}, chooses one by the property alone. */
     private HintText hint(String id, Property property, String step, String test, String title) {
         Hint hint = Hints.withId(id).orElseGet(() -> Hints.forFinding(new Finding(property, Text.EMPTY), step, test));
-        return HintText.forFailure(home, hint, TestTitles.of(test, title), property);
+        return HintText.forFailure(home, hint, test, TestTitles.of(test, title), property);
     }
 
     /** The last results of all steps of the course; {@code tests} are all graded tests. */

@@ -7,6 +7,7 @@ import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScheduleText;
@@ -75,7 +76,37 @@ final class FailureReporter {
         }
         // no single run shows the failure: the process ended, for example, or two equal runs differed
         String layer = faultyLayerFinder.find(planned, failed.lastRun().map(RunOutcome.LastRun::input));
+        if (failed instanceof RunOutcome.FailedOutsideRun outside && outside.endlessRun() != null) {
+            return describe(planned.test(), failed, layer, showEndlessRun(planned, outside));
+        }
         return describeWithoutFiles(planned, failed, layer, null);
+    }
+
+    /** Writes the page of a run up to its endless loop, if probes can stop that loop. */
+    private Failure.Run showEndlessRun(PlannedTest planned, RunOutcome.FailedOutsideRun failed) {
+        TestCase test = planned.test();
+        ShownSource source = ShownSource.of(requested);
+        if (traceBytes.get() >= MAX_TRACE_BYTES
+                || source.packagesIn(planned.classes()).isEmpty()) {
+            return Failure.Run.NONE;
+        }
+        String name = test.name() + "-" + failed.endlessRun().seed();
+        Path folder = new FailurePages(home).folder().toAbsolutePath();
+        folder.toFile().mkdirs();
+        Path trace = folder.resolve(name + ".trace.txt");
+        Path page = folder.resolve(name + ".html");
+        CodeRequest code = new CodeRequest(source, CodeRequest.MARKED_EVENTS, CodeRequest.Attempt.AFTER_ENDLESS_LOOP);
+        RunOutcome outcome = workers.execute(new RunRequest.TracedRun(
+                test.method(), planned.classes(), failed.endlessRun(), trace.toString(), 0, code));
+        traceBytes.addAndGet(trace.toFile().length());
+        if (!(outcome instanceof RunOutcome.FailedInRun stopped)
+                || !timelineFileFor(trace).toFile().isFile()) {
+            return Failure.Run.NONE;
+        }
+        RunOutcome.LastRun run = stopped.run();
+        TimelinePage.writeFromData(page, heading(test, failed, storyOf(run), null), timelineFileFor(trace));
+        return new Failure.Run(
+                run.micros(), run.events(), run.endedByEvent(), List.of(), null, null, relativePath(page), null);
     }
 
     private Failure analyse(PlannedTest planned, RunOutcome.FailedInRun failed) {
@@ -94,7 +125,7 @@ final class FailureReporter {
         Path scheduleFile = input instanceof RunInput.WithSchedule ? file : null;
         Path trace = folder.resolve(name + ".trace.txt");
         Path page = folder.resolve(name + ".html");
-        boolean traced = traceBytes.get() < MAX_TRACE_BYTES && writeTrace(planned, shrunk.run(), trace);
+        boolean traced = traceBytes.get() < MAX_TRACE_BYTES && writeTrace(planned, shrunk, trace);
         traceBytes.addAndGet(trace.toFile().length());
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
         Text original = Text.of("run.original-schedule", relativePath(originalFile));
@@ -230,14 +261,16 @@ final class FailureReporter {
     }
 
     /** Repeats the run and writes its trace. Returns false if the trace is incomplete, because the process ended. */
-    private boolean writeTrace(PlannedTest planned, RunOutcome.LastRun run, Path file) {
-        RunRequest request = new RunRequest.TracedRun(
+    private boolean writeTrace(PlannedTest planned, RunOutcome.FailedInRun failed, Path file) {
+        RunOutcome.LastRun run = failed.run();
+        RunRequest.TracedRun request = new RunRequest.TracedRun(
                 planned.test().method(),
                 planned.classes(),
                 run.input(),
                 file.toAbsolutePath().toString(),
-                run.events() - EVENTS_WITH_FIELDS);
-        return workers.execute(request).totals().runs() > 0;
+                run.events() - EVENTS_WITH_FIELDS,
+                CodeRequest.of(ShownSource.of(requested), CodeRequest.MARKED_EVENTS));
+        return RecordedRuns.repeat(workers, request, failed).totals().runs() > 0;
     }
 
     private String replayCommand(TestCase test, long seed, Path schedule) {

@@ -10,6 +10,7 @@ import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.TimelinePage;
@@ -327,8 +328,7 @@ public final class Grading {
      *
      * @param jvmOptions options of the process that runs the code under test
      */
-    public RunOutcome replay(
-            TestCase test, RunInput input, Path traceFile, List<String> jvmOptions, boolean isForPage) {
+    public RunOutcome replay(TestCase test, RunInput input, Path traceFile, List<String> jvmOptions, CodeRequest code) {
         traceFile.toAbsolutePath().getParent().toFile().mkdirs();
         PlannedTest planned = planner.plan(test);
         if (planned.outcomeWithoutRun().isPresent()) {
@@ -336,12 +336,15 @@ public final class Grading {
             return planned.outcomeWithoutRun().get();
         }
         try (WorkerPool worker = new WorkerPool(1, jvmOptions)) {
-            return worker.execute(new RunRequest.TracedRun(
-                    test.method(),
-                    planned.classes(),
-                    input,
-                    traceFile.toAbsolutePath().toString(),
-                    isForPage ? 0 : Long.MAX_VALUE));
+            return RecordedRuns.replay(
+                    worker,
+                    new RunRequest.TracedRun(
+                            test.method(),
+                            planned.classes(),
+                            input,
+                            traceFile.toAbsolutePath().toString(),
+                            code.source() == ShownSource.NONE ? Long.MAX_VALUE : 0,
+                            code));
         }
     }
 

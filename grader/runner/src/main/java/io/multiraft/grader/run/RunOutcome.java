@@ -118,11 +118,19 @@ public sealed interface RunOutcome {
         }
     }
 
-    /** A failure that no single run shows: the process ended, for example, or two equal runs differed. */
-    record FailedOutsideRun(RunTotals totals, Property property, Text facts) implements Failure {
+    /**
+     * A failure that no finished run shows: the process ended, for example, or two equal runs differed.
+     *
+     * @param endlessRun the run in which a handler has not returned; otherwise null
+     */
+    record FailedOutsideRun(RunTotals totals, Property property, Text facts, RunInput endlessRun) implements Failure {
         /** Limits {@code facts}, parts of which may come from code under test. */
         public FailedOutsideRun {
             facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
+        }
+
+        public FailedOutsideRun(RunTotals totals, Property property, Text facts) {
+            this(totals, property, facts, null);
         }
 
         FailedOutsideRun(Property property, Text facts) {

@@ -40,11 +40,27 @@ public sealed interface RunRequest {
     record SingleRun(TestMethod test, CompiledLayers classes, RunInput input) implements RunRequest {}
 
     /** One run whose trace is written to {@code traceFile}. Fields are read from event {@code fieldsFromEvent} on. */
-    record TracedRun(TestMethod test, CompiledLayers classes, RunInput input, String traceFile, long fieldsFromEvent)
+    record TracedRun(
+            TestMethod test,
+            CompiledLayers classes,
+            RunInput input,
+            String traceFile,
+            long fieldsFromEvent,
+            CodeRequest code)
             implements RunRequest {
+        /** A run in which no lines are recorded. */
+        public TracedRun(
+                TestMethod test, CompiledLayers classes, RunInput input, String traceFile, long fieldsFromEvent) {
+            this(test, classes, input, traceFile, fieldsFromEvent, CodeRequest.NONE);
+        }
+
         /** A run in which no fields are read. */
         public TracedRun(TestMethod test, CompiledLayers classes, RunInput input, String traceFile) {
             this(test, classes, input, traceFile, Long.MAX_VALUE);
+        }
+
+        TracedRun as(CodeRequest.Attempt attempt) {
+            return new TracedRun(test, classes, input, traceFile, fieldsFromEvent, code.as(attempt));
         }
     }
 

@@ -3,11 +3,16 @@ package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.ProbedCode;
+import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.load.TodoTexts;
+import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.sim.BudgetExceeded;
 import io.multiraft.grader.sim.NodeFailure;
@@ -65,7 +70,7 @@ final class TestRunner {
 
     private final Launcher launcher = LauncherFactory.create(ONLY_JUPITER);
     private final Implementations implementations;
-    private volatile RunMetrics metrics;
+    private volatile GradingSession currentSession;
 
     /** Creates a runner for the code under test. */
     TestRunner(Implementations implementations) {
@@ -74,10 +79,17 @@ final class TestRunner {
 
     /** A number that changes with every event and every run of the current request. Any thread may call this. */
     long progress() {
-        RunMetrics current = metrics;
-        return current == null
-                ? 0
-                : (current.runs() << 40) + current.lastSimulationEvents() + current.stepsWithoutSimulation();
+        if (currentSession == null) {
+            return 0;
+        }
+        RunMetrics current = currentSession.metrics();
+        return (current.runs() << 40) + current.lastSimulationEvents() + current.stepsWithoutSimulation();
+    }
+
+    /** The outcome of a request that will not end. Any thread may call this. */
+    RunOutcome abandon(Text facts) {
+        RunInput endlessRun = facts.has("run.handler-loops") ? inputOf(currentSession) : null;
+        return new RunOutcome.FailedOutsideRun(RunTotals.NONE, Property.CRASH, facts, endlessRun);
     }
 
     /** Executes {@code request} and returns its outcome. */
@@ -94,7 +106,11 @@ final class TestRunner {
     }
 
     private GradingSession sessionFor(RunInput input) {
-        GradingSession session = new GradingSession(implementations, input.seed());
+        return sessionFor(input, implementations);
+    }
+
+    private static GradingSession sessionFor(RunInput input, Implementations code) {
+        GradingSession session = new GradingSession(code, input.seed());
         return input instanceof RunInput.WithSchedule scheduled
                 ? session.limitToSchedule(scheduled.schedule())
                 : session.limitToSeed(input.seed());
@@ -131,26 +147,42 @@ final class TestRunner {
 
     private RunOutcome executeTraced(RunRequest.TracedRun request) {
         Path file = Path.of(request.traceFile());
+        ProbedCode code = request.code().load(implementations);
+        CallRecorder calls = request.code().newRecorder(code);
         try (TraceWriter trace = new TraceWriter(Files.newOutputStream(file))) {
-            return executeTraced(
-                    request,
-                    new TimelineRecorder(trace::write).withVariablesFrom(request.fieldsFromEvent()),
-                    timeline -> TimelinePage.writeData(FailureReporter.timelineFileFor(file), timeline));
+            TimelineRecorder recorder = new TimelineRecorder(
+                            trace::write, calls, request.code().event())
+                    .withVariablesFrom(request.fieldsFromEvent());
+            return calls.during(() -> executeTraced(
+                    request, code.implementations(), recorder, timeline -> writeData(request, recorder, timeline)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    private static void writeData(RunRequest.TracedRun request, TimelineRecorder recorder, Timeline timeline) {
+        Path trace = Path.of(request.traceFile());
+        Timeline shown = timeline;
+        if (request.code().source() != ShownSource.NONE) {
+            shown = recorder.withCode(timeline);
+            FileAccess.write(CodeSummary.fileBeside(trace), TimelinePage.embeddable(recorder.summaryOf(shown)));
+        }
+        TimelinePage.writeData(FailureReporter.timelineFileFor(trace), shown);
+    }
+
     /** Does the same as {@link #execute}, but writes no files. */
     RunOutcome executeWithoutFiles(RunRequest request) {
         return request instanceof RunRequest.TracedRun traced
-                ? executeTraced(traced, new TimelineRecorder(line -> {}), timeline -> {})
+                ? executeTraced(traced, implementations, new TimelineRecorder(line -> {}), timeline -> {})
                 : execute(request);
     }
 
     private RunOutcome executeTraced(
-            RunRequest.TracedRun request, TimelineRecorder recorder, Consumer<Timeline> onTimeline) {
-        GradingSession session = sessionFor(request.input());
+            RunRequest.TracedRun request,
+            Implementations code,
+            TimelineRecorder recorder,
+            Consumer<Timeline> onTimeline) {
+        GradingSession session = sessionFor(request.input(), code);
 
         session.recordTo(recorder);
         TestResultListener result = OutputCapture.capture(session.metrics()::printed, () -> launch(request, session));
@@ -170,7 +202,7 @@ final class TestRunner {
     }
 
     private TestResultListener launch(RunRequest request, GradingSession session) {
-        metrics = session.metrics();
+        currentSession = session;
         TestMethod test = request.test();
         LauncherDiscoveryRequest discovery = LauncherDiscoveryRequestBuilder.request()
                 // without it, JUnit prints a remark on the @Order of a test class or method into the trace
@@ -282,13 +314,17 @@ final class TestRunner {
                 : new RunOutcome.FailedInRun(totals, Property.CRASH, List.of(), facts, lastRun(session, thrown));
     }
 
-    private static RunOutcome.LastRun lastRun(GradingSession session, Throwable thrown) {
-        RunMetrics metrics = session.metrics();
-        RunInput input = metrics.schedule()
+    private static RunInput inputOf(GradingSession session) {
+        return session.metrics()
+                .schedule()
                 .<RunInput>map(RunInput.WithSchedule::new)
                 .orElseGet(() -> new RunInput.Seed(session.currentSeed()));
+    }
+
+    private static RunOutcome.LastRun lastRun(GradingSession session, Throwable thrown) {
+        RunMetrics metrics = session.metrics();
         return new RunOutcome.LastRun(
-                input,
+                inputOf(session),
                 metrics.lastSimulationMicros(),
                 metrics.lastSimulationEvents(),
                 TimelineRecorder.wasThrownByEvent(thrown),

@@ -147,7 +147,7 @@ public final class Worker {
         RunRequest request = numbered.request();
         TestRunner runner = new TestRunner(implementationsFor(request));
         Watchdog watchdog = new Watchdog(Thread.currentThread(), runner::progress, Timeouts.current(), facts -> {
-            replyOrHalt(numbered, () -> crashed(facts));
+            replyOrHalt(numbered, () -> runner.abandon(facts));
             Runtime.getRuntime().halt(1);
         });
         OUTPUT.reset();

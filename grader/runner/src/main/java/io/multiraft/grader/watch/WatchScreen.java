@@ -303,6 +303,7 @@ final class WatchScreen {
             HintText hint = HintText.forFailure(
                     home,
                     Hints.forFinding(finding, step.name(), shown.test()),
+                    shown.test(),
                     Text.verbatim(shown.title()),
                     finding.property());
             finding.facts().arguments().stream()

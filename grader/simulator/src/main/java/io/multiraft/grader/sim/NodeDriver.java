@@ -53,7 +53,12 @@ final class NodeDriver {
             return;
         }
         runningNode = node;
-        node.powerOn(simulation.seed(), simulation.nowMicros());
+        trace.recorder.beforeCode(node);
+        try {
+            node.powerOn(simulation.seed(), simulation.nowMicros());
+        } finally {
+            trace.recorder.afterCode();
+        }
         runningNode = null;
         simulation.record(node.address(), "boots", Text.of("sim.incarnation", node.incarnation()));
         trace.hash.add("boot");
@@ -170,6 +175,7 @@ final class NodeDriver {
 
     private List<NodeEffect> deliver(SimNode node, SimNode.MailboxEntry entry) {
         runningNode = node;
+        trace.recorder.beforeCode(node);
         try {
             CallbackFailure.reset();
             RunningCommand.reset();
@@ -181,6 +187,7 @@ final class NodeDriver {
             throw failure(node, command.orElseGet(entry::activity), command.isEmpty() ? entry.message() : null, e);
         } finally {
             runningNode = null;
+            trace.recorder.afterCode();
         }
     }
 

@@ -27,6 +27,12 @@ public interface RunRecorder {
      */
     default void beforeHandler(SimNode node, NodeEvent event, Message message) {}
 
+    /** The constructors or a handler of a node are about to run. No observer runs until {@link #afterCode}. */
+    default void beforeCode(SimNode node) {}
+
+    /** That code has returned or thrown. */
+    default void afterCode() {}
+
     /** The node has handled the event. Its messages are sent later if they have to wait for the disk. */
     default void afterHandler(SimNode node, List<NodeEffect> effects) {}
 

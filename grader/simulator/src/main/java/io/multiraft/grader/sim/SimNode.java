@@ -6,7 +6,6 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
-import io.multiraft.node.port.NodePort;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.MemoryStorage.Image;
@@ -64,7 +63,7 @@ public final class SimNode {
     private boolean up;
     private boolean paused;
     private long syncCount;
-    private NodePort port;
+    private NodeRuntime port;
     private final List<Object> objects = new ArrayList<>();
     private MemoryStorage storage;
     final Deque<MailboxEntry> mailbox = new ArrayDeque<>();
@@ -157,6 +156,11 @@ public final class SimNode {
     /** What the factories of the code under test have created while the node started; nothing if it is down. */
     public List<Object> objectsUnderTest() {
         return List.copyOf(objects);
+    }
+
+    /** See {@link NodeRuntime#effectsSoFar}; none while the node is being created. */
+    public List<NodeEffect> effectsSoFar() {
+        return port == null ? List.of() : port.effectsSoFar();
     }
 
     List<NodeEffect> deliver(NodeEvent event, long now) {

@@ -17,18 +17,21 @@ import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.options.LayerOptions;
 import io.multiraft.grader.puzzle.Answer;
 import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleCode;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.run.CodeRequest;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.RunInput;
 import io.multiraft.grader.run.StoredSchedule;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.LiveCode;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +61,9 @@ public final class RunSession {
     private OpenRun open;
     /** The actions after this many are undone. */
     private int count;
+
+    /** Whether the last view has ended in a handler that does not return. */
+    private boolean hasEndlessLoop;
     /** The answer that is being shown on both systems. */
     private Optional<Answer> compared = Optional.empty();
 
@@ -107,6 +113,17 @@ public final class RunSession {
         return view(open.run(), count);
     }
 
+    /** The code of the event with this number, and of some before it. A puzzle has none, because it is the reference. */
+    public LiveCode.Result code(long event) {
+        if (open.run().puzzle().isPresent()) {
+            return LiveCode.Result.missing(Text.of("code.not-in-puzzles"));
+        }
+        CodeRequest.Attempt attempt =
+                hasEndlessLoop ? CodeRequest.Attempt.AFTER_ENDLESS_LOOP : CodeRequest.Attempt.FIRST;
+        return player.record(
+                start(open.run()), open.run().first(count), new CodeRequest(ShownSource.of(choice), event, attempt));
+    }
+
     private RunView view(RunFile run, int actions) {
         if (puzzle().isPresent()) {
             return viewOfPuzzle(puzzle().get(), run, actions);
@@ -114,6 +131,7 @@ public final class RunSession {
         Start start = start(run);
         SystemKind system = start.setup().system();
         Position position = player.play(start, run.first(actions));
+        hasEndlessLoop = position.end() != null && position.end().facts().has("run.handler-loops");
         LabStep step = start.fork() == null
                 ? Iterables.getLast(requiredSteps(system.lab()))
                 : LabStep.named(forkedTest.get().step());

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.probe;
+
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.FrameNode;
+import org.objectweb.asm.tree.InsnList;
+import org.objectweb.asm.tree.InsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.JumpInsnNode;
+import org.objectweb.asm.tree.LabelNode;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.LineNumberNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.TryCatchBlockNode;
+import org.objectweb.asm.tree.TypeInsnNode;
+
+/**
+ * Inserts the probes that tell when a method begins and ends, and which of its blocks run. No probe has a branch, so the
+ * stack map frames of the method stay valid.
+ */
+final class LineProbes {
+    private final MethodNode method;
+    private final InsnList code;
+    private final int id;
+    private final List<ProbedMethod.Block> blocks;
+    private final List<Integer> lines = new ArrayList<>();
+    private final Set<String> lambdas = new HashSet<>();
+    private boolean hasBranches;
+
+    /** The method's blocks are added to {@code blocks}. */
+    LineProbes(MethodNode method, int id, List<ProbedMethod.Block> blocks) {
+        this.method = method;
+        this.code = method.instructions;
+        this.id = id;
+        this.blocks = blocks;
+    }
+
+    static boolean isWrittenInSource(MethodNode method) {
+        boolean isSynthetic = (method.access & Opcodes.ACC_SYNTHETIC) != 0;
+        return (!isSynthetic || method.name.startsWith(ProbedMethod.LAMBDA_PREFIX))
+                && Iterables.any(method.instructions, LineNumberNode.class::isInstance);
+    }
+
+    ProbedMethod insert(SourceCode source, String className) {
+        List<AbstractInsnNode> original = List.of(code.toArray());
+        List<AbstractInsnNode> backwardJumps =
+                original.stream().filter(this::jumpsBackward).toList();
+        int bodyStart = method.name.equals(ProbedMethod.CONSTRUCTOR) ? indexAfterSuperCall(original) : 0;
+        reportExceptionsFrom(original.get(bodyStart));
+        reportBlocks(original);
+        for (AbstractInsnNode instruction : original) {
+            if (instruction.getOpcode() >= Opcodes.IRETURN && instruction.getOpcode() <= Opcodes.RETURN) {
+                code.insertBefore(instruction, probe("exit", id));
+            } else if (instruction instanceof InvokeDynamicInsnNode creation) {
+                noteLambda(creation);
+            }
+        }
+        backwardJumps.forEach(jump -> code.insertBefore(jump, probe("repeat")));
+        original.subList(bodyStart, original.size()).forEach(new ChangeProbes(method)::insertAt);
+        reportEntry();
+        boolean returnsReply = Type.getReturnType(method.desc).getClassName().endsWith("Reply");
+        return new ProbedMethod(id, source, className, method.name, lines, lambdas, blocks, hasBranches, returnsReply);
+    }
+
+    private boolean jumpsBackward(AbstractInsnNode instruction) {
+        return instruction instanceof JumpInsnNode jump && code.indexOf(jump.label) < code.indexOf(jump);
+    }
+
+    /** Before this call, the JVM allows neither passing on the new object nor an ordinary exception handler. */
+    private static int indexAfterSuperCall(List<AbstractInsnNode> instructions) {
+        int uninitialized = 1;
+        int index = 0;
+        while (uninitialized > 0) {
+            AbstractInsnNode instruction = instructions.get(index++);
+            if (instruction.getOpcode() == Opcodes.NEW) {
+                uninitialized++;
+            } else if (instruction instanceof MethodInsnNode call && call.name.equals(ProbedMethod.CONSTRUCTOR)) {
+                uninitialized--;
+            }
+        }
+        return index;
+    }
+
+    /** The probe gets a line number, because the stack can overflow in it. */
+    private void reportEntry() {
+        LabelNode start = new LabelNode();
+        code.insert(probe("enter", id));
+        code.insert(new LineNumberNode(lines.get(0), start));
+        code.insert(start);
+    }
+
+    private void reportExceptionsFrom(AbstractInsnNode first) {
+        LabelNode start = new LabelNode();
+        LabelNode handler = new LabelNode();
+        code.insertBefore(first, start);
+        code.add(handler);
+        code.add(new FrameNode(Opcodes.F_FULL, 0, new Object[0], 1, new Object[] {"java/lang/Throwable"}));
+        code.add(probe("exitByException", id));
+        code.add(new InsnNode(Opcodes.ATHROW));
+        method.tryCatchBlocks.add(new TryCatchBlockNode(start, handler, handler, null));
+    }
+
+    private void reportBlocks(List<AbstractInsnNode> instructions) {
+        boolean beginsLine = false;
+        boolean followsBranch = false;
+        for (AbstractInsnNode instruction : instructions) {
+            if (instruction instanceof LineNumberNode number) {
+                lines.add(number.line);
+                beginsLine = true;
+            } else if (instruction instanceof FrameNode || (instruction instanceof JumpInsnNode && !beginsLine)) {
+                followsBranch = true;
+                hasBranches = true;
+            } else if (!beginsLine && isImplicitDefault(instruction)) {
+                followsBranch = false;
+            } else if (instruction.getOpcode() >= 0 && (beginsLine || (followsBranch && !isTruthValue(instruction)))) {
+                reportBlock(instruction, beginsLine);
+                beginsLine = false;
+                followsBranch = instruction instanceof JumpInsnNode;
+            }
+        }
+    }
+
+    /** The compiler adds this case to a switch that covers all constants of an enum. */
+    private static boolean isImplicitDefault(AbstractInsnNode instruction) {
+        return instruction instanceof TypeInsnNode creation
+                && creation.desc.equals("java/lang/IncompatibleClassChangeError");
+    }
+
+    /** The compiler turns {@code a < b} into a branch between two constants, which is no branch for a reader. */
+    private static boolean isTruthValue(AbstractInsnNode instruction) {
+        return instruction.getOpcode() == Opcodes.ICONST_0 || instruction.getOpcode() == Opcodes.ICONST_1;
+    }
+
+    private void reportBlock(AbstractInsnNode first, boolean beginsLine) {
+        InsnList probe = probe("block", id, blocks.size());
+        blocks.add(new ProbedMethod.Block(Iterables.getLast(lines, 0), beginsLine));
+        if (first.getOpcode() == Opcodes.NEW) {
+            code.insert(first, probe); // frames identify a new object by the label directly before this instruction
+        } else {
+            code.insertBefore(first, probe);
+        }
+    }
+
+    private void noteLambda(InvokeDynamicInsnNode creation) {
+        for (Object argument : creation.bsmArgs) {
+            if (argument instanceof Handle target && target.getName().startsWith(ProbedMethod.LAMBDA_PREFIX)) {
+                lambdas.add(target.getName());
+            }
+        }
+    }
+
+    private static InsnList probe(String name, int... arguments) {
+        InsnList probe = new InsnList();
+        for (int argument : arguments) {
+            probe.add(new LdcInsnNode(argument));
+        }
+        String descriptor = "(" + "I".repeat(arguments.length) + ")V";
+        probe.add(new MethodInsnNode(Opcodes.INVOKESTATIC, Type.getInternalName(Probes.class), name, descriptor));
+        return probe;
+    }
+}

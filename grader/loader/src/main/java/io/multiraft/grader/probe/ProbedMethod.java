@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.probe;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A method that has probes.
+ *
+ * @param className without the package, for example {@code RoleState$Leader}
+ * @param name as in the class file, for example {@code <init>} or {@code lambda$start$0}
+ * @param lines the lines that have instructions, in the order of these
+ * @param lambdas the names of the lambdas that are written directly in this method
+ * @param blocks the blocks of the whole class, by number
+ * @param returnsReply whether the result is a reply, which the framework sends when a handler has returned
+ */
+public record ProbedMethod(
+        int id,
+        SourceCode source,
+        String className,
+        String name,
+        List<Integer> lines,
+        Set<String> lambdas,
+        List<Block> blocks,
+        boolean hasBranches,
+        boolean returnsReply) {
+    static final String LAMBDA_PREFIX = "lambda$";
+    static final String CONSTRUCTOR = "<init>";
+
+    /** Instructions of one line without a branch between them. The other blocks of a line follow its first one. */
+    public record Block(int line, boolean beginsLine) {}
+
+    public boolean isLambda() {
+        return name.startsWith(LAMBDA_PREFIX);
+    }
+
+    public boolean isConstructor() {
+        return name.equals(CONSTRUCTOR);
+    }
+
+    boolean isStaticInitializer() {
+        return name.equals("<clinit>");
+    }
+
+    boolean contains(ProbedMethod lambda) {
+        return lambdas.contains(lambda.name) && className.equals(lambda.className);
+    }
+
+    /** The name in the source: for a lambda that of the method around it, and for a constructor that of its class. */
+    public String declaredName() {
+        String method = isLambda() ? name.replaceAll("^lambda\\$|\\$.*", "") : name;
+        return Set.of(CONSTRUCTOR, "new", "static").contains(method) ? declaredClass() : method;
+    }
+
+    /** The innermost class around the method that has a name. */
+    public String declaredClass() {
+        return className.replaceAll("(\\$\\d+)+$", "").replaceAll(".*\\$\\d*", "");
+    }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.code;
+
+import io.multiraft.grader.files.Json;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The code of a few events of a run, for those who do not read its page.
+ *
+ * @param events the marked events, or those with the number that was asked for; oldest first
+ * @param listing also has the methods of the page's other events
+ * @param lastEvent the number of the last event that was recorded
+ */
+public record CodeSummary(List<Event> events, Listing listing, long lastEvent) {
+    /** An event of {@code node}, or a call of a test without a network; then {@code node} is empty. */
+    public record Event(long number, String node, EventCode code) {}
+
+    /** The file with the summary of the run whose trace or page is {@code file}. */
+    public static Path fileBeside(Path file) {
+        return file.resolveSibling(
+                file.getFileName().toString().replaceFirst("(\\.trace\\.txt|\\.html)?$", ".code.json"));
+    }
+
+    /** The summary of the run whose trace or page is {@code file}; empty if there is none that can be read. */
+    public static Optional<CodeSummary> readBeside(Path file) {
+        try {
+            return Optional.ofNullable(Json.read(fileBeside(file), CodeSummary.class));
+        } catch (UncheckedIOException e) {
+            return Optional.empty();
+        }
+    }
+
+    public Listing.Method methodOf(EventCode.Call call) {
+        return listing.methods().get(call.method());
+    }
+}

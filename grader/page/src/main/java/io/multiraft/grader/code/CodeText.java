@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.code;
+
+import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Says in a terminal which methods and lines have run. */
+public record CodeText(CodeSummary summary) {
+    private static final int MAX_EVENTS_IN_HINT = 3;
+    private static final int MAX_METHODS_IN_HINT = 6;
+    private static final String INDENTATION = "    ";
+
+    /**
+     * The calls of the summary's events, each with the lines that ran and what they caused.
+     *
+     * @throws IllegalArgumentException if the run has ended before the event with this {@code number}
+     */
+    public List<String> linesOf(long number) {
+        if (summary.listing().problem() != null) {
+            return List.of(summary.listing().problem());
+        } else if (number > summary.lastEvent()) {
+            throw new IllegalArgumentException(Text.format("code.no-such-event", number, summary.lastEvent()));
+        } else if (summary.events().isEmpty()) {
+            return List.of(Text.format("code.none-in-event", number));
+        }
+        List<String> lines = new ArrayList<>();
+        for (CodeSummary.Event event : summary.events()) {
+            lines.add(Text.format("code.ran-these", subjectOf(event)));
+            event.code().calls().forEach(call -> addCall(call, lines));
+            event.code().notes().forEach(note -> lines.add("→ " + note.text()));
+            lines.addAll(event.code().remarks());
+        }
+        return lines.stream()
+                .map(line -> UntrustedText.printable(line.replace("\t", INDENTATION)))
+                .toList();
+    }
+
+    private void addCall(EventCode.Call call, List<String> lines) {
+        Listing.Method method = summary.methodOf(call);
+        lines.add(nameOf(method).shown() + (call.times() > 1 ? " ×" + call.times() : ""));
+        for (int line : call.ran()) {
+            List<EventCode.Note> notes =
+                    call.notes().stream().filter(note -> note.line() == line).toList();
+            String source = method.source().get(line).strip();
+            if ((call.fold() == EventCode.Fold.OPEN && !source.equals("}")) || !notes.isEmpty()) {
+                String place = INDENTATION + method.place(line) + (call.partly().contains(line) ? " ~ " : "   ");
+                lines.add(place + source);
+                notes.forEach(note -> lines.add(" ".repeat(place.length()) + "→ " + note.text()));
+            }
+        }
+    }
+
+    /** A sentence for each of the last events. It names the main methods among those that meet {@code condition}. */
+    public Text sentences(Predicate<Listing.Method> condition) {
+        List<Text> sentences = new ArrayList<>();
+        for (CodeSummary.Event event : summary.events()) {
+            List<Text> names = mainMethodsOf(event).stream()
+                    .filter(condition)
+                    .map(CodeText::nameOf)
+                    .toList();
+            if (names.size() > MAX_METHODS_IN_HINT) {
+                sentences.add(Text.of(
+                        "code.ran-and-more", subjectOf(event), Text.list(names.subList(0, MAX_METHODS_IN_HINT))));
+            } else if (!names.isEmpty()) {
+                sentences.add(Text.of("code.ran", subjectOf(event), Text.list(names)));
+            }
+        }
+        return Text.sentences(sentences.subList(Math.max(0, sentences.size() - MAX_EVENTS_IN_HINT), sentences.size()));
+    }
+
+    /** The methods that the panel shows unfolded. */
+    public List<Listing.Method> mainMethodsOf(CodeSummary.Event event) {
+        return event.code().calls().stream()
+                .filter(call -> call.fold() == EventCode.Fold.OPEN)
+                .map(summary::methodOf)
+                .distinct()
+                .toList();
+    }
+
+    private static Text subjectOf(CodeSummary.Event event) {
+        return event.node().isEmpty()
+                ? Text.of("code.of-call", event.number())
+                : Text.of("code.of-event", event.number(), event.node());
+    }
+
+    private static Text nameOf(Listing.Method method) {
+        return Text.of(
+                method.lambda() ? "code.lambda-at" : "code.method-at", method.name(), method.place(method.line()));
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.code;
+
+import com.google.common.base.Ascii;
+import io.multiraft.grader.probe.ProbedMethod;
+import io.multiraft.grader.probe.SourceCode;
+import io.multiraft.grader.skeleton.Markers;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The lines of source code that belong to one method. */
+final class Excerpt {
+    /** Of a longer method, only the lines with instructions are shown. */
+    private static final int MAX_LINES = 1_000;
+
+    private static final int MAX_LINE_LENGTH = 1_000;
+
+    private final SourceOutline outline;
+    private final BitSet linesWithInstructions = new BitSet();
+    private final Listing.Method listed;
+    private final boolean isGenerated;
+
+    Excerpt(ProbedMethod method, SourceOutline outline) {
+        this.outline = outline;
+        method.blocks().forEach(block -> linesWithInstructions.set(block.line()));
+        Optional<SourceOutline.Span> span = outline.find(method);
+        isGenerated = span.isEmpty() && !method.isLambda() && method.lines().size() == 1;
+        BitSet numbers = new BitSet();
+        method.lines().forEach(numbers::set); // a constructor also runs the initializers of fields
+        addContinuations(numbers);
+        if (span.isPresent() && span.get().last() - span.get().first() < MAX_LINES) {
+            numbers.set(span.get().first(), span.get().last() + 1);
+        }
+        String type = method.declaredClass();
+        String name = method.declaredName().equals(type) ? type : type + "." + method.declaredName();
+        int line = span.isPresent() ? span.get().first() : method.lines().get(0);
+        listed = new Listing.Method(
+                name, method.isLambda(), method.source().path(), line, textOf(numbers, method.source()));
+    }
+
+    private NavigableMap<Integer, String> textOf(BitSet numbers, SourceCode file) {
+        NavigableMap<Integer, String> text = new TreeMap<>();
+        for (int number : numbers.stream().toArray()) {
+            String line = Ascii.truncate(outline.line(number), MAX_LINE_LENGTH, "…");
+            if (file.belongsToReference()) {
+                Markers.removeFrom(line).ifPresent(rest -> text.put(number, rest));
+            } else {
+                text.put(number, line);
+            }
+        }
+        return text;
+    }
+
+    Listing.Method listed() {
+        return listed;
+    }
+
+    /** Whether the method has no code in the source, like the accessor of a record. */
+    boolean isGenerated() {
+        return isGenerated;
+    }
+
+    /** {@code lines}, and the further lines of their statements that have no instructions of their own. */
+    List<Integer> withContinuations(BitSet lines) {
+        addContinuations(lines);
+        List<Integer> numbers = new ArrayList<>();
+        for (int number : listed.source().keySet()) {
+            if (lines.get(number)) {
+                numbers.add(number);
+            }
+        }
+        return numbers;
+    }
+
+    private void addContinuations(BitSet lines) {
+        for (int line = lines.nextSetBit(0); line >= 0; line = lines.nextSetBit(line + 1)) {
+            if (outline.continuesStatement(line + 1) && !linesWithInstructions.get(line + 1)) {
+                lines.set(line + 1);
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.timeline.Timeline.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Chooses the events of a timeline whose code matters most. */
+final class MarkedCode {
+    private MarkedCode() {}
+
+    /** The events with this {@code number}; for {@link Long#MAX_VALUE}, those whose code a marked event shows. */
+    static List<Event> eventsOf(Timeline timeline, long number) {
+        List<Event> events = timeline.events();
+        if (number != Long.MAX_VALUE || events.isEmpty()) {
+            return events.stream().filter(event -> event.number == number).toList();
+        }
+        Event last = Iterables.getLast(events);
+
+        Set<Integer> indexes = new TreeSet<>();
+        for (int index : timeline.keyEvents()) {
+            Event event = events.get(index);
+            boolean showsSender = !event.ranCode && event.messageIndex != null && event.cause != null;
+            indexes.add(showsSender ? event.cause : index);
+        }
+        if (last.kind.equals("end") && last.cause != null) {
+            indexes.add(last.cause);
+        }
+        return indexes.stream().map(events::get).toList();
+    }
+
+    static CodeSummary summaryOf(Timeline timeline, long number) {
+        List<CodeSummary.Event> events = new ArrayList<>();
+        for (Event event : eventsOf(timeline, number)) {
+            if (event.code != null) {
+                String node = event.kind.equals("direct")
+                        ? ""
+                        : timeline.lanes().get(event.lane).name();
+                events.add(new CodeSummary.Event(event.number, node, event.code));
+            }
+        }
+        long lastEvent = timeline.events().isEmpty() ? 0 : Iterables.getLast(timeline.events()).number;
+        return new CodeSummary(events, timeline.listing(), lastEvent);
+    }
+}

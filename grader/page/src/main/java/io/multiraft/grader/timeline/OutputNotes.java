@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.code.EventCode.Kind;
+import io.multiraft.grader.code.PendingNote;
+import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.harness.ProtocolText;
+import io.multiraft.grader.probe.Recording;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.text.Language;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.node.port.NodeEffect;
+import io.multiraft.node.port.NodeEvent;
+import io.multiraft.service.State;
+import io.multiraft.storage.Durability;
+import io.multiraft.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
+
+/** Describes messages, writes and timers in a few words, which stand beside the line that has caused them. */
+final class OutputNotes {
+    private static final int MAX_OPERATIONS = 4;
+
+    private record RequestKey(Address node, long id) {}
+
+    private final ProtocolText protocol = new ProtocolText(Language.current());
+    private final StorageDescription storage;
+    private final Map<RequestKey, Message> requests = new HashMap<>();
+
+    OutputNotes(StorageDescription storage) {
+        this.storage = storage;
+    }
+
+    /** Remembers a request, because the effect of a reply does not say what it replies to. */
+    void beforeHandler(SimNode node, NodeEvent event, Message message) {
+        if (event instanceof NodeEvent.Request request) {
+            requests.put(new RequestKey(node.address(), request.requestId()), message);
+        }
+    }
+
+    /** Empty for an effect that only the grader sees. */
+    Optional<PendingNote> of(SimNode node, Recording.Output output) {
+        NodeEffect effect = output.effect();
+        if (effect instanceof NodeEffect.Call call) {
+            String method = call.method().substring(call.method().lastIndexOf('/') + 1);
+            return note(
+                    output,
+                    Kind.MESSAGE,
+                    () -> Text.format(
+                            "code.sends",
+                            method,
+                            call.to(),
+                            content(call.method(), /* isReply= */ false, call.payload())));
+        } else if (effect instanceof NodeEffect.Reply reply) {
+            Message request = requests.get(new RequestKey(node.address(), reply.requestId()));
+            return request == null
+                    ? Optional.empty()
+                    : note(
+                            output,
+                            Kind.MESSAGE,
+                            () -> Text.format(
+                                    "code.replies",
+                                    request.from(),
+                                    content(request.method(), /* isReply= */ true, reply.payload())));
+        } else if (effect instanceof NodeEffect.Write write
+                && !write.batch().operations().isEmpty()) {
+            return note(output, Kind.WRITE, () -> describe(write));
+        } else if (effect instanceof NodeEffect.SetTimer timer) {
+            return note(
+                    output,
+                    Kind.TIMER,
+                    () -> Text.format("code.sets-timer", timer.name(), timer.delayMicros() / 1_000));
+        } else if (effect instanceof NodeEffect.CancelTimer timer) {
+            return note(output, Kind.TIMER, () -> Text.format("code.cancels-timer", timer.name()));
+        }
+        return Optional.empty();
+    }
+
+    /** The writes to the state of a service that do not reach the storage at once, as in a batch or a direct call. */
+    static List<PendingNote> ofStateWrites(Recording recording) {
+        List<PendingNote> notes = new ArrayList<>();
+        for (Recording.ObjectChange change : recording.changes()) {
+            if (change.field() == null
+                    && change.target() instanceof State
+                    && change.value() instanceof ByteString key
+                    && !hasWriteAt(change.place(), recording)) {
+                notes.add(new PendingNote(
+                        change.place(),
+                        Kind.WRITE,
+                        () -> Text.format("code.writes-state", StorageDescription.key(key)),
+                        null));
+            }
+        }
+        return notes;
+    }
+
+    private static boolean hasWriteAt(Recording.CallLine place, Recording recording) {
+        return recording.outputs().stream()
+                .anyMatch(output -> output.effect() instanceof NodeEffect.Write && place.equals(output.place()));
+    }
+
+    private static Optional<PendingNote> note(Recording.Output output, Kind kind, Supplier<String> words) {
+        return Optional.of(new PendingNote(output.place(), kind, words, null));
+    }
+
+    private String content(String method, boolean isReply, ByteString payload) {
+        return protocol.parse(method, isReply, payload)
+                .map(message -> FieldText.of(message, Language.current()))
+                .orElse("");
+    }
+
+    private String describe(NodeEffect.Write write) {
+        List<WriteBatch.Operation> operations = write.batch().operations();
+        StringJoiner records = new StringJoiner("; ", "", operations.size() > MAX_OPERATIONS ? "; …" : "");
+        operations.stream().limit(MAX_OPERATIONS).map(storage::of).forEach(records::add);
+        String words = Text.format("code.writes", records.toString());
+        return write.durability() == Durability.RELAXED ? Text.format("page.relaxed", words) : words;
+    }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+// Connects the code panel to the failure page.
+
+import { markOrigin, showCode } from './code-panel.js';
+import { html } from './elements.js';
+import { say } from './messages.js';
+import { findOrigin, onFieldClick } from './origins.js';
+
+export class PageCode {
+  /**
+   * @param {import('./run.js').Run} run
+   * @param {((index: number) => void) | undefined} select selects an event in the diagram; undefined without a diagram
+   */
+  constructor(run, select) {
+    this.run = run;
+    this.panel = /** @type {HTMLElement} */ (document.getElementById('code'));
+    this.button = /** @type {HTMLElement} */ (document.getElementById('toggle-code'));
+    this.exists = run.listing?.methods.length > 0;
+    this.button.hidden = !this.exists;
+    this.button.addEventListener('click', () => this.toggle());
+    this.toggle();
+    onFieldClick((question) => {
+      const origin = findOrigin(run.events, run.events[question.index].lane, question);
+      if (!origin) return;
+      if (select) select(origin.index);
+      else this.showCall(origin.index);
+      if (this.exists) markOrigin(this.panel, question.name, origin.isCertain);
+    });
+  }
+
+  toggle() {
+    this.panel.hidden = !this.exists || !this.panel.hidden;
+    this.button.ariaPressed = String(!this.panel.hidden);
+    document.body.classList.toggle('with-code', !this.panel.hidden);
+  }
+
+  /**
+   * If the receiver of a message has no code, as when the test plays it, shows the code that has sent the message.
+   *
+   * @param {number} selected
+   */
+  showEvent(selected) {
+    if (!this.exists) return;
+    const { run } = this;
+    const sender = run.messages[run.events[selected].message]?.event;
+    const index = !run.events[selected].ranCode && run.events[sender]?.ranCode ? sender : selected;
+    const words = say('event-of', { actor: run.actorOf(index), words: run.outcome(index) || run.trigger(index) });
+    const event = say('code-event', { number: run.events[index].number, words });
+    showCode(this.panel, run.listing, run.events[index], say('code-of', { event }));
+  }
+
+  /** In a test without a network, gives each call a button, and shows the last call. */
+  connectCalls() {
+    if (!this.exists) return;
+    document.querySelectorAll('.direct-call').forEach((call, index) => {
+      call.classList.toggle('marked', this.run.keyEvents.includes(index));
+      call.prepend(html('button', { class: 'code-button', onclick: () => this.showCall(index) }, say('code')));
+    });
+    this.showCall(this.run.events.length - 1);
+  }
+
+  /** @param {number} index */
+  showCall(index) {
+    if (!this.exists) return;
+    const call = this.run.events[index];
+    document.querySelectorAll('.code-button').forEach((button, position) => {
+      button.ariaPressed = String(position === index);
+    });
+    const others = this.run.keyEvents.filter((/** @type {number} */ marked) => marked !== index);
+    const buttons = others.map((/** @type {number} */ marked) => {
+      const key = marked === this.run.events.length - 1 ? 'code-last-call' : 'code-last-change';
+      return html('button', { onclick: () => this.showCall(marked) }, say(key, this.run.events[marked]));
+    });
+    showCode(this.panel, this.run.listing, call, say('code-of-call', { number: call.number }), buttons);
+  }
+}

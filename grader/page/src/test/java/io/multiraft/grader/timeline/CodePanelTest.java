@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.multiraft.grader.code.Listing;
+import io.multiraft.grader.testing.Browser;
+import io.multiraft.grader.text.Text;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The code panel of the failure page, in a browser. */
+@Tag("ci")
+class CodePanelTest {
+    private static final String COUNT = "[data-field='Counter.count']";
+    private static Browser browser;
+    private static Timeline timeline;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void start(@TempDir Path home, @TempDir Path profile) throws IOException, InterruptedException {
+        assumeTrue(Browser.executable().isPresent());
+        timeline = new CounterRuns(home, CounterRuns.SOURCE).run("add", "idle", "collect");
+        browser = Browser.start(Browser.executable().orElseThrow(), profile);
+        browser.emulate(1280, 720, true);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) {
+            browser.close();
+            assertThat(browser.consoleMessages()).isEmpty();
+        }
+    }
+
+    private void open(Timeline shown) throws IOException, InterruptedException {
+        Path page = folder.resolve("run.html");
+        TimelinePage.write(
+                page,
+                new TimelinePage.Heading(false, null, null, null, null, null, "0A", "a test", List.of(), false, null),
+                shown);
+        browser.open(page.toUri());
+    }
+
+    private static String of(String selector, String expression) throws IOException, InterruptedException {
+        return browser.evaluate("document.querySelector(`" + selector + "`)." + expression)
+                .asText();
+    }
+
+    @Test
+    void aClickOnAFieldLeadsToItsLineAndOneOnAFoldOpensIt() throws IOException, InterruptedException {
+        open(timeline);
+        of(COUNT, "scrollIntoView()");
+        browser.click(COUNT);
+
+        assertThat(browser.evaluate("location.hash").asText()).isEqualTo("#event=1");
+        assertThat(of(".origin", "textContent")).contains("count += step();", "count: 7 → 8");
+        assertThat(of("#code", "innerText")).doesNotContain("return 1;");
+        browser.click(".code-fold:last-of-type > summary");
+        assertThat(of("#code", "innerText")).contains("return 1;");
+    }
+
+    @Test
+    void theKeyboardSelectsEventsFollowsFieldsAndHidesThePanel() throws IOException, InterruptedException {
+        open(timeline);
+        assertThat(of("#code", "innerText")).contains("Counter.collect");
+        browser.press("ArrowLeft");
+        assertThat(of("#code", "innerText")).contains("Counter.idle").doesNotContain("Counter.collect");
+
+        of(COUNT, "focus()");
+        browser.press("Enter");
+        assertThat(of(".origin", "dataset.number")).isEqualTo(Integer.toString(CounterRuns.lineOf("count += step();")));
+        assertThat(of("#chart", "offsetWidth")).isEqualTo(of("#code", "offsetLeft"));
+        browser.press("o");
+        assertThat(of("#code", "offsetWidth")).isEqualTo("0");
+    }
+
+    @Test
+    void sourceIsText() throws IOException, InterruptedException {
+        open(timeline);
+        browser.press("ArrowLeft");
+        browser.press("ArrowLeft");
+
+        assertThat(of(".skipped[data-number='" + CounterRuns.lineOf("</script>") + "'] code", "textContent"))
+                .isEqualTo("\t\t// </script><b>加一</b>\t{{title}} }");
+    }
+
+    @Test
+    void withoutARecordingThePageHasNoPanelAndSaysWhy() throws IOException, InterruptedException {
+        open(timeline.with(Listing.missing(Text.of("probe.runs-isolated"))));
+
+        assertThat(of("#code", "offsetWidth")).isEqualTo("0");
+        assertThat(of("#heading", "innerText")).contains("An isolated grading records no lines");
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.ShownSource;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Repeats runs with probes. The run without probes decides what has happened, so a recording must agree with it. */
+public final class RecordedRuns {
+    private RecordedRuns() {}
+
+    /** The code of the marked events of a failed run; empty if the run has no page. Leaves no files. */
+    public static Optional<CodeSummary> codeOf(
+            Workers workers, TestMethod test, CompiledLayers classes, RunOutcome.FailedInRun failed) {
+        try (TemporaryFolder folder = new TemporaryFolder("lab-code")) {
+            Path trace = folder.path().resolve("run.trace.txt");
+            CodeRequest code = CodeRequest.of(ShownSource.REFERENCE, CodeRequest.MARKED_EVENTS);
+            repeat(
+                    workers,
+                    new RunRequest.TracedRun(
+                            test, classes, failed.run().input(), trace.toString(), Long.MAX_VALUE, code),
+                    failed);
+            return CodeSummary.readBeside(trace);
+        }
+    }
+
+    /** Executes {@code request}. If it does not end like {@code original}, executes it again without probes. */
+    static RunOutcome repeat(Workers workers, RunRequest.TracedRun request, RunOutcome original) {
+        return confirm(workers, request, workers.execute(request), original);
+    }
+
+    private static RunOutcome confirm(
+            Workers workers, RunRequest.TracedRun request, RunOutcome outcome, RunOutcome original) {
+        boolean isSame = outcome.status() == original.status()
+                && outcome.property() == original.property()
+                && eventsOf(outcome).equals(eventsOf(original));
+        return isSame ? outcome : workers.execute(request.as(CodeRequest.Attempt.AFTER_FAILED_RECORDING));
+    }
+
+    /** Executes a run whose outcome is not known yet. An endless loop is stopped in a second execution. */
+    static RunOutcome replay(Workers workers, RunRequest.TracedRun request) {
+        RunOutcome outcome = workers.execute(request);
+        if (request.code().source() == ShownSource.NONE || outcome.hasPassed()) {
+            return outcome;
+        }
+        if (outcome instanceof RunOutcome.FailedOutsideRun failed && failed.endlessRun() != null) {
+            workers.execute(request.as(CodeRequest.Attempt.AFTER_ENDLESS_LOOP));
+            return outcome;
+        }
+        // probes can cause no violation of the protocol, but they need memory and room on the stack
+        boolean isSuspect = outcome.property() == Property.CRASH || outcome instanceof RunOutcome.GraderError;
+        return isSuspect
+                ? confirm(
+                        workers,
+                        request,
+                        outcome,
+                        workers.execute(new RunRequest.SingleRun(request.test(), request.classes(), request.input())))
+                : outcome;
+    }
+
+    private static Optional<Long> eventsOf(RunOutcome outcome) {
+        return outcome.lastRun().map(RunOutcome.LastRun::events);
+    }
+}
