@@ -26,6 +26,8 @@ final class PageClaims {
     /** These marks quote a call, its result, a fault or the disk, and conclude nothing. */
     private static final Set<String> QUOTATIONS = Set.of("call", "result", "restart");
 
+    private static final Set<String> ABOUT_END_OF_LOG = Set.of("append", "truncate");
+
     record Verdict(String key, boolean holds) {}
 
     /** An event of {@code node}, with its messages, and the state of the node before and after it. */
@@ -50,7 +52,8 @@ final class PageClaims {
         /** A crash may discard the reply. */
         boolean replies(String field, boolean value) {
             return sent.stream()
-                    .filter(message -> message.has("reply"))
+                    .filter(message ->
+                            message.has("reply") && message.path("fields").has(field))
                     .allMatch(reply -> reply.path("fields").path(field).asBoolean() == value);
         }
 
@@ -94,6 +97,10 @@ final class PageClaims {
             return new Verdict(kind, text.equals("commitIndex " + seen.after().path("commitIndex")));
         } else if (kind.equals("bucket")) {
             return new Verdict(kind, bucketsAreAsSaid(text, mark.path("buckets"), seen));
+        }
+        if (ABOUT_END_OF_LOG.contains(kind)
+                && (seen.before().path("log").asText() + seen.after().path("log")).contains("…")) {
+            return new Verdict(kind, true); // the recorded log is cut off, so there is nothing to compare with
         }
         for (Claim claim : CLAIMS) {
             Matcher said = claim.words().matcher(text);
@@ -152,7 +159,11 @@ final class PageClaims {
                         ? seen.event().has("applied")
                         : numberOf(said, "entries")
                                 <= seen.after().path("lastApplied").asLong());
-        claim("page.installs-snapshot", (said, seen) -> seen.event().has("writes") && !seen.isStart());
+        claim(
+                "page.installs-snapshot",
+                (said, seen) -> seen.growthOf("lastApplied") > 0
+                        && numberOf(said, "index")
+                                <= seen.after().path("lastApplied").asLong());
         claim(
                 "page.compacts",
                 (said, seen) -> seen.after()
@@ -203,8 +214,8 @@ final class PageClaims {
 
     private static boolean hasNewerLog(Observation seen) {
         String log = seen.after().path("log").asText();
-        if (!log.contains("@")) {
-            return lastIndexIn(seen.after()) > 0; // the term of a compacted entry is not recorded
+        if (!log.matches(".*@\\d+")) {
+            return lastIndexIn(seen.after()) > 0; // the last entry is compacted, or the log is too long to be shown
         }
         long lastTerm = Long.parseLong(log.substring(log.lastIndexOf('@') + 1));
         JsonNode request = seen.received().path("fields");

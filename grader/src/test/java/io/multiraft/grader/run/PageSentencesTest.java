@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -36,6 +37,9 @@ class PageSentencesTest {
     /** As on the page of a grading, only the last events have the fields of the code. */
     private static final long EVENTS_WITH_FIELDS = 600;
 
+    /** {@code -Dpages=4F,4G} chooses other tests. */
+    private static final String ALL_STEPS = String.join(",", LabStep.namesOf(LabStep.ALL));
+
     private static final Map<String, TestRunner> RUNNERS = new HashMap<>();
 
     @Test
@@ -49,6 +53,7 @@ class PageSentencesTest {
     @Tag("ci")
     Stream<DynamicTest> theSentencesHoldInEachKindOfTestOfEachStep() {
         Map<String, TestCase> sample = new LinkedHashMap<>();
+        sample.put("releases buckets", RunFixture.test("aTransactionWaitsWithPausesUntilItsDeadline"));
         RunFixture.CATALOGUE.all().forEach(test -> sample.putIfAbsent(test.step() + test.kind(), test));
         return DynamicTest.stream(sample.values().stream(), TestCase::name, test -> assertSentencesHold(test, 1));
     }
@@ -57,7 +62,11 @@ class PageSentencesTest {
     @Tag("release")
     Stream<DynamicTest> theSentencesHoldInAllTests() {
         return DynamicTest.stream(
-                RunFixture.CATALOGUE.all().stream(), TestCase::name, test -> assertSentencesHold(test, 3));
+                RunFixture.CATALOGUE
+                        .select(List.of(System.getProperty("pages", ALL_STEPS).split(",")))
+                        .stream(),
+                TestCase::name,
+                test -> assertSentencesHold(test, test.hasRandomRuns() ? 3 : 1));
     }
 
     /** Returns the keys of the sentences that have occurred. */

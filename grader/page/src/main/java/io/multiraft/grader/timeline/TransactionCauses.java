@@ -116,13 +116,14 @@ final class TransactionCauses {
         Map<Text, Integer> firstOutcome = new HashMap<>();
         for (Executed each : executed) {
             long id = each.request.getId();
-            Optional.of(each)
-                    .filter(any -> each.is(TxnRequest.Type.RUN) || matters.test(id))
-                    .flatMap(any -> lostOrExposedWrite(each, everCommitted.contains(id))
-                            .or(() -> endangeredDecision(each, everCommitted.contains(id))))
-                    .or(() -> passedLock(each, matters))
-                    .filter(any -> causes.size() < MAX_CAUSES)
-                    .ifPresent(cause -> causes.putIfAbsent(cause, each.event));
+            if (isRelease(each)) {
+                prepared.remove(id, each.bucket);
+                continue;
+            }
+            if (causes.size() < MAX_CAUSES) {
+                causeIn(each, matters, everCommitted.contains(id))
+                        .ifPresent(cause -> causes.putIfAbsent(cause, each.event));
+            }
             if (firstOutcome.isEmpty() && named.size() > 1 && matters.test(id)) {
                 outcomeOf(each).ifPresent(outcome -> firstOutcome.put(outcome, each.event));
             }
@@ -141,6 +142,29 @@ final class TransactionCauses {
                         .limit(MAX_CAUSES)
                         .map(Executed::event));
         return Stream.concat(earlier, causes.values().stream()).toList();
+    }
+
+    /** An undecided attempt may release a bucket while it waits for another one, and prepare it again later. */
+    private boolean isRelease(Executed finish) {
+        long id = finish.request.getId();
+        if (!finish.is(TxnRequest.Type.FINISH) || finish.commits() || committed.contains(id) || aborted.contains(id)) {
+            return false;
+        }
+        return executed.stream()
+                .filter(later ->
+                        later.event > finish.event && later.request.getId() == id && later.bucket.equals(finish.bucket))
+                .anyMatch(later -> later.is(TxnRequest.Type.PREPARE) && later.status == TxnReply.Status.OK);
+    }
+
+    private Optional<Text> causeIn(Executed each, LongPredicate matters, boolean everCommits) {
+        if (each.is(TxnRequest.Type.RUN) || matters.test(each.request.getId())) {
+            Optional<Text> cause =
+                    lostOrExposedWrite(each, everCommits).or(() -> endangeredDecision(each, everCommits));
+            if (cause.isPresent()) {
+                return cause;
+            }
+        }
+        return passedLock(each, matters);
     }
 
     private Optional<Text> outcomeOf(Executed each) {
