@@ -40,7 +40,8 @@ public interface Application<C> {
 
     /**
      * Called after the state was loaded at startup or replaced by a snapshot. The application must refresh everything
-     * that it has cached in memory.
+     * that it has cached in memory. In lab 4, the key-value store gets this call before each command, with the bucket
+     * of that command.
      */
     default void stateReplaced(StateReader state) {}
 }

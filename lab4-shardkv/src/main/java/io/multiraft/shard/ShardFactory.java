@@ -17,7 +17,8 @@ public interface ShardFactory {
      *
      * @param gid the group's number, not 0
      * @param store the key-value store of lab 2. It executes a command on the {@link io.multiraft.service.State} that
-     *     it is given. That state can be a view of a single bucket.
+     *     it is given. That state can be a view of a single bucket. The member need not call {@code stateReplaced}:
+     *     the given code does so before each command.
      */
     ShardMember create(long gid, Application<KvCommand> store, ShardOptions options);
 }

@@ -36,7 +36,7 @@ public final class ShardServer implements Node {
         if (gid == Config.UNASSIGNED) {
             throw new IllegalArgumentException("gid must not be 0, which marks buckets without an owner");
         }
-        member = layers.shard().create(gid, layers.store().create(options.limits()), options);
+        member = layers.shard().create(gid, new StoreOfBuckets(layers.store().create(options.limits())), options);
         service = layers.service().create(layers.raft(), members, member.application(), options.service());
         this.configClient = configClient;
     }

@@ -156,8 +156,13 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         simulation.addObserver(lastHandoverMessages);
         lastConfigQueries = new LastConfigQueries(simulation, configServers.servers());
         simulation.addObserver(lastConfigQueries);
-        garbageChecker =
-                new GarbageChecker(simulation, configs, lastHandoverMessages, trackedKeys, addresses(groups.keySet()));
+        garbageChecker = new GarbageChecker(
+                simulation,
+                configs,
+                lastHandoverMessages,
+                trackedKeys,
+                addresses(groups.keySet()),
+                server -> serviceData.values(server, nBuckets(), simulation.nowMicros()));
         simulation.faults().defineSelector("groups", gidByServer::keySet);
         simulation.faults().defineSelector("leader", this::leaders);
     }
@@ -291,7 +296,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
 
     /** Number of bytes that a server of a group stores, not counting what its Raft has written. */
     public long dataBytes(Address server) {
-        return serviceData.sizeBytes(simulation.node(server).currentImage());
+        return serviceData.sizeBytes(simulation.node(server), nBuckets(), simulation.nowMicros());
     }
 
     /** Number of buckets. */

@@ -49,13 +49,24 @@ final class InstrumentedShardFactory implements ShardFactory {
     private final Consumer<NodeEffect> report;
     private final TrackedKeys keys;
     private final WrittenRecords records;
+    private final ServiceData data;
     private MemberWrapper member;
+
+    /** Whether the application has put a record since the previous entry was applied. */
+    private boolean hasPut;
+
+    private long writesBeforeEntry;
 
     /** The key of the Put or Append that the store is executing; empty at all other times. */
     private Optional<ByteString> keyBeingWritten = Optional.empty();
 
     InstrumentedShardFactory(
-            ShardFactory delegate, Consumer<NodeEffect> report, TrackedKeys keys, WrittenRecords records) {
+            ShardFactory delegate,
+            Consumer<NodeEffect> report,
+            TrackedKeys keys,
+            WrittenRecords records,
+            ServiceData data) {
+        this.data = data;
         this.delegate = delegate;
         this.report = report;
         this.keys = keys;
@@ -73,6 +84,12 @@ final class InstrumentedShardFactory implements ShardFactory {
      * log only, so all servers must agree.
      */
     void afterChange(long index) {
+        if (hasPut && data.writesOfServices() == writesBeforeEntry) {
+            data.noteStateInMemory();
+        }
+        hasPut = false;
+        writesBeforeEntry = data.writesOfServices();
+
         if (index % REPORT_INTERVAL != 0 || member.service == null) {
             return;
         }
@@ -91,9 +108,10 @@ final class InstrumentedShardFactory implements ShardFactory {
         return member.service.state();
     }
 
-    /** Registers {@link WrittenRecords#TASK}. Call this after the server has started. */
+    /** Registers the tasks that inspect the state. Call this after the server has started. */
     void registerTask(Services services) {
         services.handleTask(WrittenRecords.TASK, (ignored, reply) -> reply.send(records.findIn(state())));
+        ServiceData.registerTask(services, this::state);
     }
 
     /** Reports each write that the store executes. */
@@ -137,9 +155,10 @@ final class InstrumentedShardFactory implements ShardFactory {
 
         @Override
         public Application<?> application() {
-            return new PutObservingApplication<>(
-                    delegate.application(),
-                    (stateKey, value) -> keyBeingWritten.ifPresent(key -> records.add(key, stateKey, value)));
+            return new PutObservingApplication<>(delegate.application(), (stateKey, value) -> {
+                hasPut = true;
+                keyBeingWritten.ifPresent(key -> records.add(key, stateKey, value));
+            });
         }
 
         @Override

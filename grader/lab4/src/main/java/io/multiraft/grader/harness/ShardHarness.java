@@ -42,7 +42,7 @@ public record ShardHarness(
     public NodeRuntime.NodeFactory serverFactory(long gid, List<Address> members) {
         return report -> {
             InstrumentedShardFactory shard =
-                    new InstrumentedShardFactory(implementations.shard(), report, keys, records);
+                    new InstrumentedShardFactory(implementations.shard(), report, keys, records, data);
             ShardLayers layers = new ShardLayers(
                     new InstrumentedRaftFactory(
                             implementations.raft(),

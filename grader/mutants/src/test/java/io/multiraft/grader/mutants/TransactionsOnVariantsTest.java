@@ -38,9 +38,6 @@ class TransactionsOnVariantsTest {
         }
 
         assertThat(variants).isNotEmpty();
-        // this design is correct in lab 2 only: if a bucket returns in one of the runs, its cache is stale (4A.8)
-        assertThat(failures)
-                .allSatisfy((id, message) ->
-                        assertThat(id + ": " + message).startsWith("values-cached-in-memory: Stale read"));
+        assertThat(failures).isEmpty();
     }
 }

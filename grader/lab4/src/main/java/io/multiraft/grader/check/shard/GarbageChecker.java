@@ -10,10 +10,12 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,7 +32,6 @@ public final class GarbageChecker {
     public static final int LARGE_VALUE_BYTES = 8_000;
 
     private static final Pattern TOKEN = Pattern.compile("p?\\d+\\.\\d+;");
-    private static final String KEYSPACE = "data";
 
     /** How long to wait for the result of {@link WrittenRecords#TASK}; the server may be busy with its disk. */
     private static final long TASK_TIMEOUT_MICROS = 1_000_000;
@@ -40,6 +41,7 @@ public final class GarbageChecker {
     private final LastHandoverMessages lastMessages;
     private final TrackedKeys keys;
     private final Map<Long, List<Address>> groups;
+    private final Function<SimNode, Collection<ByteString>> storedValues;
     private final Map<String, ByteString> keysByToken = new HashMap<>();
 
     /** Creates a checker that does not know any values yet; {@code groups} has the servers by gid. */
@@ -48,12 +50,14 @@ public final class GarbageChecker {
             KnownConfigs configs,
             LastHandoverMessages lastMessages,
             TrackedKeys keys,
-            Map<Long, List<Address>> groups) {
+            Map<Long, List<Address>> groups,
+            Function<SimNode, Collection<ByteString>> storedValues) {
         this.simulation = simulation;
         this.configs = configs;
         this.lastMessages = lastMessages;
         this.keys = keys;
         this.groups = groups;
+        this.storedValues = storedValues;
     }
 
     /** Adds a token, such as {@code p3.17;}, which occurs only in a value of {@code key}. */
@@ -79,8 +83,7 @@ public final class GarbageChecker {
     }
 
     private Optional<Text> findToken(long gid, SimNode server) {
-        for (ByteString stored :
-                server.currentImage().toMap().getOrDefault(KEYSPACE, Map.of()).values()) {
+        for (ByteString stored : storedValues.apply(server)) {
             Matcher tokens = TOKEN.matcher(stored.toString(StandardCharsets.ISO_8859_1));
             while (tokens.find()) {
                 ByteString key = keysByToken.get(tokens.group());
