@@ -2,12 +2,14 @@
 package io.multiraft.grader.cli;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.mutants.BadPatchException;
 import io.multiraft.grader.mutants.EnglishPhrases;
 import io.multiraft.grader.mutants.HintEvaluation;
+import io.multiraft.grader.mutants.LaterLabs;
 import io.multiraft.grader.mutants.MutantEvaluation;
 import io.multiraft.grader.mutants.MutantReport;
 import io.multiraft.grader.mutants.MutantReport.MutantResult;
@@ -244,7 +246,12 @@ final class MutantsCommand extends Subcommand {
 
     private int evaluateVariants(PatchRunner runner, List<PatchRepository.Entry> entries) {
         long startNanos = System.nanoTime();
-        VariantReport report = VariantReport.of(runner.evaluateAll(entries, VariantEvaluation::evaluate, this::print));
+        ListMultimap<PatchRepository.Entry, VariantReport.FalseAlarm> inLaterLabs =
+                LaterLabs.evaluate(runner, entries, this::printLine);
+        VariantReport report = VariantReport.of(runner.evaluateAll(
+                entries,
+                (same, entry) -> VariantEvaluation.evaluate(same, entry, inLaterLabs.get(entry)),
+                this::print));
         finish(report, startNanos, "clean " + report.clean() + "/" + report.total());
         if (report.has(VariantReport.Status.BAD_PATCH)) {
             return ExitCode.INTERNAL_ERROR;

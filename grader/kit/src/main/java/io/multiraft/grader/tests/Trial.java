@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.course.Remark;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
@@ -154,6 +155,11 @@ public abstract class Trial {
             throw new Violation(Property.DETERMINISM, Text.of("spec.search-not-repeatable"));
         }
         return metrics.stepsWithoutSimulation() - before;
+    }
+
+    /** Lets the report make a remark, although the test passes. */
+    final void remark(Remark remark) {
+        context.metrics().addCoverage(remark.counter(), 1);
     }
 
     /** Lets the report say how many runs a complete search has had, and within which bounds. */

@@ -6,6 +6,7 @@ import io.multiraft.grader.campaign.OptionalStepsSchedules;
 import io.multiraft.grader.campaign.RaftProfile;
 import io.multiraft.grader.campaign.RaftRun;
 import io.multiraft.grader.campaign.RaftSchedules;
+import io.multiraft.grader.course.Remark;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.OptionalStepsCases;
@@ -15,6 +16,7 @@ import io.multiraft.grader.spec.RandomScripts;
 import io.multiraft.grader.spec.Script;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -103,5 +105,19 @@ public final class RaftTrial extends Trial {
     public void runRandomEvents(RaftTestProfile profile) {
         execute(RaftModelTest.random(profile, raft, seed()));
         RaftModelTest.cases(profile, raft, seed()).forEach(this::execute);
+    }
+
+    /** Commits commands one after the other, and makes a remark if this would be too slow for rule 2A.6. */
+    public void remarkOnSlowCommits(RaftCluster cluster) {
+        int commands = 10;
+        Duration limit = Duration.ofMillis(20).multipliedBy(commands);
+        Duration begin = cluster.now();
+        for (int i = 0; i < commands; i++) {
+            cluster.runMillis(1); // the way from a client, so that no reply of the last command triggers the next
+            cluster.commit(1).onServers(1);
+        }
+        if (cluster.now().minus(begin).compareTo(limit) > 0) {
+            remark(Remark.SLOW_COMMITS);
+        }
     }
 }

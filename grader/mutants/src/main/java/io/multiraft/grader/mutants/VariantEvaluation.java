@@ -29,9 +29,11 @@ public final class VariantEvaluation {
         this.variant = variant;
     }
 
-    /** Evaluates {@code variant}. */
-    public static VariantResult evaluate(PatchRunner runner, PatchRepository.Entry variant) {
+    /** Evaluates {@code variant}. Its result includes the tests that it has failed in {@link LaterLabs}. */
+    public static VariantResult evaluate(
+            PatchRunner runner, PatchRepository.Entry variant, List<FalseAlarm> inLaterLabs) {
         VariantEvaluation evaluation = new VariantEvaluation(runner, variant);
+        evaluation.falseAlarms.addAll(inLaterLabs);
         try {
             return evaluation.evaluate();
         } catch (BadPatchException e) {
@@ -54,8 +56,7 @@ public final class VariantEvaluation {
             RunOutcome outcome = runner.run(test, from, Math.min(from + RUNS_PER_CALL, test.runs()), classes);
             runs += outcome.totals().runs();
             if (!outcome.hasPassed()) {
-                long seed = outcome.lastRun().map(run -> run.input().seed()).orElse(0L);
-                falseAlarms.add(new FalseAlarm(test.name(), outcome.property(), seed, outcome.message()));
+                falseAlarms.add(FalseAlarm.of(test, outcome, ""));
                 return;
             }
             outcome.totals().coverage().forEach((what, times) -> coverage.merge(what, times, Long::sum));

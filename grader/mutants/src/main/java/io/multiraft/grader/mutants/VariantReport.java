@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.run.RunOutcome;
+import io.multiraft.grader.run.TestCase;
 import java.util.List;
 import java.util.Locale;
 
@@ -54,7 +56,12 @@ public record VariantReport(List<VariantResult> variants, long clean, long total
      *     coverage was too low
      * @param seed seed of the failed run; 0 if no single run failed
      */
-    public record FalseAlarm(String test, Property property, long seed, String message) {}
+    public record FalseAlarm(String test, Property property, long seed, String message) {
+        static FalseAlarm of(TestCase test, RunOutcome failure, String addition) {
+            long seed = failure.lastRun().map(run -> run.input().seed()).orElse(0L);
+            return new FalseAlarm(test.name(), failure.property(), seed, failure.message() + addition);
+        }
+    }
 
     /**
      * Result of one variant.

@@ -61,6 +61,8 @@ final class Lab1ScenarioReplicationTests {
         long sentBytes = cluster.bytesSent() - bytesBefore;
         // The limit is twice what the commands need: there are other messages, and commands may be sent again.
         cluster.require(sentBytes <= 200_000, Property.SIZE_BUDGET, Text.of("raft-tests.too-many-bytes", sentBytes));
+
+        trial.remarkOnSlowCommits(cluster);
     }
 
     @Graded(step = "1B", points = 1, runs = 3)

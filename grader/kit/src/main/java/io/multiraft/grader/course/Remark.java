@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.course;
+
+import io.multiraft.grader.text.Text;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A test has seen something that its own lab allows, but a rule of a later lab does not. A remark costs no points. It
+ * travels with the counters of the test's coverage.
+ */
+public enum Remark {
+    /** A leader sends or commits entries only with its heartbeats. */
+    SLOW_COMMITS("slowCommits", "2A.6", "course.remark-slow-commits");
+
+    private final String counter;
+    private final String laterRule;
+    private final String messageKey;
+
+    Remark(String counter, String laterRule, String messageKey) {
+        this.counter = counter;
+        this.laterRule = laterRule;
+        this.messageKey = messageKey;
+    }
+
+    /** The remarks in the coverage of a test. */
+    public static List<Remark> in(Map<String, Long> coverage) {
+        return Stream.of(values())
+                .filter(remark -> coverage.containsKey(remark.counter))
+                .toList();
+    }
+
+    /** The counter with which a test makes this remark. */
+    public String counter() {
+        return counter;
+    }
+
+    /** The rule that the code will break in a later lab. */
+    public String laterRule() {
+        return laterRule;
+    }
+
+    /** What the report says. */
+    public Text text() {
+        return Text.of(messageKey);
+    }
+}

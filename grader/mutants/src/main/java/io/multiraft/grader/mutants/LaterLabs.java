@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.mutants;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.CompiledPackage;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.mutants.VariantReport.FalseAlarm;
+import io.multiraft.grader.run.RunOutcome;
+import io.multiraft.grader.run.TestCase;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Grades variants with the labs after their own, as a student builds each lab on the earlier ones. To save time, variants
+ * that change different packages are graded together, as a <i>stack</i>.
+ */
+public final class LaterLabs {
+    /** The runs of each randomized or model-based test; any other test runs once. */
+    private static final int RANDOM_RUNS = 3;
+
+    /** A compiled variant, and the packages in which it differs from the reference. */
+    private record Design(PatchRepository.Entry entry, CompiledLayers classes, Set<CompiledPackage> changed) {
+        boolean overlaps(Design other) {
+            return !Collections.disjoint(packageNames(), other.packageNames());
+        }
+
+        private List<String> packageNames() {
+            return changed.stream().map(CompiledPackage::packageName).toList();
+        }
+    }
+
+    private record StackResult(String names, ListMultimap<PatchRepository.Entry, FalseAlarm> falseAlarms) {}
+
+    private final PatchRunner runner;
+    private final Set<String> searches = ConcurrentHashMap.newKeySet();
+    private final Map<Design, Set<String>> remarkedRules = new ConcurrentHashMap<>();
+
+    private LaterLabs(PatchRunner runner) {
+        this.runner = runner;
+    }
+
+    /**
+     * Returns the tests of later labs that each of the {@code variants} fails.
+     *
+     * @param onProgress gets a line after each stack
+     */
+    public static ListMultimap<PatchRepository.Entry, FalseAlarm> evaluate(
+            PatchRunner runner, List<PatchRepository.Entry> variants, Consumer<String> onProgress) {
+        LaterLabs labs = new LaterLabs(runner);
+        ListMultimap<PatchRepository.Entry, FalseAlarm> falseAlarms = ArrayListMultimap.create();
+        runner.evaluateAll(labs.stacksOf(variants), (same, stack) -> labs.grade(stack), result -> {
+            falseAlarms.putAll(result.falseAlarms());
+            onProgress.accept(
+                    "later labs " + (result.falseAlarms().isEmpty() ? "pass" : "fail") + " on " + result.names());
+        });
+        return falseAlarms;
+    }
+
+    private List<List<Design>> stacksOf(List<PatchRepository.Entry> variants) {
+        List<List<Design>> stacks = new ArrayList<>();
+        for (PatchRepository.Entry variant : variants) {
+            if (isBelow(variant, Iterables.getLast(LabDescription.ALL))) {
+                compile(variant)
+                        .ifPresent(design -> stackWithRoomFor(design, stacks).add(design));
+            }
+        }
+        return stacks;
+    }
+
+    private static List<Design> stackWithRoomFor(Design design, List<List<Design>> stacks) {
+        for (List<Design> stack : stacks) {
+            if (stack.stream().noneMatch(design::overlaps)) {
+                return stack;
+            }
+        }
+        stacks.add(new ArrayList<>());
+        return Iterables.getLast(stacks);
+    }
+
+    private Optional<Design> compile(PatchRepository.Entry variant) {
+        try {
+            CompiledLayers classes = runner.compile(variant, PatchFile.read(variant.file(), PatchFile.Kind.VARIANT));
+            Set<CompiledPackage> changed = new HashSet<>(classes.layers().values());
+            changed.removeAll(runner.original().layers().values());
+            return Optional.of(new Design(variant, classes, changed));
+        } catch (BadPatchException e) {
+            return Optional.empty(); // the evaluation in its own lab reports this
+        }
+    }
+
+    private static boolean isBelow(PatchRepository.Entry variant, LabDescription lab) {
+        return variant.lab().compareTo(lab.name()) < 0;
+    }
+
+    private StackResult grade(List<Design> stack) {
+        CompiledLayers classes = runner.original();
+        for (Design design : stack) {
+            for (CompiledPackage each : design.changed()) {
+                classes = classes.with(each);
+            }
+        }
+        boolean changesStore = !classes.layers()
+                .get(Layer.KV)
+                .equals(runner.original().layers().get(Layer.KV));
+        StackResult result = new StackResult(namesOf(stack), ArrayListMultimap.create());
+        for (LabDescription lab : LabDescription.ALL) {
+            if (stack.stream().anyMatch(design -> isBelow(design.entry(), lab))) {
+                for (TestCase test :
+                        runner.tests(lab.name(), Iterables.getLast(lab.steps()).name())) {
+                    if (changesStore || !isSearch(test)) {
+                        grade(stack, test, classes, result);
+                    }
+                }
+            }
+        }
+        return result;
+    }
+
+    /** The complete searches of transactions take half of the time, and use no earlier lab except for the store. */
+    private boolean isSearch(TestCase test) {
+        return searches.contains(test.name());
+    }
+
+    private RunOutcome run(TestCase test, CompiledLayers classes) {
+        return runner.run(test, 0, test.hasRandomRuns() ? Math.min(RANDOM_RUNS, test.runs()) : 1, classes);
+    }
+
+    /** If {@code test} fails, blames the designs on which it also fails alone; if there are none, the whole stack. */
+    private void grade(List<Design> stack, TestCase test, CompiledLayers classes, StackResult result) {
+        RunOutcome ofStack = run(test, classes);
+        if (ofStack.totals().coverage().containsKey("searchedRuns")) {
+            searches.add(test.name());
+        }
+        if (ofStack.hasPassed()) {
+            return;
+        }
+        boolean failsAlone = false;
+        for (Design design : stack) {
+            RunOutcome outcome = stack.size() == 1 ? ofStack : run(test, design.classes());
+            if (!outcome.hasPassed()) {
+                failsAlone = true;
+                if (!wasAnnounced(outcome, design)) {
+                    result.falseAlarms().put(design.entry(), FalseAlarm.of(test, outcome, ""));
+                }
+            }
+        }
+        if (!failsAlone) {
+            FalseAlarm alarm = FalseAlarm.of(test, ofStack, " (only with all of " + result.names() + ")");
+            stack.forEach(design -> result.falseAlarms().put(design.entry(), alarm));
+        }
+    }
+
+    /** Whether the design's own lab has made a {@link Remark} about the rule that it breaks here. */
+    private boolean wasAnnounced(RunOutcome failure, Design design) {
+        return !Collections.disjoint(
+                failure.finding().rules(), remarkedRules.computeIfAbsent(design, this::findRemarkedRules));
+    }
+
+    private Set<String> findRemarkedRules(Design design) {
+        Set<String> rules = new HashSet<>();
+        for (TestCase test : runner.tests(design.entry().lab(), "")) {
+            Remark.in(run(test, design.classes()).totals().coverage()).forEach(remark -> rules.add(remark.laterRule()));
+        }
+        return rules;
+    }
+
+    private static String namesOf(List<Design> stack) {
+        return stack.stream()
+                .map(design -> design.entry().lab() + "/" + design.entry().id())
+                .collect(Collectors.joining(", "));
+    }
+}
