@@ -12,6 +12,7 @@ import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.JUnitXml;
+import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.Sandbox;
@@ -103,7 +104,11 @@ final class GradeCommand extends Subcommand {
                 .withTests(test -> Optional.of(test).filter(each -> !PuzzleGrading.namesOnlyPuzzles(each.step())));
         // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
         if (sandbox.isEmpty() && !tests.isEmpty()) {
-            savedProgress.recordFailure(ofCode, layers.choice());
+            savedProgress.recordFailure(
+                    ofCode,
+                    PrimaryFailure.of(ofCode)
+                            .map(test -> grading.requestFor(test.name()))
+                            .orElse(layers.choice()));
         }
         // Results with --schedules are not recorded, because a test may have passed only for lack of runs.
         if (schedules == null) {

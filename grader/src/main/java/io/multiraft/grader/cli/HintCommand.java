@@ -9,11 +9,13 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
 import io.multiraft.grader.report.TextReport;
+import io.multiraft.grader.run.EarlierLabHint;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
@@ -49,6 +51,11 @@ final class HintCommand implements Callable<Integer> {
                     Text.format("report.hint-level", level, hint.levels().size()),
                     hint.levels().get(level - 1));
         }
+        progress.lastFailure()
+                .filter(failure -> failure.property() != null
+                        && progress.hintFor(failure).topic().equals(hint.topic()))
+                .flatMap(failure -> EarlierLabHint.forStep(failure.step(), new LayerCompiler(LabHome.path())))
+                .ifPresent(sentence -> TextReport.printParagraph(out, "", sentence.shown()));
         if (shown < hint.levels().size()) {
             out.println(Text.format("report.next-hint"));
         }

@@ -37,6 +37,15 @@ public record ImplementationChoice(String defaultImplementation, Map<Layer, Stri
         return new ImplementationChoice(defaultImplementation, newOverrides);
     }
 
+    /** Returns a copy in which {@code layers} come from the reference. */
+    public ImplementationChoice withReferenceFor(List<Layer> layers) {
+        ImplementationChoice choice = this;
+        for (Layer layer : layers) {
+            choice = choice.with(layer, "reference");
+        }
+        return choice;
+    }
+
     /** Maps the {@linkplain Layer#label label} of each of {@code layers} to its implementation. */
     public Map<String, String> byLabel(List<Layer> layers) {
         Map<String, String> byLabel = new LinkedHashMap<>();

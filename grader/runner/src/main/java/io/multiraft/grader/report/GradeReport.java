@@ -416,6 +416,16 @@ public record GradeReport(
             return new Finding(property, facts);
         }
 
+        /** This failure with one more sentence in its hint. */
+        public Failure withHintFollowedBy(Text sentence) {
+            Text longer = hint == null ? sentence : Text.sentences(StoredText.or(texts.hint(), hint), sentence);
+            Texts newTexts = new Texts(texts.message(), texts.story(), stored(longer));
+            String newHint = longer.toString();
+            return new Failure(
+                    property, layer, message, schedule, trace, picture, replay, atSeconds, atEvent, story, newHint,
+                    handout, kind, rules, arguments, events, newTexts, facts);
+        }
+
         /** This failure without its files and its replay command, which reveal the seed. */
         public Failure withoutFiles() {
             return new Failure(

@@ -123,18 +123,14 @@ public final class TextReport {
         int placeWidth = 1; // a format must not have a width of 0
         int nameWidth = 1;
         for (UnwrittenMethod method : step.unwrittenMethods()) {
-            placeWidth = Math.max(placeWidth, place(method).length());
+            placeWidth = Math.max(placeWidth, method.place().length());
             nameWidth = Math.max(nameWidth, method.name().length());
         }
         String format = "        %-" + placeWidth + "s  %-" + nameWidth + "s  %s";
         for (UnwrittenMethod method : step.unwrittenMethods()) {
-            String line = String.format(format, place(method), method.name(), method.shownInstruction());
+            String line = String.format(format, method.place(), method.name(), method.shownInstruction());
             out.println(UntrustedText.printable(line).stripTrailing());
         }
-    }
-
-    private static String place(UnwrittenMethod method) {
-        return method.file().getFileName() + ":" + method.line();
     }
 
     private static String describe(Status status) {

@@ -19,6 +19,7 @@ import io.multiraft.grader.timeline.TimelinePage;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ final class FailureReporter {
     private static final long EVENTS_WITH_FIELDS = 600;
 
     private final AtomicLong traceBytes = new AtomicLong();
+    private final Map<TestCase, ImplementationChoice> changedRequests = new HashMap<>();
     private final Path home;
     private final ImplementationChoice requested;
     private final FaultyLayerFinder faultyLayerFinder;
@@ -57,6 +59,11 @@ final class FailureReporter {
         this.requested = requested;
         this.faultyLayerFinder = faultyLayerFinder;
         this.workers = workers;
+    }
+
+    /** Lets the commands that repeat these tests choose other implementations than the user has. */
+    void replayWith(Map<TestCase, ImplementationChoice> requests) {
+        changedRequests.putAll(requests);
     }
 
     /** Describes the failure as it occurred, without running anything again. */
@@ -274,9 +281,13 @@ final class FailureReporter {
     }
 
     private String replayCommand(TestCase test, long seed, Path schedule) {
-        StringBuilder command = new StringBuilder("./lab")
-                .append(" replay ")
-                .append(schedule == null ? "--test " + test.name() + " --seed " + seed : relativePath(schedule));
+        String run = schedule == null ? "--test " + test.name() + " --seed " + seed : relativePath(schedule);
+        return "./lab replay " + run + optionsFor(changedRequests.getOrDefault(test, requested));
+    }
+
+    /** The options that choose these implementations, each with a blank before it. */
+    static String optionsFor(ImplementationChoice requested) {
+        StringBuilder command = new StringBuilder();
         if (!requested.defaultImplementation().equals("mine")) {
             command.append(" --impl ").append(quoted(requested.defaultImplementation()));
         }

@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import com.google.common.collect.Multimaps;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Remark;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
@@ -10,12 +11,12 @@ import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -29,9 +30,14 @@ import java.util.stream.Stream;
  */
 record GradeReportBuilder(
         long seed, BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain, LayerCompiler compiler) {
-    GradeReport build(Collection<Grading.Tally> tallies, List<Text> notes) {
+    GradeReport build(Collection<Grading.Tally> tallies, List<Text> notesOnLayers) {
         List<GradeReport.Lab> labs =
                 groups(tallies, TestCase::lab).map(this::lab).toList();
+        List<Text> notes = new ArrayList<>(notesOnLayers);
+        tallies.stream()
+                .flatMap(tally -> Remark.in(tally.coverage()).stream())
+                .distinct()
+                .forEach(remark -> notes.add(remark.text()));
         Map<String, String> layers = new LinkedHashMap<>();
         labs.forEach(lab -> layers.putAll(lab.layers()));
         return new GradeReport(
@@ -78,31 +84,32 @@ record GradeReportBuilder(
 
     GradeReport.Test test(Grading.Tally tally) {
         List<RunOutcome> outcomes = tally.outcomes();
-        Map<String, Long> coverage = new TreeMap<>();
-        long runs = 0;
+
         long events = 0;
         long virtualMicros = 0;
         long traceHash = 0;
         for (RunOutcome outcome : outcomes) {
             RunTotals totals = outcome.totals();
-            runs += totals.runs();
             events += totals.events();
             virtualMicros += totals.virtualMicros();
             traceHash = SimRandom.mix(traceHash, totals.traceHash());
-            totals.coverage().forEach((counter, times) -> coverage.merge(counter, times, Long::sum));
         }
         TestCase test = tally.test();
-        RunOutcome last = outcomes.get(outcomes.size() - 1);
-        Status status = last.status();
+        RunOutcome last = tally.lastOutcome();
+        Status status = tally.status();
         GradeReport.Failure failure = null;
-        Optional<Text> shortfall = test.missingCoverage(coverage, runs);
-        if (status == Status.PASSED && shortfall.isPresent()) {
-            status = Status.INCONCLUSIVE;
+        Optional<Text> shortfall = tally.shortfall();
+        if (shortfall.isPresent()) {
             failure = GradeReport.Failure.of(shortfall.get());
         } else if (status == Status.NOT_STARTED || last instanceof RunOutcome.NotRun) {
             failure = GradeReport.Failure.of(last.facts());
         } else if (status != Status.PASSED) {
             failure = explain.apply(tally.planned(), last);
+            if (status == Status.FAILED) {
+                failure = EarlierLabHint.forStep(test.step(), compiler)
+                        .map(failure::withHintFollowedBy)
+                        .orElse(failure);
+            }
         }
         return new GradeReport.Test(
                 test.name(),
@@ -110,11 +117,11 @@ record GradeReportBuilder(
                 test.points(),
                 status == Status.PASSED ? test.points() : 0,
                 status,
-                runs,
+                tally.runs(),
                 events,
                 virtualMicros / 1e6,
                 last.lastRun().map(run -> run.input().seed()).orElse(seed),
-                coverage,
+                tally.coverage(),
                 String.format("%016x", traceHash),
                 failure,
                 test.step(),

@@ -6,6 +6,7 @@ import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
@@ -19,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +82,8 @@ public final class Grading {
     private final Optional<Sandbox> isolation;
     private final int jobs;
     private final Progress progress;
-    private final RepeatedCrashes repeatedCrashes = new RepeatedCrashes();
+    private final Map<TestCase, ImplementationChoice> changedRequests = new HashMap<>();
+    private RepeatedCrashes repeatedCrashes = new RepeatedCrashes();
 
     private volatile boolean cancelled;
     private long runsDone;
@@ -144,7 +147,7 @@ public final class Grading {
     }
 
     /**
-     * Runs the tests.
+     * Runs the tests. After failures, a {@link ReferenceFallback} may run those of a lab again.
      *
      * @param randomRuns total number of runs of all randomized and model-based tests, or 0 for the default of each test
      * @param brief whether to report failures as they occurred, without shrinking the schedule, writing a trace or
@@ -157,17 +160,59 @@ public final class Grading {
         List<String> options = scaled.stream().mapToLong(TestCase::runs).sum() < SHORT_GRADING_RUNS
                 ? WorkerPool.FAST_START_OPTIONS
                 : List.of();
-        try (Workers workers = isolation
-                .<Workers>map(each -> new IsolatedWorkers(each, options))
-                .orElseGet(() -> new WorkerPool(jobs, options))) {
+        try (Workers workers = newWorkers(options);
+                CrossProcessCheck crossCheck = new CrossProcessCheck()) {
             scaled.stream().findFirst().ifPresent(first -> workers.warmUp(first.method()));
-            return grade(scaled, brief, workers);
+            Map<TestCase, Tally> tallies = run(plan(scaled), workers, crossCheck);
+            List<Text> notes = new ArrayList<>();
+            // a planted bug must not disappear with other lower layers
+            if (!LabHome.isHunt(home)) {
+                ReferenceFallback fallback =
+                        new ReferenceFallback(planner, again -> runAgain(again, workers, crossCheck, options));
+                for (ReferenceFallback.Result result : fallback.applyTo(tallies.values())) {
+                    // a brief report is that of a submission, which its student has in another folder
+                    notes.addAll(result.notes(brief ? ImplementationChoice.all("mine") : requested, seeds));
+                    result.tallies().forEach(tally -> replace(tallies, tally));
+                }
+            }
+            return report(tallies, notes, brief, workers);
         }
+    }
+
+    private Workers newWorkers(List<String> options) {
+        return isolation.isPresent() ? new IsolatedWorkers(isolation.get(), options) : new WorkerPool(jobs, options);
+    }
+
+    /** Runs tests a second time. Workers that remember a crash or a verdict of the first time are not used again. */
+    private List<Tally> runAgain(
+            List<PlannedTest> tests, Workers workers, CrossProcessCheck crossCheck, List<String> options) {
+        repeatedCrashes = new RepeatedCrashes();
+        if (workers instanceof WorkerPool pool && !pool.hasCrashed()) {
+            return List.copyOf(run(tests, workers, crossCheck).values());
+        }
+        try (Workers fresh = newWorkers(options)) {
+            return List.copyOf(run(tests, fresh, crossCheck).values());
+        }
+    }
+
+    private void replace(Map<TestCase, Tally> tallies, Tally onReference) {
+        Tally own = tallies.put(onReference.test(), onReference);
+        changedRequests.put(own.test(), requested.withReferenceFor(planner.replaceableLayers(own.planned())));
+    }
+
+    /** What a later command must request to repeat a run of the test with this name. */
+    public ImplementationChoice requestFor(String test) {
+        for (Map.Entry<TestCase, ImplementationChoice> changed : changedRequests.entrySet()) {
+            if (changed.getKey().name().equals(test)) {
+                return changed.getValue();
+            }
+        }
+        return requested;
     }
 
     /**
      * Does the same as {@link #grade(List, long, boolean)}, with the default number of runs and the given {@code
-     * workers}.
+     * workers}. Each test runs only once, so a failure is reported at once.
      *
      * @throws io.multiraft.grader.load.ImplementationException if the implementation is missing or does not compile
      * @throws CancellationException if {@link #cancel} was called
@@ -180,6 +225,14 @@ public final class Grading {
 
     /** The same with a second process that can outlast this grading. */
     GradeReport grade(List<TestCase> tests, boolean brief, Workers workers, CrossProcessCheck crossCheck) {
+        return report(run(plan(tests), workers, crossCheck), List.of(), brief, workers);
+    }
+
+    private List<PlannedTest> plan(List<TestCase> tests) {
+        return tests.stream().map(planner::plan).toList();
+    }
+
+    private Map<TestCase, Tally> run(List<PlannedTest> tests, Workers workers, CrossProcessCheck crossCheck) {
         Map<TestCase, Tally> tallies = new LinkedHashMap<>();
         runAll(createSlices(tests, tallies), workers, crossCheck);
         if (cancelled) {
@@ -189,13 +242,20 @@ public final class Grading {
         if (isolation.filter(Sandbox::isStopped).isPresent()) {
             throw new CancellationException();
         }
+        return tallies;
+    }
+
+    private GradeReport report(Map<TestCase, Tally> tallies, List<Text> firstNotes, boolean brief, Workers workers) {
+        List<Text> notes = new ArrayList<>(firstNotes);
+        notes.addAll(planner.notes());
         FailureReporter reporter =
                 new FailureReporter(home, requested, new FaultyLayerFinder(compiler, workers, seeds), workers);
+        reporter.replayWith(changedRequests);
         if (!brief) {
             tallies.keySet().forEach(reporter::deleteFiles);
         }
         return new GradeReportBuilder(seeds.base(), brief ? reporter::describeBriefly : reporter::analyse, compiler)
-                .build(tallies.values(), planner.notes());
+                .build(tallies.values(), notes);
     }
 
     /**
@@ -223,10 +283,11 @@ public final class Grading {
     }
 
     /** Returns all slices in the order of the tests, and adds a tally for each test to {@code tallies}. */
-    private Deque<Slice> createSlices(List<TestCase> tests, Map<TestCase, Tally> tallies) {
+    private Deque<Slice> createSlices(List<PlannedTest> tests, Map<TestCase, Tally> tallies) {
         Deque<Slice> slices = new ArrayDeque<>();
-        for (TestCase test : tests) {
-            Tally tally = new Tally(planner.plan(test));
+        for (PlannedTest planned : tests) {
+            TestCase test = planned.test();
+            Tally tally = new Tally(planned);
             tallies.put(test, tally);
             if (tally.planned().outcomeWithoutRun().isPresent()) {
                 tally.add(0, tally.planned().outcomeWithoutRun().get());
@@ -397,6 +458,36 @@ public final class Grading {
             if (!outcome.hasPassed()) {
                 firstFailedSlice = Math.min(firstFailedSlice, firstRun);
             }
+        }
+
+        /** The outcome that decides the test. */
+        RunOutcome lastOutcome() {
+            return outcomes.floorEntry(firstFailedSlice).getValue();
+        }
+
+        Map<String, Long> coverage() {
+            Map<String, Long> coverage = new TreeMap<>();
+            for (RunOutcome outcome : outcomes()) {
+                outcome.totals().coverage().forEach((counter, times) -> coverage.merge(counter, times, Long::sum));
+            }
+            return coverage;
+        }
+
+        long runs() {
+            return outcomes().stream()
+                    .mapToLong(outcome -> outcome.totals().runs())
+                    .sum();
+        }
+
+        /** Why the test is inconclusive although all runs have passed; empty in all other cases. */
+        Optional<Text> shortfall() {
+            return lastOutcome().hasPassed() ? test().missingCoverage(coverage(), runs()) : Optional.empty();
+        }
+
+        GradeReport.Status status() {
+            return shortfall().isPresent()
+                    ? GradeReport.Status.INCONCLUSIVE
+                    : lastOutcome().status();
         }
 
         /** Outcomes in the order of the runs, up to and including the first failed slice. */

@@ -111,10 +111,7 @@ final class TestPlanner {
             return implementation;
         } else if (course.gives(layer.lab())) {
             return REFERENCE;
-        } else if (!earlierLabs.hasReferenceSolutionsUpTo(layer)
-                || !Collections.disjoint(
-                        compiler.withheldSteps(layer),
-                        LabStep.namesOf(step.map(LabStep::prerequisites).orElse(List.of())))) {
+        } else if (!hasReferenceFor(layer, test)) {
             return implementation;
         }
         Optional<Text> problem = earlierLabs
@@ -124,6 +121,41 @@ final class TestPlanner {
                         earlier -> step.map(each -> mustPass(earlier, each)).orElse(true));
         problem.ifPresent(each -> notes.add(Text.of("run.graded-with-reference", test.lab(), layer.label(), each)));
         return problem.isPresent() ? REFERENCE : implementation;
+    }
+
+    private boolean hasReferenceFor(Layer layer, TestCase test) {
+        List<LabStep> needed =
+                LabStep.find(test.step()).map(LabStep::prerequisites).orElse(List.of());
+        return earlierLabs.hasReferenceSolutionsUpTo(layer)
+                && Collections.disjoint(compiler.withheldSteps(layer), LabStep.namesOf(needed));
+    }
+
+    /** The student's layers of earlier labs on which a test has run, lowest first. */
+    private static List<Layer> ownLowerLayers(PlannedTest planned) {
+        if (planned.outcomeWithoutRun().isPresent()) {
+            return List.of();
+        }
+        return planned.test().layers().stream()
+                .filter(layer -> !layer.belongsTo(planned.test().lab()))
+                .filter(layer -> !planned.choice().of(layer).equals(REFERENCE))
+                .toList();
+    }
+
+    /** The student's lower layers for which the reference may stand in after a failure, lowest first. */
+    List<Layer> replaceableLayers(PlannedTest planned) {
+        TestCase test = planned.test();
+        if (test.isScenario()
+                || LabStep.find(test.step()).flatMap(LabStep::extendsLayer).isPresent()) {
+            return List.of();
+        }
+        return ownLowerLayers(planned).stream()
+                .filter(layer -> !requested.overrides().containsKey(layer) && hasReferenceFor(layer, test))
+                .toList();
+    }
+
+    /** The same test, with the reference in place of {@code layers}. */
+    PlannedTest withReferenceFor(List<Layer> layers, PlannedTest planned) {
+        return plan(planned.test(), planned.choice().withReferenceFor(layers));
     }
 
     /** Whether a student's code must pass the step {@code earlier} to be used for {@code step}. */
