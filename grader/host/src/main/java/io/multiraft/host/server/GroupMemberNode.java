@@ -72,6 +72,7 @@ final class GroupMemberNode implements Node {
         router = new GroupRouter(context, configServers, membership::recordConfigServers);
         membership.configServers().ifPresent(router::learn);
         definition.node().start(new SilentAfterRemoval(router), services);
+        definition.raft().ifPresent(access -> access.startRetention(new SilentAfterRemoval(context)));
         if (latestMembers().isEmpty()) {
             membership.requireFixedMembers();
         }
@@ -149,7 +150,8 @@ final class GroupMemberNode implements Node {
                 .describe(GroupView.newBuilder())
                 .setTerm(status.term())
                 .setLeader(leaderIn(status).map(Address::text).orElse(""))
-                .setLastIndex(status.lastIndex());
+                .setLastIndex(status.lastIndex())
+                .setLastApplied(status.lastApplied());
         latestMembers().ifPresent(members -> view.setLatest(members.toMessage()));
         if (!request.getAllGroups()) {
             List.copyOf(Maps.filterValues(view.getOtherGroupsMap(), group -> !KnownGroups.hasChanged(group))
