@@ -8,6 +8,7 @@ import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.RaftOnlyClient;
 import io.multiraft.grader.cluster.cli.ConfigTable;
+import io.multiraft.grader.cluster.cli.EngineOption;
 import io.multiraft.grader.clusterpage.ClusterPage;
 import io.multiraft.grader.clusterpage.RunningCluster;
 import io.multiraft.grader.course.LabStep;
@@ -72,11 +73,15 @@ final class ClusterUpCommand extends Subcommand {
     private boolean raftOnly;
 
     @Mixin
+    private EngineOption engine;
+
+    @Mixin
     private AllLayerOptions layers;
 
     @Override
     public Integer call() {
         checkOptions();
+        engine.apply();
         LocalCluster cluster = loadCluster();
         Routes parsedRoutes = new Routes(Optional.empty(), Addresses.parseRoutes(routes));
         Implementations code = loadServers(cluster);

@@ -2,6 +2,7 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.cluster.cli.EngineOption;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
@@ -17,6 +18,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.CommandOutput;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -28,6 +30,7 @@ import picocli.CommandLine.Option;
 @Command(sortOptions = false)
 final class LiveRunner extends CommandOutput {
     private static final int MAX_SECONDS = 24 * 3_600;
+    private static final int MAX_MEGABYTES = 1_000;
 
     @Option(names = "--seconds", paramLabel = "N", defaultValue = "60")
     private int seconds;
@@ -37,6 +40,12 @@ final class LiveRunner extends CommandOutput {
 
     @Option(names = "--json", paramLabel = "FILE")
     private Path json;
+
+    @Option(names = "--megabytes", paramLabel = "N")
+    private int megabytes;
+
+    @Mixin
+    private EngineOption engine;
 
     @Mixin
     private AllLayerOptions layerOptions;
@@ -49,6 +58,10 @@ final class LiveRunner extends CommandOutput {
         if (seconds < 1 || seconds > MAX_SECONDS) {
             throw new IllegalArgumentException("--seconds must be between 1 and " + MAX_SECONDS + ", not " + seconds);
         }
+        if (megabytes < 0 || megabytes > MAX_MEGABYTES) {
+            throw new IllegalArgumentException(
+                    Text.format("usage.out-of-range", "--megabytes", 0, MAX_MEGABYTES, megabytes));
+        }
         long seed = chosenSeed == null ? ThreadLocalRandom.current().nextInt(1, 1_000_000) : chosenSeed;
         printLine((isSharded ? "lab4" : "lab2") + ", seed " + seed + ", " + seconds + " s");
         List<Layer> layers = isSharded ? ProcessLayers.SHARDED_CLUSTER : List.of(Layer.RAFT, Layer.KV, Layer.KV_CLIENT);
@@ -57,7 +70,9 @@ final class LiveRunner extends CommandOutput {
                 LabHome.path().resolve(".lab/live"),
                 seed,
                 seconds,
+                megabytes,
                 LabLauncher.command(),
+                engine.arguments(),
                 choice,
                 choice.byLabel(layers));
         CompiledLayers classes = new LayerCompiler(LabHome.path()).compile(choice, layers);

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ./lab live} with real processes. The results do not depend on the speed of the machine. */
 @Tag("ci")
@@ -63,6 +65,22 @@ class LiveTest {
                     .isPositive();
         }
         assertThat(report.get("answered").asLong()).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lab2, native, 1", "lab2, java, 2", "lab4, java, 1", "lab4, native, 2"})
+    @Tag("release")
+    void theReferencePassesWithMuchData(String lab, String engine, int seed) throws IOException {
+        JsonNode report = live(
+                ExitCode.OK,
+                lab,
+                "--impl=reference",
+                "--megabytes=200",
+                "--seconds=10",
+                "--engine=" + engine,
+                "--seed=" + seed);
+        assertThat(report.at("/faults/kill-in-snapshot").asLong()).isEqualTo(2);
+        assertThat(report.at("/faults/kill-in-handover").asLong()).isEqualTo(lab.equals("lab4") ? 2 : 0);
     }
 
     @Test

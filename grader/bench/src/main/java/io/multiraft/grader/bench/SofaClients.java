@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -32,6 +33,13 @@ import java.util.stream.Stream;
  * @param store a function that sends a put of a key and a value, or a get if the value is null
  */
 record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) implements LoadClients {
+    /** With the default limits of a connection's buffer, the libraries refuse calls with large values. */
+    private static final Map<String, Integer> WRITE_BUFFER_PROPERTIES = Map.of(
+            "bolt.channel_write_buf_low_water_mark", 64 << 20,
+            "bolt.channel_write_buf_high_water_mark", 128 << 20,
+            "bolt.netty.buffer.low.watermark", 64 << 20,
+            "bolt.netty.buffer.high.watermark", 128 << 20);
+
     /**
      * Builds a store, starts it in {@code cluster}, and connects to it.
      *
@@ -46,6 +54,10 @@ record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) imple
         String members = String.join(",", addresses);
         List<String> java = new ArrayList<>(List.of(JavaCommand.executable()));
         java.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments()); // same JVM options as the labs
+        WRITE_BUFFER_PROPERTIES.forEach((name, bytes) -> {
+            java.add("-D" + name + "=" + bytes);
+            System.setProperty(name, bytes.toString());
+        });
         java.addAll(List.of("-cp", jar.toString(), qualifiedName));
         cluster.start((index, data) -> Stream.concat(java.stream(), Stream.of(addresses.get(index), members, data))
                 .toList());

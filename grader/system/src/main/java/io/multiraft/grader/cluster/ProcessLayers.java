@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster;
 
 import io.multiraft.config.ConfigLayers;
+import io.multiraft.grader.digest.DigestingService;
 import io.multiraft.grader.listing.ListingStore;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -30,18 +31,18 @@ public final class ProcessLayers {
     public static ShardLayers shardServer(Implementations code) {
         return new ShardLayers(
                 code.raft(),
-                code.service(),
+                DigestingService.around(code.service()),
                 ListingStore.around(code.kvStore()),
                 code.transactions().around(code.shard()));
     }
 
     /** Combines the implementations for a config server. */
     public static ConfigLayers configServer(Implementations code) {
-        return new ConfigLayers(code.raft(), code.service(), code.config());
+        return new ConfigLayers(code.raft(), DigestingService.around(code.service()), code.config());
     }
 
     /** Combines the implementations for a server of the key-value store. */
     public static KvLayers kvServer(Implementations code) {
-        return new KvLayers(code.raft(), code.service(), ListingStore.around(code.kvStore()));
+        return new KvLayers(code.raft(), DigestingService.around(code.service()), ListingStore.around(code.kvStore()));
     }
 }

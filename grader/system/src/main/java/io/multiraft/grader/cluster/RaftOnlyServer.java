@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.digest.DigestingStateMachine;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.host.RequestRules;
 import io.multiraft.host.server.GroupPosition;
@@ -81,8 +82,11 @@ final class RaftOnlyServer implements Node, StateMachine {
     @Override
     public void start(NodeContext context, Services services) {
         storage = context.storage();
+        DigestingStateMachine machine =
+                new DigestingStateMachine(this, snapshot -> snapshot.view().scan(KEYSPACE));
+        machine.serve(context, services);
         raft = raftFactory.create(
-                new RaftConfig(members, ServiceOptions.REAL_SERVERS.raft()), this, (term, role) -> pending.clear());
+                new RaftConfig(members, ServiceOptions.REAL_SERVERS.raft()), machine, (term, role) -> pending.clear());
         raft.start(context, services);
         services.handleAsync(KvServiceGrpc.getDoCommandMethod(), this::doCommand);
     }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Queries the status of the config servers and of all groups in the latest configuration. */
@@ -38,8 +39,9 @@ public final class ShardedStatusQuery {
      *
      * @param status serving, pulling or frozen
      * @param version version of the configuration with which the group last gained or lost the bucket
-     * @param records number of keys; this and {@code bytes} are lower bounds if the group has too many keys to count
+     * @param records number of keys
      * @param bytes size of keys and values
+     * @param atLeast whether both are lower bounds, because the group has too much data to count
      * @param note why a transfer is delayed; null if it is not delayed
      * @param source if the bucket is being pulled, from where; otherwise null
      */
@@ -50,6 +52,7 @@ public final class ShardedStatusQuery {
             long version,
             long records,
             long bytes,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atLeast,
             String note,
             @JsonIgnore Source source) {
         /** Converts what a server has replied. */
@@ -60,6 +63,7 @@ public final class ShardedStatusQuery {
                     state.getVersion(),
                     state.getRecords(),
                     state.getBytes(),
+                    state.getAtLeast(),
                     state.getNote().isEmpty() ? null : state.getNote(),
                     state.getStatus() == BucketStatus.PULLING
                             ? new Source(state.getFromGid(), state.getFromVersion())
@@ -90,6 +94,15 @@ public final class ShardedStatusQuery {
      */
     public record ClusterStatus(
             StatusQuery.GroupStatus configServers, Config config, Map<Long, ShardGroupStatus> groups) {
+
+        /** A copy in which {@code change} has been applied to the config servers and to each group. */
+        public ClusterStatus withEachGroup(UnaryOperator<StatusQuery.GroupStatus> change) {
+            StatusQuery.GroupStatus changedConfigServers = change.apply(configServers);
+            Map<Long, ShardGroupStatus> changed = new TreeMap<>();
+            groups.forEach((gid, group) -> changed.put(
+                    gid, new ShardGroupStatus(change.apply(group.servers()), group.configVersion(), group.buckets())));
+            return new ClusterStatus(changedConfigServers, config, changed);
+        }
 
         /** A line for each thing that is wrong, which says what to do. */
         @JsonProperty("problems")

@@ -138,7 +138,7 @@ public final class StatusQuery {
         }
 
         /** A copy with further problems. */
-        GroupStatus withProblems(List<String> more) {
+        public GroupStatus withProblems(List<String> more) {
             return new GroupStatus(
                     leader,
                     servers,

@@ -13,6 +13,7 @@ import java.net.Socket;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A TCP proxy for the connections from one endpoint to another: requests go forward, replies backward. Its port stays
@@ -32,6 +33,7 @@ final class Link implements AutoCloseable {
     private final LinkFaults backwardFaults = new LinkFaults();
     private final ServerSocket listener;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final AtomicLong relayedBytes = new AtomicLong();
     private volatile OptionalInt targetPort = OptionalInt.empty();
 
     /** Opens a port. There is no target yet; {@code name} appears in the names of threads. */
@@ -63,6 +65,11 @@ final class Link implements AutoCloseable {
     /** Faults that affect replies. */
     LinkFaults backwardFaults() {
         return backwardFaults;
+    }
+
+    /** The bytes that have passed in both directions. */
+    long relayedBytes() {
+        return relayedBytes.get();
     }
 
     /** Closes all connections; data in flight is lost. */
@@ -128,6 +135,7 @@ final class Link implements AutoCloseable {
                 for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
                     faults.awaitPassage();
                     out.write(chunk, 0, read);
+                    relayedBytes.addAndGet(read);
                 }
                 faults.awaitPassage(); // a cut link also hides that the connection was closed
             } catch (IOException e) {

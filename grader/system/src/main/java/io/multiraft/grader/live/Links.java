@@ -76,6 +76,18 @@ final class Links implements AutoCloseable {
         });
     }
 
+    /** The bytes that have passed between two disjoint sets of servers. */
+    long bytesBetween(List<String> some, List<String> others) {
+        long bytes = 0;
+        for (String one : some) {
+            for (String other : others) {
+                bytes += links.get(new Endpoints(one, other)).relayedBytes();
+                bytes += links.get(new Endpoints(other, one)).relayedBytes();
+            }
+        }
+        return bytes;
+    }
+
     /** Removes all faults. */
     void healAll() {
         links.values().forEach(link -> {

@@ -25,7 +25,7 @@ public final class LiveRun {
     /** How long each phase of a run may take, for example the start of a process; long enough for slow machines. */
     static final long TIMEOUT_SECONDS = 300;
 
-    /** A run is aborted after {@code RUN_LIMIT_FACTOR * planned seconds + RUN_LIMIT_EXTRA_SECONDS} seconds. */
+    /** A run is aborted after {@code RUN_LIMIT_FACTOR * (seconds + megabytes) + RUN_LIMIT_EXTRA_SECONDS} seconds. */
     private static final long RUN_LIMIT_FACTOR = 10;
 
     private static final long RUN_LIMIT_EXTRA_SECONDS = 1_800;
@@ -41,6 +41,7 @@ public final class LiveRun {
     private final Deployment deployment;
     private final LiveFaultInjector faultInjector;
 
+    private Optional<BulkData> bulkData = Optional.empty();
     private boolean areClientsRunning;
 
     /** Why the run cannot give a verdict, if it cannot. */
@@ -53,6 +54,9 @@ public final class LiveRun {
         this.lab = isSharded ? "lab4" : "lab2";
         this.setup = setup;
         LiveSchedule generated = LiveSchedule.generate(setup.seed(), setup.seconds(), LiveSystem.groupCount(isSharded));
+        if (setup.megabytes() > 0) {
+            generated = generated.forBulkData();
+        }
         this.schedule = ServerProcess.CAN_PAUSE ? generated : generated.without(LiveFault.Kind.PAUSE);
         this.eventLog = new EventLog(out);
         this.folder = RunFolder.createIn(setup.runsFolder(), lab + "-seed-" + setup.seed());
@@ -78,7 +82,7 @@ public final class LiveRun {
         folder.save(schedule);
         Thread hook = new Thread(this::closeOnShutdown, "end of live run");
         Runtime.getRuntime().addShutdownHook(hook);
-        long limitSeconds = RUN_LIMIT_FACTOR * setup.seconds() + RUN_LIMIT_EXTRA_SECONDS;
+        long limitSeconds = RUN_LIMIT_FACTOR * (setup.seconds() + setup.megabytes()) + RUN_LIMIT_EXTRA_SECONDS;
         CompletableFuture<Void> interruption = CompletableFuture.runAsync(
                 Thread.currentThread()::interrupt, CompletableFuture.delayedExecutor(limitSeconds, TimeUnit.SECONDS));
         try (KvClients clients = new KvClients(system, setup.seed(), recorder, eventLog)) {
@@ -90,6 +94,8 @@ public final class LiveRun {
             } catch (NotReadyException e) {
                 eventLog.append(e.getMessage());
                 inconclusiveReason = Optional.of(e.getMessage());
+            } finally {
+                bulkData.ifPresent(BulkData::close);
             }
             stop(clients);
             return closeAndReport(recorder.historyChecker().verdict());
@@ -117,13 +123,25 @@ public final class LiveRun {
         if (system.bank().isPresent()) {
             system.bank().get().openAccounts();
         }
+        if (setup.megabytes() > 0) {
+            bulkData = Optional.of(new BulkData(system, setup, recorder));
+            eventLog.append(
+                    "storing " + setup.megabytes() + " MB in " + bulkData.get().keyCount() + " keys");
+            bulkData.get().fill();
+        }
         eventLog.append("servers " + String.join(", ", deployment.serverNames()) + " are ready, " + describeLeaders()
                 + "; starting " + KvClients.COUNT + " clients");
         areClientsRunning = true;
         recorder.clientsStarted();
         clients.start();
         system.bank().ifPresent(bank -> bank.start(recorder::reportViolation));
-        system.reconfigurer().ifPresent(Reconfigurer::start);
+        if (bulkData.isPresent()) {
+            bulkData.get().startChanges();
+            new TransferKills(system, setup, recoveryCheck, eventLog, faultInjector.counts()).run();
+            system.reconfigurer().ifPresent(Reconfigurer::startRareMoves);
+        } else {
+            system.reconfigurer().ifPresent(Reconfigurer::start);
+        }
         requireNoProblem(faultInjector.run(schedule));
         requireNoProblem(deployment.unexpectedExit());
         deployment.healAll();
@@ -131,14 +149,24 @@ public final class LiveRun {
         eventLog.append("all faults are healed: all servers run and all links work");
         stop(clients);
         if (recorder.violation().isEmpty()) {
-            system.settle();
-            recoveryCheck.checkAllKeys();
-            if (system.bank().isPresent()) {
-                system.bank().get().checkAtRest(Config.DEFAULT_BUCKETS, clients::executeUnrecorded, TIMEOUT_SECONDS);
-                eventLog.append("the bank's total is unchanged, and no lock or record of a transaction remains");
-            }
-            recoveryCheck.awaitAllCaughtUp();
+            checkAtRest(recoveryCheck, clients);
         }
+    }
+
+    private void checkAtRest(RecoveryChecker recoveryCheck, KvClients clients) throws InterruptedException {
+        system.settle();
+        recoveryCheck.checkAllKeys();
+        if (system.bank().isPresent()) {
+            system.bank().get().checkAtRest(Config.DEFAULT_BUCKETS, clients::executeUnrecorded, TIMEOUT_SECONDS);
+            eventLog.append("the bank's total is unchanged, and no lock or record of a transaction remains");
+        }
+        if (bulkData.isPresent()) {
+            bulkData.get().stopAndVerify();
+            eventLog.append("all " + bulkData.get().keyCount() + " keys of the " + setup.megabytes()
+                    + " MB have the right values");
+        }
+        recoveryCheck.awaitAllCaughtUp();
+        deployment.groups().forEach(group -> recoveryCheck.compareData(group, eventLog));
     }
 
     private void stop(KvClients clients) throws InterruptedException {
@@ -162,7 +190,7 @@ public final class LiveRun {
         return leaders.size() == 1 ? "server " + leaders.get(0) + " leads" : String.join(", ", leaders) + " lead";
     }
 
-    private static void requireNoProblem(Optional<String> problem) {
+    static void requireNoProblem(Optional<String> problem) {
         problem.ifPresent(facts -> {
             throw new Violation(Property.CRASH, "A server has exited unexpectedly. " + facts);
         });

@@ -78,12 +78,15 @@ public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<
     private static final int DISTURBED_CHANGE_PERMILLE = 600;
 
     /**
-     * The compaction threshold is between 2 KiB and 32 KiB; clients write far more than that, so logs are compacted
-     * repeatedly.
+     * The compaction threshold is between 256 bytes and 4 KiB. The log is kept eight times as long for a server that is
+     * down, and clients soon write more than that.
      */
-    private static final int MIN_COMPACT_BYTES_LOG2 = 11;
+    private static final int MIN_COMPACT_BYTES_LOG2 = 8;
 
-    private static final int MAX_COMPACT_BYTES_LOG2 = 15;
+    private static final int MAX_COMPACT_BYTES_LOG2 = 12;
+
+    /** A short fault then causes no snapshot, which takes long with much data. */
+    private static final long COMPACT_BYTES_WITH_BULK_DATA = 256 << 10;
 
     /** The targets to choose from for each kind. Those that are listed several times are more likely. */
     private static final Map<Kind, List<Target>> TARGETS = new EnumMap<>(Map.of(
@@ -185,6 +188,11 @@ public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<
                 0,
                 random.nextLong(800, 2_000));
         return new Episode(random.nextLong(300, 1_500), List.of(fault));
+    }
+
+    /** A copy for a run with {@link BulkData}. */
+    LiveSchedule forBulkData() {
+        return new LiveSchedule(seed, seconds, COMPACT_BYTES_WITH_BULK_DATA, episodes);
     }
 
     /** A copy without the faults of one kind. */

@@ -38,6 +38,7 @@ final class Reconfigurer implements AutoCloseable {
 
     private static final int MIN_PAUSE_MILLIS = 300;
     private static final int MAX_PAUSE_MILLIS = 4_000;
+    private static final int RARE_MOVE_PAUSE_MILLIS = 20_000;
 
     /** Upper limit of the pause while the configuration has no groups. It is low because no key is served then. */
     private static final int MAX_PAUSE_WITHOUT_GROUPS_MILLIS = 1_000;
@@ -59,6 +60,8 @@ final class Reconfigurer implements AutoCloseable {
 
     /** The latest known configuration. */
     private Config latest;
+
+    private boolean hasOnlyRareMoves;
 
     /**
      * Prepares the random changes; {@link #start} begins them.
@@ -96,6 +99,12 @@ final class Reconfigurer implements AutoCloseable {
     /** Starts changing the configuration. */
     void start() {
         thread.start();
+    }
+
+    /** Starts moving a single bucket now and then. With much data, the groups could not keep up with more. */
+    void startRareMoves() {
+        hasOnlyRareMoves = true;
+        start();
     }
 
     /** Makes no more changes, and waits until the current one has ended. */
@@ -144,7 +153,9 @@ final class Reconfigurer implements AutoCloseable {
     }
 
     private int pauseMillis() {
-        if (random.chancePermille(NO_PAUSE_PERMILLE)) {
+        if (hasOnlyRareMoves) {
+            return RARE_MOVE_PAUSE_MILLIS;
+        } else if (random.chancePermille(NO_PAUSE_PERMILLE)) {
             return 0;
         }
         return random.nextInt(
@@ -154,7 +165,7 @@ final class Reconfigurer implements AutoCloseable {
     private void makeRandomChange() {
         List<Long> joined = new ArrayList<>(latest.groups().keySet());
         SortedMap<Long, List<Address>> notJoined = groupsNotJoined();
-        if (joined.size() > 1 && random.chancePermille(MOVE_PERMILLE)) {
+        if (hasOnlyRareMoves || (joined.size() > 1 && random.chancePermille(MOVE_PERMILLE))) {
             move(joined);
         } else if (joined.isEmpty() || (!notJoined.isEmpty() && random.chancePermille(JOIN_PERMILLE))) {
             join(notJoined);
@@ -188,7 +199,17 @@ final class Reconfigurer implements AutoCloseable {
                 .filter(gid -> !gid.equals(latest.buckets().get(bucket)))
                 .toList();
         long gid = others.get(random.nextInt(others.size()));
+        move(bucket, gid);
+    }
+
+    /** Tries to move a bucket, and returns whether it has the new owner. Other threads may call it before the start. */
+    boolean move(int bucket, long gid) {
         execute("move", ConfigCommands.move(bucket, gid), "move bucket " + bucket + " to group " + gid);
+        return ownerOf(bucket) == gid;
+    }
+
+    long ownerOf(int bucket) {
+        return latest.buckets().get(bucket);
     }
 
     private SortedMap<Long, List<Address>> groupsNotJoined() {

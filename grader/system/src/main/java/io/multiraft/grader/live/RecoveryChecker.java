@@ -6,8 +6,12 @@ import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.cluster.DataCheck;
+import io.multiraft.grader.cluster.DataComparison;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.kv.KvResult;
+import io.multiraft.node.Address;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +86,31 @@ record RecoveryChecker(Deployment deployment, KvClients clients, HistoryRecorder
                                 + " s, but a server has not applied all committed entries: " + describe(group) + ".");
             }
             Thread.sleep(POLL_INTERVAL_MILLIS);
+        }
+    }
+
+    /** Compares the data of the servers of {@code group}; throws a {@link Violation} if it differs. */
+    void compareData(ProcessGroup group, EventLog eventLog) {
+        List<String> names = group.serverNames();
+        List<Address> addresses = deployment.addresses(names);
+        DataComparison comparison = DataCheck.compare(addresses);
+        List<String> sets = new ArrayList<>();
+        for (List<Address> equal : comparison.serversByData()) {
+            sets.add(equal.stream()
+                    .map(server -> names.get(addresses.indexOf(server)))
+                    .collect(Collectors.joining(", ")));
+        }
+        if (sets.size() > 1) {
+            throw new Violation(
+                    Property.STATE_MACHINE_SAFETY,
+                    "At the applied index " + comparison.index() + ", the data of server " + sets.get(1)
+                            + " differs from that of " + sets.get(0) + ".");
+        } else if (comparison.problems().isEmpty()) {
+            eventLog.append("servers " + sets.get(0) + " have the same data at index " + comparison.index());
+        } else if (comparison.isUnsupported()) {
+            eventLog.append(comparison.problems().get(0).toString());
+        } else {
+            throw new NotReadyException(comparison.problems().get(0).toString());
         }
     }
 

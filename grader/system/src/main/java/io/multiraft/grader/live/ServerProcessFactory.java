@@ -49,6 +49,7 @@ record ServerProcessFactory(
         command.addAll(List.of("--listen", "127.0.0.1:0", "--until-eof"));
         command.addAll(List.of("--data", folder.dataDirectory(name).toString()));
         command.addAll(List.of("--compact-after", Long.toString(schedule.compactAfterBytes())));
+        command.addAll(setup.serverOptions());
         // a group that owns buckets connects to all servers, any other group only to its own members
         Stream<String> peers =
                 ownsBuckets ? groups.values().stream().flatMap(List::stream) : groups.get(group.name()).stream();

@@ -8,6 +8,7 @@ import io.multiraft.config.ConfigLayers;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.digest.DigestingService;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.SimulatedHosts;
@@ -102,7 +103,7 @@ final class SimulatedCluster {
             RaftFactory raft = new RaftNodeFactory();
             return new SimulatedServer(position.address(), hosts, random, () -> switch (kind) {
                 case KV ->
-                    new KvLayers(raft, new ReplicaFactory(), new StoreFactory())
+                    new KvLayers(raft, DigestingService.around(new ReplicaFactory()), new StoreFactory())
                             .define(position, SERVICE, KvLimits.DEFAULT);
                 case RAFT_ONLY ->
                     RaftOnlyServer.define(
@@ -110,10 +111,15 @@ final class SimulatedCluster {
                                     raft.create(new RaftConfig(config.members(), SERVICE.raft()), machine, listener),
                             position);
                 case CONFIG ->
-                    new ConfigLayers(raft, new ReplicaFactory(), new ConfigApplicationFactory())
+                    new ConfigLayers(
+                                    raft, DigestingService.around(new ReplicaFactory()), new ConfigApplicationFactory())
                             .define(position, SERVICE, BUCKETS);
                 case SHARD ->
-                    new ShardLayers(raft, new ReplicaFactory(), new StoreFactory(), new ShardKvFactory())
+                    new ShardLayers(
+                                    raft,
+                                    DigestingService.around(new ReplicaFactory()),
+                                    new StoreFactory(),
+                                    new ShardKvFactory())
                             .define(gid, position, groups.get(0).firstAndPresentVoters(), SHARD);
             });
         }

@@ -80,6 +80,11 @@ final class SimulatedServer {
         disk = emptyDisk();
     }
 
+    /** Changes the disk behind the back of the server. */
+    void tamper(WriteBatch batch) {
+        disk.write(Durability.DURABLE, batch);
+    }
+
     MemoryStorage.Image backUp() {
         return disk.image();
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
+import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.DataCheck;
+import io.multiraft.grader.cluster.DataComparison;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.ShardedStatusQuery.BucketInfo;
@@ -13,6 +16,7 @@ import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +41,12 @@ public final class ClusterStatusCommand extends Subcommand {
     @Option(names = "--wait", paramLabel = "SECONDS")
     private int waitSeconds;
 
+    @Option(names = "--check-data")
+    private boolean checksData;
+
+    /** A line for each group whose servers have the same data. */
+    private final List<String> agreements = new ArrayList<>();
+
     @Override
     public Integer call() {
         if (waitSeconds < 0) {
@@ -49,18 +59,39 @@ public final class ClusterStatusCommand extends Subcommand {
         boolean isSuccessful;
         if (target instanceof Destination.Sharded sharded) {
             ShardedStatusQuery.ClusterStatus found = poll(
-                    () -> ShardedStatusQuery.query(sharded.configServers()),
-                    ShardedStatusQuery.ClusterStatus::isSettled);
+                            () -> ShardedStatusQuery.query(sharded.configServers()),
+                            ShardedStatusQuery.ClusterStatus::isSettled)
+                    .withEachGroup(this::withDataCheck);
             show(found);
             isSuccessful = waitSeconds > 0 ? found.isSettled() : found.isHealthy();
         } else {
             List<Address> servers = ((Destination.SingleGroup) target).servers();
             StatusQuery.GroupStatus found =
-                    poll(() -> StatusQuery.examine(servers), StatusQuery.GroupStatus::isHealthy);
+                    withDataCheck(poll(() -> StatusQuery.examine(servers), StatusQuery.GroupStatus::isHealthy));
             show(found);
             isSuccessful = found.isHealthy();
         }
         return isSuccessful ? ExitCode.OK : ExitCode.FAILURE;
+    }
+
+    /** With {@code --check-data}, adds the problems that a comparison of the servers' data finds. */
+    private StatusQuery.GroupStatus withDataCheck(StatusQuery.GroupStatus group) {
+        if (!checksData) {
+            return group;
+        }
+        List<Address> named = group.servers().stream()
+                .map(server -> new Address(server.address()))
+                .toList();
+        DataComparison comparison = DataCheck.compare(StatusQuery.allMembers(named));
+        if (comparison.problems().isEmpty()) {
+            String servers = Addresses.format(comparison.members());
+            agreements.add(
+                    comparison.members().size() == 1
+                            ? Text.format("cluster.data-alone", servers)
+                            : Text.format("cluster.data-agrees", servers, comparison.index()));
+        }
+        return group.withProblems(
+                comparison.problems().stream().map(Text::shown).toList());
     }
 
     /**
@@ -106,6 +137,7 @@ public final class ClusterStatusCommand extends Subcommand {
     }
 
     private void printProblems(List<String> problems) {
+        agreements.forEach(this::printLine);
         problems.forEach(problem -> printLine(Text.format("cluster.problem", problem)));
     }
 
@@ -166,6 +198,9 @@ public final class ClusterStatusCommand extends Subcommand {
                         String.format(Locale.ROOT, "%,d", bucket.records()),
                         megabytes(bucket.bytes()),
                         bucket.note() == null ? "" : ": " + bucket.note())));
+        if (group.buckets().stream().anyMatch(BucketInfo::atLeast)) {
+            printLine(Text.format("cluster.counts-are-lower-bounds", gid));
+        }
     }
 
     private void line(Object... cells) {

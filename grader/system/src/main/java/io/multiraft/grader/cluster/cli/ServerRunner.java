@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Runs a server. Has the options that all kinds of servers share. */
@@ -57,6 +58,9 @@ final class ServerRunner extends CommandOutput {
 
     @Option(names = "--trace")
     private boolean trace;
+
+    @Mixin
+    private EngineOption engine;
 
     /** Where this server belongs in its group. */
     GroupPosition position() {
@@ -112,6 +116,7 @@ final class ServerRunner extends CommandOutput {
 
     /** Runs a server until it stops, and returns the exit code. */
     int run(ServerDefinition definition) {
+        engine.apply();
         Routes parsedRoutes = new Routes(Optional.ofNullable(listen).map(Address::new), Addresses.parseRoutes(routes));
         ForegroundServers foreground = new ForegroundServers(out(), err(), trace);
         if (metricsPort != null) {

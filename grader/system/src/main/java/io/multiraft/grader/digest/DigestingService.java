@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.digest;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.node.Address;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
+import io.multiraft.raft.RaftFactory;
+import io.multiraft.raft.RaftStatus;
+import io.multiraft.service.Application;
+import io.multiraft.service.ClientRequest;
+import io.multiraft.service.Outcome;
+import io.multiraft.service.ReplicatedService;
+import io.multiraft.service.ServiceFactory;
+import io.multiraft.service.ServiceOptions;
+import io.multiraft.service.StateReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A replicated service of lab 2 that also answers requests for a digest of its application's records. */
+public final class DigestingService implements ReplicatedService {
+    private final ReplicatedService service;
+    private Optional<DigestingStateMachine> stateMachine = Optional.empty();
+    private NodeContext context;
+
+    private DigestingService(
+            ServiceFactory factory,
+            RaftFactory raft,
+            List<Address> members,
+            Application<?> application,
+            ServiceOptions options) {
+        SnapshotReader reader = new SnapshotReader(factory, members, options);
+        RaftFactory observed = (config, machine, roleListener) -> {
+            stateMachine = Optional.of(new DigestingStateMachine(machine, snapshot -> reader.read(snapshot, context)));
+            return raft.create(config, stateMachine.get(), roleListener);
+        };
+        service = factory.create(observed, members, application, options);
+    }
+
+    /** Creates the services of {@code factory}, with digests. */
+    public static ServiceFactory around(ServiceFactory factory) {
+        return (raft, members, application, options) ->
+                new DigestingService(factory, raft, members, application, options);
+    }
+
+    @Override
+    public void start(NodeContext nodeContext, Services services) {
+        context = nodeContext;
+        service.start(context, services);
+        stateMachine.ifPresent(machine -> machine.serve(context, services));
+    }
+
+    @Override
+    public void submit(ClientRequest request, Consumer<Outcome> onOutcome) {
+        service.submit(request, onOutcome);
+    }
+
+    @Override
+    public void proposeInternal(ByteString command, Consumer<Outcome> onOutcome) {
+        service.proposeInternal(command, onOutcome);
+    }
+
+    @Override
+    public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
+        service.read(request, onOutcome);
+    }
+
+    @Override
+    public StateReader state() {
+        return service.state();
+    }
+
+    @Override
+    public RaftStatus status() {
+        return service.status();
+    }
+}
