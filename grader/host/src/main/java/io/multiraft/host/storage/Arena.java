@@ -4,6 +4,7 @@ package io.multiraft.host.storage;
 import com.google.protobuf.ByteString;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -115,6 +116,14 @@ final class Arena {
         return length == TOMBSTONE
                 ? Optional.empty()
                 : Optional.of(ByteString.copyFrom(block(address), valueOffset(address), length));
+    }
+
+    /** Compares the end of a value without copying it; false for a tombstone. */
+    boolean valueEndsWith(long address, ByteString suffix) {
+        int start = valueLength(address) - suffix.size();
+        return start >= 0
+                && ByteBuffer.wrap(block(address), valueOffset(address) + start, suffix.size())
+                        .equals(suffix.asReadOnlyByteBuffer());
     }
 
     /** The same as {@code key.compareTo(key(address))}, without a copy. */

@@ -4,6 +4,7 @@ package io.multiraft.host.storage;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import io.multiraft.storage.Keys;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -14,11 +15,13 @@ import java.util.Optional;
  *
  * <p>A change starts with its kind (one byte). Its operands follow, each as a length (varint) and that many bytes.
  * A put has a key and a value, a delete has a key, and a range deletion has a first key and an exclusive end.
+ * A copy has a key, the key of its source, and the number of bytes that it takes from the end of the source's value.
  */
 final class ChangeList {
     private static final byte PUT = 1;
     private static final byte DELETE = 2;
     private static final byte DELETE_RANGE = 3;
+    private static final byte COPY = 4;
 
     private static final int MAX_VARINT_BYTES = 5;
     private static final int INITIAL_BYTES = 4 << 10;
@@ -33,9 +36,18 @@ final class ChangeList {
     void set(PhysicalKey key, Optional<ByteString> value) {
         add(value.isPresent() ? PUT : DELETE, key);
         if (value.isPresent()) {
-            int offset = addOperand(value.get().size());
-            value.get().copyTo(bytes, offset);
+            add(value.get());
         }
+    }
+
+    /**
+     * Adds a put of the last {@code length} bytes of the value of {@code source}. That value must be in the current
+     * memtable: recovery begins where some memtable began, so it has then replayed the source, too.
+     */
+    void copy(PhysicalKey key, PhysicalKey source, int length) {
+        add(COPY, key);
+        add(source);
+        add(Keys.ofLong(length));
     }
 
     /** Adds the deletion of a range. */
@@ -53,6 +65,11 @@ final class ChangeList {
     private void add(PhysicalKey key) {
         int offset = addOperand(key.bytes().length);
         System.arraycopy(key.bytes(), 0, bytes, offset, key.bytes().length);
+    }
+
+    private void add(ByteString operand) {
+        int offset = addOperand(operand.size());
+        operand.copyTo(bytes, offset);
     }
 
     /** Adds the length of an operand and room for its bytes, and returns the offset of that room. */
@@ -104,10 +121,20 @@ final class ChangeList {
             PhysicalKey key = PhysicalKey.wrap(in.readByteArray());
             switch (kind) {
                 case PUT -> memtable.set(key, Optional.of(UnsafeByteOperations.unsafeWrap(in.readByteArray())));
+                case COPY -> memtable.set(key, Optional.of(readCopy(in, memtable)));
                 case DELETE -> memtable.set(key, Optional.empty());
                 case DELETE_RANGE -> memtable.deleteRange(new KeyRange(key, PhysicalKey.wrap(in.readByteArray())));
                 default -> throw new IOException("the write-ahead log contains a change of unknown kind " + kind);
             }
         }
+    }
+
+    private static ByteString readCopy(CodedInputStream in, Memtable memtable) throws IOException {
+        Optional<ByteString> source = memtable.get(PhysicalKey.wrap(in.readByteArray()), absent -> Optional.empty());
+        long length = Keys.toLong(in.readBytes(), 0);
+        if (source.isEmpty() || source.get().size() < length) {
+            throw new IOException("the write-ahead log refers to a value that it does not contain");
+        }
+        return source.get().substring(source.get().size() - (int) length);
     }
 }

@@ -29,6 +29,10 @@ final class IndexPage {
         return arena.value(addresses[position]);
     }
 
+    boolean valueEndsWith(int position, ByteString suffix) {
+        return arena.valueEndsWith(addresses[position], suffix);
+    }
+
     /** The position of {@code key}. If it is missing, the complement ({@code ~}) of the position where it belongs. */
     int search(PhysicalKey key) {
         int low = 0;

@@ -110,6 +110,7 @@ public final class LevelDbStorage implements DurableStorage {
     private final WriteAheadLog log;
     private final Limits limits;
     private final Background background;
+    private final RepeatedValues repeatedValues;
     private final SpaceReclaimer reclaimer;
     private final Map<String, Integer> keyspaceNumbers = new HashMap<>();
     private final AbsentKeys absentKeys = new AbsentKeys();
@@ -155,6 +156,7 @@ public final class LevelDbStorage implements DurableStorage {
         this.memtable = recovered;
         this.limits = limits;
         this.background = background;
+        this.repeatedValues = new RepeatedValues(limits.largeValueBytes());
         this.reclaimer = new SpaceReclaimer(db, directory, limits);
         loadKeyspaceNumbers();
         startFlush(CollectionPolicy.UNDER_LOAD);
@@ -346,8 +348,13 @@ public final class LevelDbStorage implements DurableStorage {
 
     private void set(PhysicalKey key, Optional<ByteString> value) {
         absentKeys.remove(key);
+        Optional<PhysicalKey> source = repeatedValues.findSource(key, value.orElse(ByteString.EMPTY), memtable);
+        if (source.isPresent()) {
+            uncommittedChanges.copy(key, source.get(), value.orElseThrow().size());
+        } else {
+            uncommittedChanges.set(key, value);
+        }
         memtable.set(key, value);
-        uncommittedChanges.set(key, value);
     }
 
     private void delete(String keyspace, ByteString key) {

@@ -144,6 +144,13 @@ final class Memtable {
         return deletedRanges.contains(key) ? Optional.empty() : older.apply(key);
     }
 
+    /** Whether this memtable itself has a value for {@code key} that ends with {@code suffix}. */
+    boolean valueEndsWith(PhysicalKey key, ByteString suffix) {
+        IndexPage page = pageOf(key);
+        int position = page.search(key);
+        return position >= 0 && page.valueEndsWith(position, suffix);
+    }
+
     /** The end of the deleted range that contains {@code key}; empty if there is none. */
     Optional<PhysicalKey> endOfDeletedRange(PhysicalKey key) {
         return Optional.ofNullable(deletedRanges.rangeContaining(key)).map(Range::upperEndpoint);

@@ -61,6 +61,29 @@ class LevelDbStorageTest {
     }
 
     @Test
+    void aValueThatEndsALogEntryIsLoggedOnceAndOutlivesTheEntry() throws Exception {
+        ByteString filler = Keys.ofText("x".repeat(5_000));
+        try (LevelDbStorage storage = open()) {
+            storage.write(
+                    Durability.DURABLE, WriteBatch.put("raft", A, B.concat(A).concat(filler)));
+            storage.commit();
+            storage.write(Durability.RELAXED, WriteBatch.put("data", A, A.concat(filler)));
+            assertThat(storage.uncommitted().bytes()).isLessThan(100);
+            storage.write(
+                    Durability.DURABLE,
+                    WriteBatch.builder()
+                            .put("data", B, B.concat(filler))
+                            .clear("raft")
+                            .build());
+            storage.commit();
+        }
+        try (LevelDbStorage storage = open()) {
+            assertThat(storage.get("data", A)).contains(A.concat(filler));
+            assertThat(storage.get("data", B)).contains(B.concat(filler));
+        }
+    }
+
+    @Test
     void aViewIsASnapshotThatIncludesUncommittedWrites() throws Exception {
         try (LevelDbStorage storage = open()) {
             storage.write(Durability.DURABLE, WriteBatch.put("data", A, A));
