@@ -27,3 +27,8 @@ jobs:
             17
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports
+          path: "**/target/surefire-reports"

@@ -26,3 +26,11 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/install
       - run: .ci/release --part ${{ matrix.part }}/4
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.part }}
+          path: |
+            .lab/release/*.log
+            **/target/surefire-reports
+          include-hidden-files: true

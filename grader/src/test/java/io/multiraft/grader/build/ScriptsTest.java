@@ -24,8 +24,9 @@ class ScriptsTest {
                 git init -q . && echo '/calls*\n/broken\n/.lab' >.gitignore
                 mkdir -p .ci target/surefire-reports grader/lab1/src/test/mutants grader/lab1/src/test/variants
                 cp "$0/.ci/release" "$0/.ci/no-skips" .ci
-                touch grader/lab1/src/test/mutants/m{10..39}.patch grader/lab1/src/test/variants/v.patch
-                echo '30 [mutants](docs/mutants.md) and 1 variant' | tee README.md README.zh-CN.md
+                mkdir -p docs grader/{kit,lab2,system}/src/main
+                touch grader/lab1/src/test/mutants/m{10..39}.patch grader/lab1/src/test/variants/v{10..29}.patch
+                echo '30 [mutants](docs/mutants.md) and 20 variants' | tee README.md README.zh-CN.md
                 echo 'printf "%s\\n" "$@" >>calls; [ ! -e broken ]' >lab && chmod +x lab
                 """);
     }
@@ -34,23 +35,39 @@ class ScriptsTest {
     void thePartsHaveEachJobOnceAndTheJobsEachPatch() throws Exception {
         assertThat(run(0, ".ci/release --list --part 1/2; .ci/release --list --part 2/2")
                         .lines())
-                .containsExactlyInAnyOrder("counts", "tests", "mutants-1", "mutants-2", "variants-1", "hints-lab1");
-        run(0, ".ci/release mutants-1 mutants-2");
+                .contains("counts", "tests", "mutants-lab1", "mutants-lab2", "variants-1", "variants-6")
+                .hasSize(10)
+                .doesNotHaveDuplicates();
+        run(0, ".ci/release mutants-lab{1,2} variants-{1..6}");
         assertThat(Files.readAllLines(folder.resolve("calls")))
-                .filteredOn(word -> word.matches("m\\d+"))
-                .hasSize(30)
+                .filteredOn(word -> word.matches("v\\d+|lab\\d"))
+                .hasSize(22)
                 .doesNotHaveDuplicates();
         assertThat(run(2, ".ci/release --part 3/2")).hasLineCount(1);
         assertThat(run(2, ".ci/release mutants-3")).hasLineCount(1);
     }
 
     @Test
-    void aJobIsRepeatedOnlyAfterAFailureOrAChange() throws Exception {
-        run(0, ".ci/release mutants-1");
-        assertThat(run(1, "touch broken; .ci/release mutants-1 variants-1"))
-                .contains("mutants-1: has passed before", "failed: variants-1;");
-        assertThat(run(0, "rm broken; .ci/release variants-1")).contains("variants-1: passed");
-        assertThat(run(0, "echo >>README.md; .ci/release mutants-1")).contains("mutants-1: passed");
+    void aJobIsRepeatedOnlyAfterAFailureOrAChangeOfItsInputs() throws Exception {
+        String both = "; .ci/release mutants-lab1 mutants-lab2";
+        assertThat(run(0, ".ci/release mutants-lab1")).containsPattern("mutants-lab1: passed in \\d+ s");
+        assertThat(run(1, "touch broken" + both)).contains("mutants-lab1: has passed before", "failed: mutants-lab2;");
+        assertThat(run(0, "rm broken" + both)).contains("mutants-lab2: passed");
+
+        assertThat(run(0, "touch docs/a.md grader/system/src/main/A.java; git add ." + both))
+                .contains("lab1: has passed before", "lab2: has passed before");
+        assertThat(run(0, "touch grader/lab2/src/main/A.java" + both))
+                .contains("lab1: has passed before", "lab2: passed");
+        assertThat(run(0, "echo >grader/lab1/src/test/mutants/m10.patch" + both))
+                .contains("lab1: passed", "lab2: has passed before");
+        assertThat(run(0, "touch grader/kit/src/main/A.java" + both)).contains("lab1: passed", "lab2: passed");
+    }
+
+    @Test
+    void aNewVariantRepeatsOneJob() throws Exception {
+        run(0, ".ci/release variants-{1..6}");
+        assertThat(run(0, "touch grader/lab1/src/test/variants/new.patch; .ci/release variants-{1..6}"))
+                .containsOnlyOnce(": passed");
     }
 
     @Test
