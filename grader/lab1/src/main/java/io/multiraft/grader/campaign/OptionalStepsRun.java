@@ -4,6 +4,7 @@ package io.multiraft.grader.campaign;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.campaign.LastingFaults.Failure;
 import io.multiraft.grader.check.raft.ProposalChecker;
 import io.multiraft.grader.harness.OptionalStepsHarness;
 import io.multiraft.grader.sim.Message;
@@ -21,6 +22,7 @@ import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +60,8 @@ public final class OptionalStepsRun extends ReplicatedRun {
 
     /** For each command that was accepted after the faults: the servers that must apply it. */
     private final Map<ByteString, List<Address>> finalCommands = new LinkedHashMap<>();
+
+    private final Map<ByteString, List<Address>> votersAtFinalCommands = new HashMap<>();
 
     private long commandCount;
     private long finalTerm;
@@ -143,6 +147,8 @@ public final class OptionalStepsRun extends ReplicatedRun {
                 proposals.recordAccepted(command, entry.index());
                 if (isFinal) {
                     finalCommands.put(command, raft.members().map(Members::all).orElse(group.servers()));
+                    votersAtFinalCommands.put(
+                            command, raft.members().map(Members::voters).orElse(group.servers()));
                 } else {
                     accepted.add(command);
                 }
@@ -167,18 +173,55 @@ public final class OptionalStepsRun extends ReplicatedRun {
     }
 
     @Override
+    List<Failure> toleratedFailures() {
+        List<Failure> failures = super.toleratedFailures();
+        if (schedule.workload(PRE_VOTE) != 0) {
+            failures.add(Failure.CANNOT_RECEIVE);
+        }
+        return failures;
+    }
+
+    @Override
+    boolean splitGroups(LastingFaults faults) {
+        if (schedule.workload(CHANGE_INTERVAL) == 0) {
+            return super.splitGroups(faults);
+        }
+        awaitRecovery(); // until the last change is committed or lost, nobody knows which servers are a majority
+        List<Address> voters = votersAtFinalCommands.get(committedFinalCommand().orElseThrow());
+        if (voters.size() < LastingFaults.MIN_SERVERS) {
+            return false;
+        }
+        faults.split(group, voters);
+        return true;
+    }
+
+    @Override
+    void awaitProgressDespite(LastingFaults faults) {
+        awaitNewCommand();
+    }
+
+    @Override
     void awaitRecovery() {
+        awaitNewCommand();
+    }
+
+    private Optional<ByteString> committedFinalCommand() {
+        return finalCommands.keySet().stream().filter(proposals::isApplied).findFirst();
+    }
+
+    /** Waits until all members that work have applied a new command. */
+    private void awaitNewCommand() {
+        finalCommands.clear();
         // progress() must not rise by itself, so a new command is proposed only if no earlier one has been committed
         awaitWhileProgressing(Text.of("raft.new-command-not-applied-by-all"), () -> {
             proposals.checkAppliedCommands();
-            Optional<ByteString> committed =
-                    finalCommands.keySet().stream().filter(proposals::isApplied).findFirst();
+            Optional<ByteString> committed = committedFinalCommand();
             if (committed.isEmpty()) {
                 group.servers().forEach(server -> propose(server, true));
                 return false;
             }
             long index = proposals.indexOf(committed.get());
-            if (finalCommands.get(committed.get()).stream()
+            if (working(finalCommands.get(committed.get())).stream()
                     .allMatch(server -> group.monitor().appliedIndex(server) >= index)) {
                 return true;
             }

@@ -232,6 +232,22 @@ public final class RaftRun extends ReplicatedRun {
         return RaftDimensions.command(name, (int) schedule.workload(COMMAND_BYTES), schedule.workload(BINARY, 0) != 0);
     }
 
+    @Override
+    void awaitProgressDespite(LastingFaults faults) {
+        if (schedule.workload(MUST_COMMIT) == 0) {
+            return; // the majority has elected a leader, and step 1A asks for no more
+        }
+        awaitWhileProgressing(Text.of("raft.lasting.not-applied"), () -> {
+            proposals.checkAppliedCommands();
+            if (!isFinalCommandAccepted()) {
+                proposeFinalCommand();
+                return false;
+            }
+            return isFinalCommandApplied() && group.areCaughtUp(working(group.servers()));
+        });
+        acceptedAfterFaults.clear();
+    }
+
     // ---- after the faults -----------------------------------------------------------------------------------------
 
     @Override
@@ -327,7 +343,7 @@ public final class RaftRun extends ReplicatedRun {
 
     /** Whether no election has started since the last leader was elected. False in the first 2 s after the faults. */
     private boolean isElectionOver() {
-        return simulation.nowMicros() > schedule.faultsEndMicros() + 2_000_000
+        return simulation.nowMicros() > healedAtMicros() + 2_000_000
                 && group.monitor().highestTerm() == group.monitor().leaderTerm();
     }
 

@@ -60,7 +60,7 @@ public final class RaftSchedules {
             faults.add(outage);
             faultsEnd = outage.atMicros() + outage.forMicros();
         }
-        return new Schedule(
+        Schedule schedule = new Schedule(
                 seed,
                 nodes,
                 faultsEnd,
@@ -68,6 +68,8 @@ public final class RaftSchedules {
                 FaultGenerator.randomDisk(random),
                 faults,
                 workload(situation, proposalsEnd));
+        // a group that must recover in silence gets no commands, which lasting faults would need
+        return situation.get(RaftDimensions.SILENCE) ? schedule : LastingFaults.sometimesAddTo(schedule);
     }
 
     private static long middleOfLastFault(List<Fault> faults, long faultsEnd) {

@@ -44,7 +44,11 @@ public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
 
     /** Whether all servers have applied all committed entries. */
     boolean isCaughtUp() {
-        return servers.stream().allMatch(server -> monitor.appliedIndex(server) >= monitor.committedIndex());
+        return areCaughtUp(servers);
+    }
+
+    boolean areCaughtUp(List<Address> someServers) {
+        return someServers.stream().allMatch(server -> monitor.appliedIndex(server) >= monitor.committedIndex());
     }
 
     /** A measure of progress: it rises whenever an entry is committed or applied. */

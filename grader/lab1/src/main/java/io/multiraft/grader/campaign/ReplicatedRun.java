@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import io.multiraft.grader.campaign.LastingFaults.Failure;
+import io.multiraft.grader.campaign.LastingFaults.Setback;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Schedule;
@@ -22,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * A run with Raft groups. Clients send commands while there are faults. After all faults have ended, the system must
- * recover and complete all pending commands.
+ * recover and complete all pending commands. In some runs, it must first do so despite {@link LastingFaults}.
  */
 abstract class ReplicatedRun extends ScheduledRun {
     /** Id of the random stream of clients, see {@link SimRandom#of}. */
@@ -30,6 +32,9 @@ abstract class ReplicatedRun extends ScheduledRun {
 
     /** A run fails if the system makes no progress for this time after all faults have ended. */
     static final long PROGRESS_TIMEOUT_MICROS = 12_000_000;
+
+    /** The same while faults last. Perhaps only one server can win an election then, which may take many terms. */
+    private static final long LASTING_FAULTS_TIMEOUT_MICROS = 40_000_000;
 
     /** A run fails if it has to wait longer than this for a condition, even if there is progress. */
     private static final long CONVERGENCE_TIMEOUT_MICROS = 120_000_000;
@@ -41,6 +46,8 @@ abstract class ReplicatedRun extends ScheduledRun {
 
     private final List<Client> clients = new ArrayList<>();
     private Optional<Address> stoppedServer = Optional.empty();
+    private Optional<LastingFaults> lastingFaults = Optional.empty();
+    private long healedAtMicros;
 
     ReplicatedRun(Schedule schedule) {
         super(schedule);
@@ -74,6 +81,9 @@ abstract class ReplicatedRun extends ScheduledRun {
         // by default, it is enough that the clients receive their results
     }
 
+    /** Checks that the majorities do new work, and finish their old work, while {@code faults} last. */
+    abstract void awaitProgressDespite(LastingFaults faults);
+
     /** Checks the final state, after all commands have completed. */
     abstract void checkFinalState();
 
@@ -97,10 +107,19 @@ abstract class ReplicatedRun extends ScheduledRun {
         clients.forEach(Client::scheduleNextCommand);
         startOtherWorkload();
         simulation.runUntil(schedule.faultsEndMicros());
+        healedAtMicros = schedule.faultsEndMicros();
+        if (schedule.workload(Schedule.LASTING_FAULTS, 0) != 0 && schedule.nodes() >= LastingFaults.MIN_SERVERS) {
+            runWithLastingFaults();
+        }
         awaitRecovery();
+        awaitClients();
+        checkFinalState();
+    }
+
+    /** Waits until each of the {@link #clients} has the result of its last command. */
+    final void awaitClients() {
         awaitWhileProgressing(
                 Text.of("raft.client-waits"), () -> clients.stream().noneMatch(client -> client.hasPendingCommand));
-        checkFinalState();
     }
 
     final RaftOptions raftOptions() {
@@ -147,6 +166,64 @@ abstract class ReplicatedRun extends ScheduledRun {
         return clients;
     }
 
+    // ---- while faults last ----------------------------------------------------------------------------------------
+
+    private void runWithLastingFaults() {
+        LastingFaults faults =
+                new LastingFaults(simulation, schedule.workload(Schedule.LASTING_FAULTS), toleratedFailures());
+        if (!splitGroups(faults)) {
+            return;
+        }
+        lastingFaults = Optional.of(faults);
+        awaitWhileProgressing(Text.of("raft.lasting.no-leader"), faults::hasEachMajorityALeader);
+        awaitProgressDespite(faults);
+        if (faults.beginSetback(setbacks()) == Setback.NO_MAJORITY) {
+            checkResultWithoutMajority();
+        } else {
+            awaitProgressDespite(faults);
+        }
+        lastingFaults = Optional.empty();
+        simulation.healAll();
+        healedAtMicros = simulation.nowMicros();
+    }
+
+    /** The failures of a minority despite which the rules of the step guarantee progress. The list may be changed. */
+    List<Failure> toleratedFailures() {
+        List<Failure> failures = new ArrayList<>(List.of(Failure.ISOLATION, Failure.PARTITION, Failure.CANNOT_SEND));
+        if (schedule.workload(RaftRun.CHECK_DURABILITY, /* ifAbsent= */ 1) != 0) {
+            failures.add(Failure.CRASH);
+        }
+        return failures;
+    }
+
+    /** Lets a minority of each group fail. Returns false if there are too few voters for that. */
+    boolean splitGroups(LastingFaults faults) {
+        groups().forEach(group -> faults.split(group, group.servers()));
+        return true;
+    }
+
+    /** A run that adds {@link Setback#NO_MAJORITY} must override {@link #checkResultWithoutMajority}. */
+    List<Setback> setbacks() {
+        return List.of(Setback.SLOW_REPLIES, Setback.SLOW_DISKS);
+    }
+
+    /** Checks that a command fails as the handout promises, and when it promises. */
+    void checkResultWithoutMajority() {
+        throw new IllegalStateException("this run promises no result without a majority");
+    }
+
+    /** Those of {@code servers} that no lasting fault keeps from making progress. */
+    final List<Address> working(List<Address> servers) {
+        List<Address> working = new ArrayList<>(servers);
+        lastingFaults.ifPresent(faults -> working.removeIf(faults::hasFailed));
+        return working;
+    }
+
+    /** When all faults were last healed. */
+    final long healedAtMicros() {
+        return healedAtMicros;
+    }
+
     // ---- after the faults -----------------------------------------------------------------------------------------
 
     /** Whether a server fails at the end of this run, and the others must continue without it. */
@@ -176,6 +253,7 @@ abstract class ReplicatedRun extends ScheduledRun {
         long start = simulation.nowMicros();
         long lastProgressAt = start;
         long highestProgress = -1;
+        long timeout = lastingFaults.isPresent() ? LASTING_FAULTS_TIMEOUT_MICROS : PROGRESS_TIMEOUT_MICROS;
         while (!condition.getAsBoolean()) {
             long newProgress = progress();
             long now = simulation.nowMicros();
@@ -183,7 +261,7 @@ abstract class ReplicatedRun extends ScheduledRun {
                 highestProgress = newProgress;
                 lastProgressAt = now;
             }
-            if (now - lastProgressAt > PROGRESS_TIMEOUT_MICROS || now - start > CONVERGENCE_TIMEOUT_MICROS) {
+            if (now - lastProgressAt > timeout || now - start > CONVERGENCE_TIMEOUT_MICROS) {
                 throw stallViolation(despiteRecovery(problem));
             }
             simulation.runUntil(now + POLL_INTERVAL_MICROS);
@@ -195,12 +273,14 @@ abstract class ReplicatedRun extends ScheduledRun {
         return Text.of("raft.not-recovered", endOfFaults(), problem);
     }
 
-    /** A clause that begins a sentence about what is wrong after the faults. */
+    /** A clause that begins a sentence about what is wrong after the faults, or despite those that last. */
     final Text endOfFaults() {
+        if (lastingFaults.isPresent()) {
+            return lastingFaults.get().describe();
+        }
         return stoppedServer
                 .map(server -> Text.of("raft.server-stopped", server))
-                .orElse(Text.of(
-                        "raft.faults-ended", String.format(Locale.ROOT, "%.3f", schedule.faultsEndMicros() / 1e6)));
+                .orElse(Text.of("raft.faults-ended", String.format(Locale.ROOT, "%.3f", healedAtMicros / 1e6)));
     }
 
     /** A measure of progress. If it does not reach a new maximum for a long time, the system is stalled. */

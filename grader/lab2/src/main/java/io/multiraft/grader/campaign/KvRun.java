@@ -12,6 +12,7 @@ import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -94,8 +95,7 @@ public final class KvRun extends StoreRun {
     /** Adds a client. It retries its commands if the schedule says so, or if it is added after the last fault. */
     @Override
     KvCaller addGraderClient(Address address, long clientId) {
-        boolean retries =
-                schedule.workload(RETRY_COMMANDS) != 0 || simulation.nowMicros() >= schedule.faultsEndMicros();
+        boolean retries = hasRetries() || simulation.nowMicros() >= schedule.faultsEndMicros();
         GraderClient<?> client = new GraderClient<>(
                 simulation,
                 address,
@@ -108,9 +108,14 @@ public final class KvRun extends StoreRun {
     }
 
     @Override
-    KvCaller addClientUnderTest(Address address) {
+    boolean hasRetries() {
+        return schedule.workload(RETRY_COMMANDS) != 0;
+    }
+
+    @Override
+    KvCaller addClientUnderTest(Address address, KvClientOptions options) {
         var client = ClientNode.ofStore(
-                simulation, address, () -> implementations.kvClient().create(group.servers(), KvClientOptions.DEFAULT));
+                simulation, address, () -> implementations.kvClient().create(group.servers(), options));
         return schedule.workload(CLIENT_RESTARTS, 0) == 0 ? client::execute : new RestartingCaller(client, address);
     }
 
@@ -166,16 +171,25 @@ public final class KvRun extends StoreRun {
     private void checkThatDataIsReplicated() {
         int position = SimRandom.of(schedule.seed(), RANDOM_STREAM)
                 .nextInt(group.servers().size());
-        appendToken(1);
+        String firstKey = writeToken(1);
         stopPermanently(group.servers().get(position));
-        appendToken(2);
+        String secondKey = writeToken(2);
+        if (!hasRetries()) {
+            List.of(firstKey, secondKey).forEach(key -> executeAndWait(KvCommands.command(Operation.GET, key, "")));
+        }
         readAllKeys();
         history.checkLinearizable();
     }
 
-    private void appendToken(long number) {
+    /**
+     * Writes a token, and returns its key. The write may be repeated. Servers of step 2A then execute it twice, which is
+     * harmless only for a Put of a key that nobody else writes.
+     */
+    private String writeToken(long number) {
         String token = KvHistoryChecker.tokenWithSemicolon(0, number);
-        executeAndWait(writeCommand(Operation.APPEND, KvHarness.KEYS.get(0), token, ""));
+        String key = hasRetries() ? KvHarness.KEYS.get(0) : "final" + number;
+        executeAndWait(writeCommand(hasRetries() ? Operation.APPEND : Operation.PUT, key, token, ""));
+        return key;
     }
 
     @Override

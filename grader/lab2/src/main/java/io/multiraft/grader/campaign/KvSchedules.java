@@ -60,7 +60,7 @@ public final class KvSchedules {
                     network.slowPermille(),
                     network.slowMaxMicros());
         }
-        return new Schedule(
+        Schedule schedule = new Schedule(
                 seed,
                 nodes,
                 FAULTS_END_MICROS,
@@ -68,6 +68,7 @@ public final class KvSchedules {
                 FaultGenerator.randomDisk(random),
                 faults,
                 randomWorkload(situation, faults, random));
+        return situation.get(KvDimensions.SILENCE) ? schedule : LastingFaults.sometimesAddTo(schedule);
     }
 
     /**

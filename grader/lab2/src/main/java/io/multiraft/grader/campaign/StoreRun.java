@@ -2,14 +2,20 @@
 package io.multiraft.grader.campaign;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.campaign.LastingFaults.Setback;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,12 +38,22 @@ abstract class StoreRun extends ReplicatedRun {
     /** Prefix of the tokens that Puts write. It distinguishes them from the tokens of Appends. */
     static final String PUT_PREFIX = "p";
 
+    /** The deadline of the client whose command cannot succeed, and by how much the client may miss it. */
+    private static final Duration SHORT_DEADLINE = Duration.ofSeconds(1);
+
+    private static final Duration DEADLINE_TOLERANCE = Duration.ofMillis(500);
+
     final KvHistoryChecker history = new KvHistoryChecker();
     private final List<String> keys;
     private final int appendOnlyKeyCount;
 
     /** Sends commands after all faults have ended; null until the first of these commands. */
     private RandomClient finalClient;
+
+    /** Clients under test with the usual deadline and with a short one; null until faults last, and in step 2A. */
+    private RandomClient patientClient;
+
+    private RandomClient hastyClient;
 
     private long completedByClientsUnderTest;
 
@@ -59,7 +75,12 @@ abstract class StoreRun extends ReplicatedRun {
     abstract KvCaller addGraderClient(Address address, long clientId);
 
     /** Adds a client under test. */
-    abstract KvCaller addClientUnderTest(Address address);
+    abstract KvCaller addClientUnderTest(Address address, KvClientOptions options);
+
+    /** Whether there is a client under test, and whether the servers recognise a repeated write. */
+    boolean hasRetries() {
+        return true;
+    }
 
     /**
      * Called before a value that contains {@code token} is written to {@code key}. No other write contains this token.
@@ -91,9 +112,14 @@ abstract class StoreRun extends ReplicatedRun {
         private Optional<KvResult> lastResult = Optional.empty();
 
         RandomClient(int number, boolean isGraderClient) {
+            this(number, isGraderClient, KvClientOptions.DEFAULT);
+        }
+
+        RandomClient(int number, boolean isGraderClient, KvClientOptions options) {
             super(number);
             this.isGraderClient = isGraderClient;
-            this.caller = isGraderClient ? addGraderClient(address, graderClientId()) : addClientUnderTest(address);
+            this.caller =
+                    isGraderClient ? addGraderClient(address, graderClientId()) : addClientUnderTest(address, options);
         }
 
         /** Some IDs have the same lower 32 bits, others are negative. */
@@ -121,6 +147,15 @@ abstract class StoreRun extends ReplicatedRun {
             });
         }
 
+        KvCommand newAppend(String key) {
+            return writeCommand(
+                    Operation.APPEND, key, KvHistoryChecker.tokenWithSemicolon(number, ++lastTokenNumber), "");
+        }
+
+        boolean hasGivenUp() {
+            return lastResult.orElse(null) instanceof KvResult.GaveUp;
+        }
+
         private KvCommand nextCommand() {
             boolean usesAppendOnlyKey = random.chancePermille(600);
             String key = keys.get(
@@ -130,8 +165,7 @@ abstract class StoreRun extends ReplicatedRun {
             if (random.chancePermille((int) schedule.workload(READ_PERMILLE))) {
                 return KvCommands.command(Operation.GET, key, "");
             } else if (usesAppendOnlyKey || random.chancePermille(200)) {
-                return writeCommand(
-                        Operation.APPEND, key, KvHistoryChecker.tokenWithSemicolon(number, ++lastTokenNumber), "");
+                return newAppend(key);
             } else if (random.chancePermille(200)) {
                 return KvCommands.command(Operation.DELETE, key, "");
             }
@@ -149,6 +183,71 @@ abstract class StoreRun extends ReplicatedRun {
         KvCommand command = KvCommands.command(operation, key, token + padding);
         beforeTokenIsWritten(token, command.getKey());
         return command;
+    }
+
+    // ---- while faults last ----------------------------------------------------------------------------------------
+
+    @Override
+    boolean splitGroups(LastingFaults faults) {
+        // a fault affects only the clients that exist when it begins
+        finalClient = new RandomClient(clients().size() + 1, /* isGraderClient= */ true);
+        if (hasRetries()) {
+            patientClient = new RandomClient(finalClient.number + 1, /* isGraderClient= */ false);
+            hastyClient = new RandomClient(
+                    finalClient.number + 2,
+                    /* isGraderClient= */ false,
+                    KvClientOptions.DEFAULT.withDeadline(SHORT_DEADLINE));
+        }
+        return super.splitGroups(faults);
+    }
+
+    @Override
+    void awaitProgressDespite(LastingFaults faults) {
+        KvCommand get = KvCommands.command(Operation.GET, keys.get(0), "");
+        executeAndWait(get); // first, so that no write helps a new leader to serve reads
+        if (hasRetries()) {
+            executeAndWait(finalClient.newAppend(keys.get(0)));
+        }
+        // a client that hints trap in a minority fails a test of its own, and must not lose these points as well
+        if (hasRetries() && !faults.canMisleadClients()) {
+            repeatUntilExecuted(patientClient, get);
+        }
+        awaitClients();
+    }
+
+    /** A client that chooses servers at random may give up now and then. */
+    private void repeatUntilExecuted(RandomClient client, KvCommand get) {
+        client.execute(get, () -> {});
+        awaitWhileProgressing(Text.of("kv.client-misses-majority", client.address), () -> {
+            if (client.hasGivenUp()) {
+                client.execute(get, () -> {});
+            }
+            return client.lastResult.isPresent();
+        });
+    }
+
+    @Override
+    List<Setback> setbacks() {
+        return hasRetries() ? List.of(Setback.values()) : super.setbacks();
+    }
+
+    @Override
+    void checkResultWithoutMajority() {
+        long start = simulation.nowMicros();
+        hastyClient.execute(hastyClient.newAppend(keys.get(0)), () -> {});
+        simulation.runUntil(
+                start + SHORT_DEADLINE.plus(DEADLINE_TOLERANCE).toNanos() / 1_000,
+                () -> hastyClient.lastResult.isPresent());
+        long millis = (simulation.nowMicros() - start) / 1_000;
+        Text result = hastyClient.lastResult.map(ResultText::of).orElse(Text.of("kv.nothing-returned"));
+        Violation.require(
+                hastyClient.hasGivenUp()
+                        && millis >= SHORT_DEADLINE.minus(DEADLINE_TOLERANCE).toMillis(),
+                hastyClient.hasGivenUp() || hastyClient.lastResult.isEmpty()
+                        ? Property.LIVENESS
+                        : Property.LINEARIZABILITY,
+                () -> despiteRecovery(
+                        Text.of("kv.not-given-up", hastyClient.address, result, millis, SHORT_DEADLINE.toMillis())));
     }
 
     // ---- after the faults -----------------------------------------------------------------------------------------

@@ -189,6 +189,13 @@ public final class ConfigRun extends ReplicatedRun {
     }
 
     @Override
+    void awaitProgressDespite(LastingFaults faults) {
+        awaitClients();
+        executeAndWait(commands.randomChange(clients().get(0).random));
+        checkQuerySucceeds(ConfigCommands.LATEST);
+    }
+
+    @Override
     void checkFinalState() {
         simulation.runUntil(
                 simulation.nowMicros() + COPY_REPLIES_TIMEOUT_MICROS + schedule.workload(KvRun.IDLE_TIME, 0));

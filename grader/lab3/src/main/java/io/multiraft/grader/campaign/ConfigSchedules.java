@@ -66,7 +66,7 @@ public final class ConfigSchedules {
         workload.put(RaftRun.HEARTBEAT_MILLIS, random.chancePermille(300) ? 50L : 80L);
         workload.put(RaftRun.PAYLOAD_BYTES, situation.get(KvDimensions.SMALL_CHUNKS) ? 300L : 512L << 10);
         workload.put(RaftRun.CHECK_DURABILITY, hasCrashesAndCompaction ? 1L : 0L);
-        return new Schedule(
+        Schedule schedule = new Schedule(
                 seed,
                 nodes,
                 KvSchedules.FAULTS_END_MICROS,
@@ -74,5 +74,6 @@ public final class ConfigSchedules {
                 FaultGenerator.randomDisk(random),
                 faults,
                 workload);
+        return situation.get(KvDimensions.SILENCE) ? schedule : LastingFaults.sometimesAddTo(schedule);
     }
 }

@@ -15,6 +15,8 @@ import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardOptions;
+import io.multiraft.shard.rpc.BucketStatus;
+import io.multiraft.shard.rpc.StatusReply;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -117,13 +119,16 @@ public final class ShardRun extends StoreRun {
     }
 
     @Override
-    KvCaller addClientUnderTest(Address address) {
-        return system.addClient(address, KvClientOptions.DEFAULT);
+    KvCaller addClientUnderTest(Address address, KvClientOptions options) {
+        return system.addClient(address, options);
     }
 
     @Override
     void startOtherWorkload() {
         changes.scheduleNextChange();
+        simulation.at(
+                schedule.faultsEndMicros(),
+                () -> handoversDuringFaults = system.bucketOracle().handovers());
     }
 
     @Override
@@ -131,11 +136,49 @@ public final class ShardRun extends StoreRun {
         system.garbageChecker().addToken(token, key);
     }
 
+    // ---- while faults last ----------------------------------------------------------------------------------------
+
+    @Override
+    boolean splitGroups(LastingFaults faults) {
+        super.splitGroups(faults);
+        faults.split(system.configServers(), system.configServers().servers());
+        return true;
+    }
+
+    @Override
+    void awaitProgressDespite(LastingFaults faults) {
+        awaitRecovery();
+        if (schedule.workload(CHANGE_INTERVAL) != 0) {
+            handOver(system.bucketOf(ByteString.copyFromUtf8(KEYS.get(0))));
+        }
+        super.awaitProgressDespite(faults);
+    }
+
+    private void handOver(int bucket) {
+        long gid = system.configs().ownerOf(bucket);
+        changes.moveToAnotherGroup(bucket);
+        awaitMigration();
+        if (schedule.workload(CHECK_GARBAGE) != 0) {
+            List<Address> servers = working(system.groups().get(gid).servers());
+            awaitWhileProgressing(
+                    Text.of("shard.copy-stays", gid, bucket),
+                    () -> servers.stream().anyMatch(server -> hasDeleted(server, bucket)));
+        }
+    }
+
+    /** Whether the last status of {@code server} has the latest version, and no frozen {@code bucket}. */
+    private boolean hasDeleted(Address server, int bucket) {
+        StatusReply status = system.status(server).orElse(StatusReply.getDefaultInstance());
+        return status.getConfigVersion() == system.configs().latestVersion()
+                && status.getBucketsList().stream()
+                        .noneMatch(state -> state.getBucket() == bucket && state.getStatus() == BucketStatus.FROZEN);
+    }
+
     // ---- after the faults -----------------------------------------------------------------------------------------
 
     @Override
     void awaitRecovery() {
-        handoversDuringFaults = system.bucketOracle().handovers();
+
         awaitWhileProgressing(Text.of("shard.config-command-pending"), changes::isIdle);
         changes.assignAllBuckets();
         awaitMigration();

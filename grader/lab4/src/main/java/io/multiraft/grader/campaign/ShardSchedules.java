@@ -48,7 +48,7 @@ public final class ShardSchedules {
             faults.add(ShardFaultGenerator.outage(gids, OUTAGE_MICROS, random));
             faultsEndMicros += OUTAGE_MICROS;
         }
-        return new Schedule(
+        Schedule schedule = new Schedule(
                 seed,
                 serversPerGroup,
                 faultsEndMicros,
@@ -56,6 +56,7 @@ public final class ShardSchedules {
                 FaultGenerator.randomDisk(random),
                 faults,
                 workload(situation, random));
+        return LastingFaults.sometimesAddTo(schedule, /* oneIn= */ 2, number -> "g" + gids.get(0) + "-" + number);
     }
 
     private Map<String, Long> workload(Situation situation, SimRandom random) {

@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigClient;
 import io.multiraft.config.ConfigClientOptions;
 import io.multiraft.config.RetryingConfigClient;
+import io.multiraft.grader.campaign.LastingFaults.Failure;
+import io.multiraft.grader.campaign.LastingFaults.Setback;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.txn.TxnHistoryChecker;
@@ -49,6 +51,11 @@ public final class TxnRun extends ReplicatedRun {
     private static final KvClientOptions PATIENT = KvClientOptions.DEFAULT.withDeadline(Duration.ofHours(1));
 
     private static final KvClientOptions HASTY = KvClientOptions.DEFAULT.withDeadline(Duration.ofMillis(800));
+    /** The numbers of two clients that each run has; see {@link #createClients()}. */
+    private static final int PATIENT_CLIENT = 1;
+
+    private static final int HASTY_CLIENT = 2;
+
     private static final int CRASH_PERMILLE = 15;
     private static final int LARGE_BYTES = 500 << 10;
 
@@ -180,6 +187,16 @@ public final class TxnRun extends ReplicatedRun {
             });
         }
 
+        /** In step 4E, it uses only the first key. */
+        void appendToAllKeys() {
+            Transaction transaction = Transaction.EMPTY;
+            for (String key : spansBuckets ? KEYS : KEYS.subList(0, 1)) {
+                transaction = transaction.with(TxnOperation.Kind.APPEND, Keys.ofText(key), Optional.of(newValue()));
+            }
+            onEnd = Optional.of(() -> {});
+            execute(transaction);
+        }
+
         private void end() {
             Runnable next = onEnd.orElseThrow();
             onEnd = Optional.empty();
@@ -229,6 +246,56 @@ public final class TxnRun extends ReplicatedRun {
         private ByteString newValue() {
             return Keys.ofText(++lastValue + ";");
         }
+    }
+
+    // ---- while faults last ----------------------------------------------------------------------------------------
+
+    /** Transactions use the client of step 4A, which has a test of its own with a minority that replies. */
+    @Override
+    List<Failure> toleratedFailures() {
+        return List.of(Failure.CRASH, Failure.ISOLATION);
+    }
+
+    @Override
+    boolean splitGroups(LastingFaults faults) {
+        super.splitGroups(faults);
+        faults.split(system.configServers(), system.configServers().servers());
+        return true;
+    }
+
+    /** A transaction on all keys commits only if every earlier one has ended, or has been recovered. */
+    @Override
+    void awaitProgressDespite(LastingFaults faults) {
+        awaitRecovery();
+        awaitClients();
+        long before = commits;
+        clientNumber(PATIENT_CLIENT).appendToAllKeys();
+        awaitWhileProgressing(Text.of("txn.no-commit"), () -> commits > before);
+    }
+
+    @Override
+    List<Setback> setbacks() {
+        return hasRecovery ? List.of(Setback.values()) : super.setbacks();
+    }
+
+    @Override
+    void checkResultWithoutMajority() {
+        RandomClient client = clientNumber(HASTY_CLIENT);
+        long before = commits;
+        client.appendToAllKeys();
+        simulation.runUntil(simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS, () -> client.onEnd.isEmpty());
+        Violation.require(
+                client.onEnd.isEmpty() && commits == before,
+                commits == before ? Property.LIVENESS : Property.LINEARIZABILITY,
+                () -> despiteRecovery(Text.of(
+                        "txn.not-given-up",
+                        client.address,
+                        HASTY.deadline().toMillis(),
+                        PROGRESS_TIMEOUT_MICROS / 1_000_000)));
+    }
+
+    private RandomClient clientNumber(int number) {
+        return byAddress.get(clients().get(number - 1).address);
     }
 
     // ---- after the faults -----------------------------------------------------------------------------------------

@@ -57,7 +57,8 @@ public final class Shrinker {
             "valueBytes",
             "addresses",
             "gidBase",
-            "idleMicros");
+            "idleMicros",
+            Schedule.LASTING_FAULTS);
 
     private static final long SECOND = 1_000_000;
 

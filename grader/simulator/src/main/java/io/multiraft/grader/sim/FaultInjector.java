@@ -74,6 +74,11 @@ public final class FaultInjector {
         simulation.after(fault.atMicros(), () -> begin(fault, null));
     }
 
+    /** Begins an effect now, even after the planned faults. It lasts until {@link Simulation#healAll}. */
+    public void beginLasting(Effect effect) {
+        effect.begin(simulation, selectors -> select(selectors, null));
+    }
+
     /**
      * Called by observers when {@code event} has happened on {@code triggeringNode}. Begins the faults that were
      * waiting for it.

@@ -28,6 +28,12 @@ public record Schedule(
         List<Fault> faults,
         Map<String, Long> workload) {
 
+    /**
+     * Optional parameter of the workload. Unless it is 0, it is the seed of further faults, which begin at {@code
+     * faultsEndMicros} and stay until the system has made progress in spite of them.
+     */
+    public static final String LASTING_FAULTS = "lastingFaults";
+
     public Schedule {
         faults = List.copyOf(faults);
         workload = Collections.unmodifiableMap(new TreeMap<>(workload));

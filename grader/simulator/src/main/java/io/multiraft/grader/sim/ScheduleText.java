@@ -2,6 +2,7 @@
 package io.multiraft.grader.sim;
 
 import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -18,8 +19,12 @@ public final class ScheduleText {
                 .sorted(Comparator.comparingLong(Fault::atMicros))
                 .map(fault ->
                         Text.of("sim.fault", formatTime(fault.atMicros()), of(fault.effect(), fault.forMicros())));
-        return Stream.concat(Stream.of(schedule.faults().isEmpty() ? Text.of("sim.no-faults", setup) : setup), faults)
-                .toList();
+        List<Text> lines = new ArrayList<>(faults.toList());
+        if (schedule.workload(Schedule.LASTING_FAULTS, 0) != 0) {
+            lines.add(Text.of("sim.fault", formatTime(schedule.faultsEndMicros()), Text.of("sim.lasting-faults")));
+        }
+        lines.add(0, lines.isEmpty() ? Text.of("sim.no-faults", setup) : setup);
+        return lines;
     }
 
     /** Describes an effect that lasts for {@code forMicros}, in the imperative. */
