@@ -52,6 +52,16 @@ class RulesTest {
     }
 
     @Test
+    void eachRuleIsASentenceOutsideTheTablesAndRecipes() throws IOException {
+        for (LabStep step : LabStep.ALL) {
+            String sentences = Files.readString(HOME.resolve(step.page()))
+                    .replaceAll("(?s)<details>.*?</details>", "")
+                    .replaceAll("(?m)^\\|.*", "");
+            assertThat(step.rules().keySet()).allMatch(id -> sentences.contains("<sub>" + id + "</sub>"));
+        }
+    }
+
+    @Test
     void thePageIsUpToDate() throws Exception {
         collectWhatNamesRules();
         assertThat(Stream.of(tests, mutants).flatMap(byRule -> byRule.keySet().stream()))

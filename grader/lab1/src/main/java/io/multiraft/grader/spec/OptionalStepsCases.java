@@ -31,12 +31,12 @@ public final class OptionalStepsCases {
     private static final int RUNS = 512;
 
     // In heartbeat intervals: a little more than one, two and three maximum election timeouts.
-    private static final int ONE_TIMEOUT = 10;
+    static final int ONE_TIMEOUT = 10;
     private static final int TWO_TIMEOUTS = 18;
-    private static final int THREE_TIMEOUTS = 26;
+    static final int THREE_TIMEOUTS = 26;
 
     /** Adds steps to a script. */
-    private interface Part extends UnaryOperator<Script> {}
+    interface Part extends UnaryOperator<Script> {}
 
     /** After {@code start}, something is due within this many heartbeat intervals, or must not happen for so long. */
     private record Deadline(Part start, int heartbeats) {}
@@ -66,7 +66,9 @@ public final class OptionalStepsCases {
                 new Deadline(script -> script.awaitPreVote().answer(GRANT, N2), ONE_TIMEOUT),
                 new Deadline(script -> lead(script).connect(SILENT, N2).read(), TWO_TIMEOUTS));
         return Cases.concat(
-                underTraffic(OptionalStepsCases::threeVoters, deadlines, usualTraffic()), withLastReplies());
+                underTraffic(OptionalStepsCases::threeVoters, deadlines, usualTraffic()),
+                withLastReplies(),
+                OptionalStepsPairs.ofPreVote());
     }
 
     /**
@@ -118,7 +120,8 @@ public final class OptionalStepsCases {
                 underTraffic(group, deadlines, Cases.concat(usualTraffic(), transfers)),
                 underTraffic(group, List.of(ELECTION, NO_MAJORITY), transfers),
                 overlapping(group, operations, requests.stream().map(List::of).toList()),
-                interrupted(group, operations, requests));
+                interrupted(group, operations, requests),
+                OptionalStepsPairs.ofTransfers());
     }
 
     private static List<Script> ofMembership() {
@@ -164,7 +167,8 @@ public final class OptionalStepsCases {
                         Cases.concat(changes, stepsOf(script -> script.change(REMOVE, N1))).stream()
                                 .map(List::of)
                                 .toList()),
-                interrupted(group, operations, changes));
+                interrupted(group, operations, changes),
+                OptionalStepsPairs.ofMembership());
     }
 
     /** Each deadline passes in silence, and under each kind of traffic. */
@@ -246,12 +250,12 @@ public final class OptionalStepsCases {
                 .change(PROMOTE, N5);
     }
 
-    private static Script threeVoters() {
+    static Script threeVoters() {
         return Script.withVoters(N1, N2, N3).receive(peer(N2).commands(1).committed());
     }
 
     /** n1 is elected, commits an entry of its term, and serves a read. */
-    private static Script lead(Script script) {
+    static Script lead(Script script) {
         return script.elect().propose().read();
     }
 

@@ -47,9 +47,9 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
     private final RaftConfig config;
     private final RaftMonitor monitor;
     private final OptionalStepsHarness harness;
-    private final ScriptedServer n1;
+    final ScriptedServer n1;
     private final PreVoteRules preVote;
-    private final TransferRules transfer;
+    final TransferRules transfer;
     private final MembershipRules membership;
     private final ReadRules reads;
     private ScriptedPeers peers;
@@ -115,6 +115,7 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
     }
 
     private void execute(ScriptStep next) {
+        announce(next, n1);
         if (next instanceof ScriptStep.Wait wait) {
             long micros = wait.heartbeats() * n1.heartbeat;
             checkProgress(micros, () -> recordWait(micros / 1_000, () -> run(micros)));
@@ -124,10 +125,14 @@ final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements
             requests.staleHeartbeat();
         } else if (next instanceof ScriptStep.StaleReplies) {
             replies.replyToEarlierTerm();
+        } else if (next instanceof ScriptStep.RepliesToFormerLeader) {
+            replies.replyToFormerLeader();
         } else if (next instanceof ScriptStep.LateTimeoutNowReply late) {
             replies.replyToTimeoutNow(RaftHarness.address(late.peer()));
         } else if (next instanceof ScriptStep.Lead lead) {
-            requests.lead(lead);
+            requests.lead(Optional.empty(), lead);
+        } else if (next instanceof ScriptStep.LeadAfterMissedChange lead) {
+            requests.lead(Optional.of(lead.missed()), lead.request());
         } else if (next instanceof ScriptStep.Ask ask) {
             requests.ask(ask);
         } else if (next instanceof ScriptStep.AwaitPreVote) {

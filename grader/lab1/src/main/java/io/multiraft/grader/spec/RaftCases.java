@@ -13,6 +13,7 @@ import io.multiraft.grader.spec.RaftStep.FinishWork;
 import io.multiraft.grader.spec.RaftStep.Propose;
 import io.multiraft.grader.spec.RaftStep.Read;
 import io.multiraft.grader.spec.RaftStep.RepeatRequest;
+import io.multiraft.grader.spec.RaftStep.Reply;
 import io.multiraft.grader.spec.RaftStep.RequestVoteAndLose;
 import io.multiraft.grader.spec.RaftStep.Restart;
 import io.multiraft.grader.spec.RaftStep.Wait;
@@ -33,15 +34,22 @@ final class RaftCases {
     private static final RaftStep OTHERS_REPLY = new AllReply(0, /* silentPeers= */ 1, /* losesOlderRequests= */ false);
     private static final RaftStep PROPOSE = new Propose(CommandSize.SHORT);
     private static final RaftStep READ = new Read(/* hasFollowUp= */ false);
+    private static final Reply REPLY = new Reply(Pick.FIRST, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ false);
+    private static final Reply LATE_REPLY =
+            new Reply(Pick.FIRST, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ true);
     private static final List<RaftStep> ELECTION = List.of(Wait.LONGEST, ALL_REPLY);
 
-    private static final Map<RaftTestProfile, List<List<RaftStep>>> CASES =
+    private static final Map<RaftTestProfile, List<Case>> CASES =
             Maps.toMap(List.of(RaftTestProfile.values()), RaftCases::of);
+
+    /** {@code needs} has the values that differ from the usual {@link #situation}. */
+    record Case(List<RaftStep> steps, Situation needs) {}
 
     private RaftCases() {}
 
-    static Stream<List<RaftStep>> ofRun(RaftTestProfile profile, long seed) {
-        return Cases.ofRun(CASES.get(profile), profile == RaftTestProfile.READS ? RUNS : 4 * RUNS, seed);
+    static Stream<Case> ofRun(RaftTestProfile profile, long seed) {
+        boolean hasFewRuns = profile == RaftTestProfile.ELECTION || profile == RaftTestProfile.READS;
+        return Cases.ofRun(CASES.get(profile), hasFewRuns ? RUNS : 4 * RUNS, seed);
     }
 
     /** Only the steps compact the log and propose commands. The peers reply slowly, so they send conflict hints. */
@@ -56,7 +64,18 @@ final class RaftCases {
                 .with(RaftDimensions.ENTRIES_PER_COMPACTION, 0);
     }
 
-    private static List<List<RaftStep>> of(RaftTestProfile profile) {
+    private static List<Case> of(RaftTestProfile profile) {
+        List<Case> cases = new ArrayList<>();
+        inUsualSituation(profile).forEach(steps -> cases.add(new Case(steps, Situation.EMPTY)));
+        if (profile == RaftTestProfile.ELECTION) {
+            cases.addAll(votesAfterDefeat());
+        } else if (profile == RaftTestProfile.COMPACTION) {
+            cases.addAll(chunkRepliesInEachRole());
+        }
+        return cases;
+    }
+
+    private static List<List<RaftStep>> inUsualSituation(RaftTestProfile profile) {
         List<List<RaftStep>> traffic = List.of(
                 List.of(),
                 List.of(PROPOSE),
@@ -97,6 +116,54 @@ final class RaftCases {
                             Collections.nCopies(rounds, ALL_REPLY),
                             work,
                             List.of(new FinishWork(traffic, hasBareMajority))));
+                }
+            }
+        }
+        return cases;
+    }
+
+    /** A vote arrives when another server has won the same election. This needs five servers. */
+    private static List<Case> votesAfterDefeat() {
+        List<Case> cases = new ArrayList<>();
+        for (int winner = 1; winner <= 3; winner++) {
+            RaftStep heartbeat = new RaftStep.AppendEntries(
+                    new RaftStep.Leader(/* isNew= */ false, new Pick(winner), /* isOldest= */ false),
+                    /* newEntries= */ 0,
+                    /* commits= */ false,
+                    RaftStep.PrevEntry.NONE,
+                    RaftStep.Portion.NOTHING);
+            RaftStep rival =
+                    new RaftStep.RequestVote(new Pick(winner), /* termOffset= */ 0, 0, /* reachesPeers= */ true);
+            cases.add(new Case(
+                    List.of(Wait.LONGEST, LATE_REPLY, rival, heartbeat, new RaftStep.DeliverLateReply(Pick.FIRST)),
+                    Situation.EMPTY.with(RaftDimensions.SERVERS, 5)));
+        }
+        return cases;
+    }
+
+    /** The reply to a chunk, in the term of the chunk or in a higher one, finds a leader, a follower or a candidate. */
+    private static List<Case> chunkRepliesInEachRole() {
+        RaftStep deposition = new RequestVoteAndLose(new Pick(1), /* termOffset= */ 1, 0, 0);
+        RaftStep delivery = new RaftStep.DeliverLateReply(Pick.FIRST);
+        RaftStep higherTerm = new RaftStep.ReplyInHigherTerm(REPLY);
+        List<List<RaftStep>> endings = List.of(
+                List.of(higherTerm),
+                List.of(PROPOSE, higherTerm),
+                List.of(deposition, higherTerm),
+                List.of(LATE_REPLY, PROPOSE, deposition, delivery),
+                List.of(LATE_REPLY, deposition, Wait.LONGEST, delivery),
+                List.of(
+                        deposition,
+                        Wait.LONGEST,
+                        new RaftStep.ReplyInHigherTerm(
+                                new Reply(Pick.FIRST, QueuePosition.OLDEST, RaftStep.ALL, /* isLate= */ false))));
+        List<Case> cases = new ArrayList<>();
+        for (int rounds = 1; rounds <= 3; rounds++) {
+            for (List<RaftStep> ending : endings) {
+                List<RaftStep> steps = Cases.concat(
+                        List.of(FILL_LOG, new Compact()), ELECTION, Collections.nCopies(rounds, ALL_REPLY), ending);
+                for (int chunkBytes : List.of(64, 4_000)) { // many chunks, or a single one
+                    cases.add(new Case(steps, Situation.EMPTY.with(RaftDimensions.PAYLOAD_BYTES, chunkBytes)));
                 }
             }
         }

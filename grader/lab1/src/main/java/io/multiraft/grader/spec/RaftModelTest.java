@@ -65,7 +65,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private final Situation situation;
     private final int commandBytes;
     private final RaftFinalChecks.Extras extraChecks;
-    private final JudgedServer n1;
+    final JudgedServer n1;
     private final RaftJudge judge;
     private final ReadJudge readJudge;
     private final List<ScriptedRaftPeer> peers = new ArrayList<>();
@@ -121,8 +121,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(RaftTestProfile profile, RaftFactory factory, long seed) {
         return RaftCases.ofRun(profile, seed)
-                .map(steps -> new RandomSteps<>(
-                        steps, () -> new RaftModelTest(profile, factory, seed, RaftCases.situation(profile, seed))));
+                .map(each -> new RandomSteps<>(
+                        each.steps(),
+                        () -> new RaftModelTest(
+                                profile,
+                                factory,
+                                seed,
+                                RaftCases.situation(profile, seed).with(each.needs()))));
     }
 
     @Override
@@ -167,6 +172,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     // ==== Steps ======================================================================================================
 
     void execute(RaftStep step) {
+        announce(step, n1);
         boolean wasCandidate = n1.role() == Role.CANDIDATE;
         if (step instanceof RaftStep.Wait wait) {
             waitFor(wait);

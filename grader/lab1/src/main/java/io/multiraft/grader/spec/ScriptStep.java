@@ -22,6 +22,9 @@ sealed interface ScriptStep {
     /** Each peer confirms the oldest AppendEntries that it had not answered when n1 was elected again. */
     record StaleReplies() implements ScriptStep {}
 
+    /** If n1 no longer leads, the peers answer the requests that it sent as the leader. */
+    record RepliesToFormerLeader() implements ScriptStep {}
+
     /** The reply to the first TimeoutNow that a peer has received arrives, if n1 has left that term. */
     record LateTimeoutNowReply(int peer) implements ScriptStep {}
 
@@ -35,6 +38,9 @@ sealed interface ScriptStep {
      */
     record Lead(int peer, int lacking, Optional<MemberChange> change, int commands, boolean commits, boolean asSnapshot)
             implements ScriptStep {}
+
+    /** Like {@code request}, which begins with a change that the leader has committed without n1. */
+    record LeadAfterMissedChange(MemberChange missed, Lead request) implements ScriptStep {}
 
     /** A peer asks for a vote. Its term and its last index are relative to those of n1. */
     record Ask(int peer, Script.Ballot ballot, int termAhead, int entriesAhead) implements ScriptStep {}

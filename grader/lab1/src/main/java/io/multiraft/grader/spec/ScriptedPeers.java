@@ -104,6 +104,15 @@ final class ScriptedPeers {
         return request.isPresent();
     }
 
+    /** Lets the peers answer all requests of the leader, the latest first, so that some of them are rejected. */
+    void replyToAllInReverse() {
+        for (PeerState peer : peers.values()) {
+            while (!peer.unanswered.isEmpty()) {
+                reply(peer, peer.unanswered.removeLast());
+            }
+        }
+    }
+
     /** Lets each peer confirm its oldest AppendEntries of a term before {@code term}; returns those that had one. */
     List<Address> replyToTermBefore(long term) {
         List<Address> senders = new ArrayList<>();

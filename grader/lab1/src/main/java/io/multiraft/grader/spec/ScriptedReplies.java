@@ -110,6 +110,13 @@ final class ScriptedReplies {
         }
     }
 
+    void replyToFormerLeader() {
+        if (!n1.isLeader()) {
+            test.record(Text.of("raft-optional.replies-to-former-leader"));
+            peers.replyToAllInReverse();
+        }
+    }
+
     void replyToTimeoutNow(Address target) {
         peers.replyToTimeoutNow(target, n1.status().term())
                 .ifPresent(term -> test.record(Text.of("raft-optional.late-timeout-now-reply", target, term)));

@@ -15,6 +15,7 @@ import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.raft.MemberChange;
 import io.multiraft.raft.Members;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -96,7 +97,7 @@ final class ScriptedRequests {
         preVote.checkReply(ask.ballot(), request, reply, before, sentAt);
     }
 
-    void lead(ScriptStep.Lead lead) {
+    void lead(Optional<MemberChange> missed, ScriptStep.Lead lead) {
         test.silencePeers();
         if (n1.isSoleVoter()) {
             return;
@@ -114,16 +115,11 @@ final class ScriptedRequests {
                     .build();
         }
         int prevIndex = leaderLastIndex;
-        Members before = n1.membersAt(prevIndex);
-        Optional<Members> after = lead.change()
-                .flatMap(change -> before.after(change, prevIndex + 1L))
-                .filter(members ->
-                        !members.votersExcept(SELF).isEmpty() || before.voters().contains(leader));
         List<LogEntry> entries = new ArrayList<>();
-        after.ifPresent(members -> entries.add(LogEntry.newBuilder()
-                .setTerm(leaderTerm)
-                .setMembers(members.toMessage())
-                .build()));
+        Members known = n1.membersAt(prevIndex);
+        Optional<Members> committed = missed.flatMap(change -> append(change, known, entries));
+        Members before = committed.orElse(known);
+        Optional<Members> after = lead.change().flatMap(change -> append(change, before, entries));
         for (int i = 0; i < lead.commands(); i++) {
             entries.add(LogEntry.newBuilder()
                     .setTerm(leaderTerm)
@@ -132,11 +128,7 @@ final class ScriptedRequests {
         }
         leaderLastIndex += entries.size();
         long commitIndex = lead.commits() ? leaderLastIndex : after.isPresent() ? before.index() : 0;
-        Text news = after.map(members -> Text.of(
-                        "raft-optional.with-change",
-                        prevIndex + 1,
-                        OptionalStepsHarness.nameOf(lead.change().orElseThrow())))
-                .orElse(Text.EMPTY);
+        Text news = Text.concat(describe(missed, committed), describe(lead.change(), after));
         long sentAt = n1.now();
         boolean isAccepted = (lead.asSnapshot() && leaderLastIndex > test.committedIndex())
                 ? sendSnapshot(entries.isEmpty() ? n1.termAt(prevIndex) : leaderTerm, after.orElse(before), news)
@@ -148,6 +140,26 @@ final class ScriptedRequests {
         }
         preVote.recordTerm(leaderTerm);
         preVote.recordLeader(leaderTerm, sentAt);
+    }
+
+    /** Adds {@code change} to the new {@code entries} if the leader can make it, and returns the resulting members. */
+    private Optional<Members> append(MemberChange change, Members before, List<LogEntry> entries) {
+        Optional<Members> after = before.after(change, leaderLastIndex + 1L + entries.size())
+                .filter(members ->
+                        !members.votersExcept(SELF).isEmpty() || before.voters().contains(leader));
+        after.ifPresent(members -> entries.add(LogEntry.newBuilder()
+                .setTerm(leaderTerm)
+                .setMembers(members.toMessage())
+                .build()));
+        return after;
+    }
+
+    private static Text describe(Optional<MemberChange> change, Optional<Members> result) {
+        if (result.isEmpty()) {
+            return Text.EMPTY;
+        }
+        return Text.of(
+                "raft-optional.with-change", result.get().index(), OptionalStepsHarness.nameOf(change.orElseThrow()));
     }
 
     private boolean sendEntries(long prevIndex, List<LogEntry> entries, long commitIndex, Text news) {

@@ -359,6 +359,18 @@ public class ServerGroup extends SystemUnderTest {
         simulation.setSyncTime(simulation.node(address(node)), syncTime.toNanos() / 1_000);
     }
 
+    /** Until the network is healed, each reply of {@code n<node>} to the RPC {@code method} arrives late. */
+    public void delayReplies(int node, String method, Duration delay) {
+        simulation
+                .faults()
+                .beginLasting(Effect.Delay.ofReplies(
+                        List.of(address(node).text()),
+                        List.of("all"),
+                        method,
+                        Integer.MAX_VALUE,
+                        delay.toNanos() / 1_000));
+    }
+
     // ---- budgets --------------------------------------------------------------------------------------------------
 
     /** Number of requests sent so far, without those of scripted clients. */

@@ -26,6 +26,7 @@ import io.multiraft.storage.Keys;
 import io.multiraft.storage.Storage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,7 +42,7 @@ public final class ScriptedRaft implements Raft {
     /** Task that applies the next entries; the argument says how many. */
     public static final String APPLY = "apply";
 
-    /** Task that appends a no-op entry, like a new leader does. */
+    /** Task that appends no-op entries, like new leaders do; the argument says how many, at least one. */
     public static final String NO_OP_ENTRY = "noOpEntry";
 
     /** Task that confirms the leadership for all pending reads. */
@@ -129,8 +130,8 @@ public final class ScriptedRaft implements Raft {
             }
             reply.send(ByteString.EMPTY);
         });
-        services.handleTask(NO_OP_ENTRY, (ignored, reply) -> {
-            log.add(ByteString.EMPTY);
+        services.handleTask(NO_OP_ENTRY, (count, reply) -> {
+            log.addAll(Collections.nCopies((int) Math.max(1, Keys.toLong(count, 0)), ByteString.EMPTY));
             reply.send(ByteString.EMPTY);
         });
         services.handleTask(CONFIRM, (ignored, reply) -> {

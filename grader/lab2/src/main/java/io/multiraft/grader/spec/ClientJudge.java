@@ -309,7 +309,9 @@ final class ClientJudge implements Observer {
             checkServersAreTried(command, servers, 3, Math.min(2, servers.size()));
             checkServersAreTried(command, servers, RANDOM_ATTEMPTS_PER_SERVER * servers.size(), servers.size());
         } else {
-            checkServersAreTried(command, servers, servers.size() + 2, servers.size());
+            // a client that tries each server once per round may take the same one first and then last
+            int twoRounds = 2 * servers.size() - 1;
+            checkServersAreTried(command, servers, Math.max(servers.size() + 2, twoRounds), servers.size());
         }
     }
 

@@ -326,6 +326,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void send(GroupMember member, ServiceRequest request) {
+        announce(request, member);
         Consumer<Text> sentence = recordPreliminary(Text.of("kv-spec.receives", member.address(), request.text()));
         request.onAccepted(() -> sentence.accept(
                 Text.of("kv-spec.receives-and-proposes", member.address(), request.text(), request.index())));
@@ -361,6 +362,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     // ---- the group --------------------------------------------------------------------------------------------------
 
     private void elect(GroupMember member) {
+        announce("election", member);
         long term = group.term() + (member.isLeader() ? 2 : 1); // a leader is deposed first
 
         record(Text.of("kv-spec.becomes-leader", member.address(), term));
@@ -422,9 +424,11 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private void depose(GroupMember member) {
         if (members.size() > 1) {
+            announce("deposition", member);
             if (member.isLatestLeader()) {
                 group.beginTerm(Optional.empty());
             }
+
             record(Text.of("kv-spec.is-deposed", member.address(), group.term()));
             act(member, () -> member.follow(Optional.empty()));
         }
@@ -452,6 +456,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     // ---- restarts and snapshots -------------------------------------------------------------------------------------
 
     private void restart(GroupMember member, boolean isFlushed, int survivalPermille) {
+        announce("restart", member);
         if (isFlushed) {
             simulation.runUntil(simulation.nowMicros() + FLUSH_TIME);
         }
@@ -537,6 +542,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         if (group.leader().isEmpty()) {
             electOtherMember();
         }
+        announce("snapshot", member);
         record(Text.of("kv-spec.installs", member.address(), source.address(), index));
         if (appliesMore) {
             recordResult(Text.of("kv-spec.applies-at-once"));

@@ -7,9 +7,11 @@ import io.multiraft.grader.campaign.KvSchedules;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.spec.ClientModelTest;
+import io.multiraft.grader.spec.ClientPartitionTest;
 import io.multiraft.grader.spec.ServiceModelTest;
 import io.multiraft.grader.spec.ServiceTask;
 import io.multiraft.grader.spec.ServiceTestProfile;
+import io.multiraft.grader.spec.SmallStoreTest;
 import io.multiraft.grader.spec.StoreModelTest;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
@@ -90,17 +92,35 @@ public final class KvTrial extends Trial {
 
     /** Tests the store alone with a random sequence of commands. */
     public void runRandomStoreCommands() {
-        KvStoreFactory stores = limits -> directCalls()
+        execute(StoreModelTest.random(stores(), seed()));
+    }
+
+    /** Tests the store with all short sequences of commands, which so many consecutive {@code runs} share. */
+    public void runSmallStoreInputs(int runs) {
+        executeShare(SmallStoreTest.ofExecute(stores()), runs);
+    }
+
+    /** Like {@link #runSmallStoreInputs}, for the store's method {@code read}. */
+    public void runSmallStoreReads(int runs) {
+        executeShare(SmallStoreTest.ofRead(stores()), runs);
+    }
+
+    private KvStoreFactory stores() {
+        return limits -> directCalls()
                 .to(
                         implementations().kvStore().create(limits),
                         FieldText::whole,
                         reply -> FieldText.whole(reply, KvReply.parser()));
-        execute(StoreModelTest.random(stores, seed()));
     }
 
     /** Like {@link #runRandomEvents}, but tests the client with scripted servers. */
     public void runRandomClientSteps() {
         execute(ClientModelTest.random(implementations().kvClient(), seed()));
         ClientModelTest.cases(implementations().kvClient(), seed()).forEach(this::execute);
+    }
+
+    /** Checks that the client finds the majority of scripted servers, whichever minority has the old leader. */
+    public void checkClientInEachPartition() {
+        executeAll(ClientPartitionTest.all(implementations().kvClient(), seed()));
     }
 }

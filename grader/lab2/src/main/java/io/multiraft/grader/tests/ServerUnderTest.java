@@ -97,6 +97,12 @@ public final class ServerUnderTest extends SystemUnderTest {
         runTask(ScriptedRaft.NO_OP_ENTRY, 0);
     }
 
+    /** Raft appends {@code count} no-ops, and applies its whole log. */
+    public void applyNoOps(int count) {
+        runTask(ScriptedRaft.NO_OP_ENTRY, count);
+        applyNext(Long.MAX_VALUE);
+    }
+
     /** Raft applies the next {@code count} entries. */
     public void applyNext(long count) {
         runTask(ScriptedRaft.APPLY, count);

@@ -42,7 +42,7 @@ final class NeighbourGroup {
         private ByteString cursor = ByteString.EMPTY;
     }
 
-    private final List<ScriptedPeer> servers;
+    private List<ScriptedPeer> servers;
 
     /** Requests of the group under test that are not lost and have no reply yet, oldest first. */
     private final List<Message> requests = new ArrayList<>();
@@ -61,6 +61,12 @@ final class NeighbourGroup {
 
     List<Address> addresses() {
         return servers.stream().map(ScriptedPeer::address).toList();
+    }
+
+    /** The group keeps its data, but gets other addresses. The requests to the old ones are lost. */
+    void moveTo(List<ScriptedPeer> newServers) {
+        servers = newServers;
+        requests.clear();
     }
 
     ScriptedPeer server(Address address) {

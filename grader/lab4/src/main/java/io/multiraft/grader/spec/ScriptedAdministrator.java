@@ -59,7 +59,7 @@ record ScriptedAdministrator(
         test.run(step.pauseMillis() * MILLI);
     }
 
-    private Config latest() {
+    Config latest() {
         return history.get(history.size() - 1);
     }
 
@@ -97,6 +97,14 @@ record ScriptedAdministrator(
                         ? Text.of("shard-spec.group-joins", gids.get(0))
                         : Text.of("shard-spec.groups-join", Text.list(gids)),
                 groups);
+    }
+
+    /** A group that has left joins with other addresses, and gets no bucket yet. */
+    void rejoin(long gid, List<Address> addresses) {
+        allGroups.put(gid, addresses);
+        Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
+        groups.put(gid, addresses);
+        add(owners(), groups, Text.of("shard-spec.group-rejoins", gid, Text.list(addresses)));
     }
 
     void leaveAll() {

@@ -35,8 +35,10 @@ import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Plays the other groups of a {@link ShardModelTest}, which send requests to the group under test and reply. */
@@ -65,6 +67,7 @@ final class ScriptedNeighbours implements Observer {
     private final SetMultimap<ByteString, Long> confirmations = HashMultimap.create();
 
     private final ScriptedPushes pushes;
+    private final Set<Address> formerAddresses = new HashSet<>();
     private List<Address> crashedServers = List.of();
     private long requestCount;
     private long queryCount;
@@ -96,6 +99,18 @@ final class ScriptedNeighbours implements Observer {
             servers.forEach(server -> server.onReply(reply -> receive(neighbour, reply)));
             neighbours.add(neighbour);
         }
+    }
+
+    /** Gives the servers of {@code neighbour} new addresses. Nobody replies at the old ones any more. */
+    void changeAddresses(Simulation simulation, NeighbourGroup neighbour) {
+        List<ScriptedPeer> servers = new ArrayList<>();
+        for (Address former : neighbour.addresses()) {
+            formerAddresses.add(former);
+            ScriptedPeer server = simulation.addScriptedPeer(new Address(former.text() + "b"));
+            server.onReply(reply -> receive(neighbour, reply));
+            servers.add(server);
+        }
+        neighbour.moveTo(servers);
     }
 
     List<NeighbourGroup> groups() {
@@ -144,7 +159,7 @@ final class ScriptedNeighbours implements Observer {
             queryCount++;
         } else if (group.server(message.to()).isEmpty()) {
             requestCount++;
-            if (crashedServers.contains(message.to())) {
+            if (crashedServers.contains(message.to()) || formerAddresses.contains(message.to())) {
                 return;
             }
             pushes.observe(message);

@@ -96,6 +96,7 @@ final class ShardCaseSteps {
             case ALL_JOIN ->
                 administrator.join(List.copyOf(administrator.allGroups().keySet()));
             case NEIGHBOURS_LEAVE -> administrator.keepOnly(GroupUnderTest.GID);
+            case NEIGHBOUR_REJOINS -> rejoin(neighbours.groups().get(0));
             case ADOPT -> adopt();
             case SETTLE -> {
                 endTraffic();
@@ -112,6 +113,17 @@ final class ShardCaseSteps {
                 configServer.setDown(true);
             }
             case KEEP_CLIENT_CONFIG -> clients.keepConfig();
+        }
+    }
+
+    private void rejoin(NeighbourGroup neighbour) {
+        adopt();
+        // a group that waits for a bucket need not adopt the version with the new addresses
+        if (judge.state().awaitedHandovers().isEmpty()
+                && !administrator.latest().groups().containsKey(neighbour.gid())) {
+            neighbours.changeAddresses(simulation, neighbour);
+            administrator.rejoin(neighbour.gid(), neighbour.addresses());
+            adopt();
         }
     }
 

@@ -84,7 +84,12 @@ final class ShardCases {
         return switch (profile) {
             case ROUTING -> ofRouting();
             case MIGRATION ->
-                Cases.concat(underTraffic(profile), repeated(profile), withLateReplies(profile), withLateConfigs());
+                Cases.concat(
+                        underTraffic(profile),
+                        repeated(profile),
+                        withLateReplies(profile),
+                        withLateConfigs(),
+                        withNewAddresses(profile));
             case AVAILABILITY -> withFaultsElsewhere(profile);
             case GARBAGE ->
                 Cases.concat(
@@ -92,7 +97,8 @@ final class ShardCases {
                         repeated(profile),
                         withLateReplies(profile),
                         withFaultsElsewhere(profile),
-                        overlapping());
+                        overlapping(),
+                        withNewAddresses(profile));
         };
     }
 
@@ -203,7 +209,8 @@ final class ShardCases {
                 List.of(ELECT_OTHER, SETTLE, ELECT_SERVER),
                 Cases.concat(
                         List.of(ELECT_OTHER, SETTLE, command(Operation.APPEND, 1), move(1, 2), SETTLE, ELECT_SERVER),
-                        request));
+                        request),
+                List.of(ELECT_OTHER, SETTLE, move(1, 3), ADOPT, ELECT_SERVER));
         return interludes.stream()
                 .<List<ShardStep>>map(interlude -> Cases.concat(
                         START,
@@ -214,6 +221,20 @@ final class ShardCases {
                         finish(profile),
                         List.of(command(Operation.APPEND, 1))))
                 .toList();
+    }
+
+    /** Group 2 joins again with other addresses, while it has a copy that group 1 must pull, or must have deleted. */
+    private static List<List<ShardStep>> withNewAddresses(ShardTestProfile profile) {
+        ShardStep allLeave = new Configure(Change.ALL_LEAVE, Pick.FIRST, Pick.FIRST, 0);
+        ShardStep rejoin = ShardStep.Event.NEIGHBOUR_REJOINS;
+        List<ShardStep> start = profile.hasDeletion()
+                ? List.of(NEIGHBOURS_LEAVE, ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL, rejoin)
+                : List.of(allLeave, rejoin, Configure.NEXT_JOIN, ADOPT);
+        List<List<ShardStep>> cases = new ArrayList<>();
+        for (ShardStep next : List.of(LOSE_REQUESTS, ELECT_OTHER, new ShardStep.Restart(Optional.empty(), 0))) {
+            cases.add(Cases.concat(START, start, List.of(next), finish(profile)));
+        }
+        return cases;
     }
 
     /** A server gets the result of a query when another leader has adopted that version. */

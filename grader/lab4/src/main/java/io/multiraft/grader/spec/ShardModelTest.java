@@ -74,12 +74,12 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private final Optional<ShardTask> task;
     private final boolean isCase;
     private final Simulation simulation;
-    private final List<Config> history = new ArrayList<>();
+    final List<Config> history = new ArrayList<>();
     private final LastConfigQueries lastConfigQueries;
     private final int rareSituation;
     private final ShardKeys keys;
     private final GroupUnderTest group;
-    private final ShardJudge judge;
+    final ShardJudge judge;
     private final List<NeighbourGroup> neighbours = new ArrayList<>();
     private final SortedMap<Long, List<Address>> addresses = new TreeMap<>();
     private final ScriptedAdministrator administrator;
@@ -157,6 +157,14 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             cluster.recover();
             return cluster;
         });
+    }
+
+    /** Each {@link ClientPartitionTest}, for a client of lab 4 whose only group has all keys. */
+    public static List<RandomSteps<?>> partitionsForClient(ShardClientFactory factory, long seed) {
+        return ClientPartitionTest.all(
+                (servers, options) -> factory.create(new FixedConfigClient(servers), options),
+                List.of(ClientPartitionTest.OldLeader.values()),
+                seed);
     }
 
     /** The fixed sequence of events that tests {@code task}. */
@@ -301,6 +309,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     // ---- the group under test ---------------------------------------------------------------------------------------
 
     private void changeLeader(ShardStep.ChangeLeader step) {
+        announce("election", judge.state());
         Server next = step.server().from(group.servers());
         long uncommitted = group.log().lastIndex() - group.log().commitIndex();
         long kept = step.keptEntries().below((int) uncommitted + 1);
@@ -342,6 +351,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         Server server = step.server().from(group.servers());
         if (server.isLagging()) {
             if (step.catchesUpWithSnapshot()) {
+                announce("snapshot", judge.state());
                 record(Text.of("shard-spec.receives-snapshot", server));
                 group.installSnapshot(server);
             } else {
@@ -356,6 +366,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     }
 
     private void restart(ShardStep.Restart step) {
+        announce("restart", judge.state());
         List<Server> restarted =
                 step.server().map(pick -> List.of(pick.from(group.servers()))).orElse(group.servers());
         List<Address> servers = restarted.stream().map(Server::address).toList();

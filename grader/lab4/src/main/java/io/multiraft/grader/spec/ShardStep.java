@@ -121,6 +121,8 @@ sealed interface ShardStep {
         ALL_JOIN,
         /** The neighbours leave in one version. */
         NEIGHBOURS_LEAVE,
+        /** The first neighbour, which has left, joins again with other addresses. */
+        NEIGHBOUR_REJOINS,
         /** The group must adopt all versions, unless it waits for a bucket. */
         ADOPT,
         /** Commits resume, the traffic ends, and all groups must receive their buckets. */

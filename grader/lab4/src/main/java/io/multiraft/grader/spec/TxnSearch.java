@@ -52,11 +52,15 @@ public record TxnSearch(Implementations code, TxnProfile profile, long seed, Tra
         return findFailure(Collections.nCopies(MAX_DISTURBANCES, EnumSet.allOf(Action.class)), onRun);
     }
 
-    /** Like {@link #findFailure}, for transactions that overlap in any way, and one late request that arrives in any turn. */
+    /**
+     * Like {@link #findFailure}, for one late request that arrives in any turn. Either the transactions overlap in any
+     * way, or a recovery begins in any turn after the arrival.
+     */
     public Optional<RandomSteps<?>> findHarmfulLateRequest(Consumer<Simulation> onRun) {
-        return findFailure(
-                List.of(Set.of(Action.BEGIN_SECOND), Set.of(Action.HOLD_BEYOND_TIMEOUT), Set.of(Action.RELEASE)),
-                onRun);
+        Set<Action> hold = Set.of(Action.HOLD_BEYOND_TIMEOUT);
+        Set<Action> release = Set.of(Action.RELEASE);
+        return findFailure(List.of(Set.of(Action.BEGIN_SECOND), hold, release), onRun)
+                .or(() -> findFailure(List.of(hold, release, Set.of(Action.RECOVER)), onRun));
     }
 
     /** {@code actions} says what the first disturbance of a run can be, what the second one, and so on. */

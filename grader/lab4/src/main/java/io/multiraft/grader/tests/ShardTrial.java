@@ -93,4 +93,9 @@ public final class ShardTrial extends Trial {
         metrics.setTranscript(scenario.story());
         scenario.execute();
     }
+
+    /** Checks that the client finds the majority of a scripted group, whichever minority has the old leader. */
+    public void checkClientInEachPartition() {
+        executeAll(ShardModelTest.partitionsForClient(implementations().shardClient(), seed()));
+    }
 }

@@ -7,6 +7,7 @@ import io.multiraft.grader.campaign.TxnRun;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.SmallTransactions;
 import io.multiraft.grader.spec.TxnModelTest;
 import io.multiraft.grader.spec.TxnProfile;
 import io.multiraft.grader.spec.TxnSearch;
@@ -76,6 +77,14 @@ public final class TxnTrial extends Trial {
     /** Lets the two overlap in every way, while each request in turn gets {@code NO_REPLY} and arrives at each later time. */
     public void searchLateRequests(Transaction first, Transaction second) {
         search(new TxnSearch(implementations(), profile(), seed(), first, second)::findHarmfulLateRequest);
+    }
+
+    /** Runs all {@link SmallTransactions}. */
+    public void runSmallInputs() {
+        executeAll(Lists.transform(
+                SmallTransactions.of(profile()),
+                steps -> new RandomSteps<>(
+                        steps, () -> new TxnModelTest(implementations(), profile(), TxnProfile.BUCKETS, seed()))));
     }
 
     /** Runs random steps. */

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
@@ -22,6 +22,7 @@ import io.multiraft.txn.TxnMessages;
 import io.multiraft.txn.TxnParticipant;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnRequest;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,9 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The search finds a bug with the fewest disturbances, and names the request that has caused it. */
 class TxnSearchTest {
     static final Implementations REFERENCE = new Implementations(new LayerCompiler(Implementations.home())
-            .compile(
-                    ImplementationChoice.all("reference"),
-                    LabDescription.named("lab4").layers()));
+            .compile(ImplementationChoice.all("reference"), List.of(Layer.values())));
 
     @ParameterizedTest
     @CsvSource({"PREPARE, 0, txn.cause.late-prepare", "FINISH, 1, txn.cause.forgotten"})

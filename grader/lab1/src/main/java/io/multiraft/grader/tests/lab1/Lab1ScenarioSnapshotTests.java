@@ -18,6 +18,11 @@ final class Lab1ScenarioSnapshotTests {
     /** Limit for the same state after a follower has crashed while it received a snapshot. */
     private static final long LOG_BYTES_MAX_AFTER_CRASH = 12_000;
 
+    private static final Duration SLOW_REPLY = Duration.ofMillis(300);
+
+    /** Enough for a leader that sends each record in a chunk of its own. */
+    private static final Duration SLOW_SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
+
     @Graded(step = "1D", points = 1, rules = "1D.1", runs = 3)
     void theLogStaysSmallOverAThousandCommands(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
@@ -105,7 +110,7 @@ final class Lab1ScenarioSnapshotTests {
         LargeIndices.check(trial);
     }
 
-    @Graded(step = "1D", points = 1, rules = "1D.11", runs = 3)
+    @Graded(step = "1D", points = 1, rules = "1D.9 1D.11", runs = 3)
     void aLargeSnapshotIsSentInChunksWhileNewCommandsAreCommitted(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
         cluster.commit(1).onServers(3);
@@ -124,6 +129,26 @@ final class Lab1ScenarioSnapshotTests {
         Text fewChunks =
                 Text.of("raft-tests.few-chunks", "n" + laggingServer, cluster.snapshotChunksSentTo(laggingServer));
         cluster.require(cluster.snapshotChunksSentTo(laggingServer) >= 3, Property.SIZE_BUDGET, fewChunks);
+        checkSnapshotWithSlowReplies(cluster);
+    }
+
+    /** A leader may repeat a chunk before its reply arrives, but must still use that reply. */
+    private static void checkSnapshotWithSlowReplies(RaftCluster cluster) {
+        int follower = cluster.nodeAfter(cluster.awaitLeader());
+        cluster.crash(follower);
+        cluster.commit(80).ofBytes(20_000).onServers(2);
+        long index = cluster.commitIndex();
+        cluster.delayReplies(follower, "InstallSnapshot", SLOW_REPLY);
+        cluster.restart(follower);
+        cluster.commit(1).onServers(2);
+        cluster.require(
+                cluster.await(SLOW_SNAPSHOT_TIMEOUT, () -> cluster.lastApplied(follower) >= index),
+                Property.LIVENESS,
+                Text.of(
+                        "raft-tests.slow-snapshot-never-ends",
+                        cluster.address(follower),
+                        SLOW_REPLY.toMillis(),
+                        SLOW_SNAPSHOT_TIMEOUT.toSeconds()));
     }
 
     // ---- steps and expectations -----------------------------------------------------------------------------------

@@ -153,6 +153,7 @@ final class Lab2ClientTests {
     void aClientTriesOtherServersIfOneDoesNotReply(KvTrial trial) {
         checkAllServersAreTried(trial.clientWithScriptedServers(5, PATIENT), false);
         checkAllServersAreTried(trial.clientWithScriptedServers(5, PATIENT), true);
+        trial.checkClientInEachPartition();
     }
 
     /**

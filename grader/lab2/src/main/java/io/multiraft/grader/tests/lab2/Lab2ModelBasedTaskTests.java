@@ -12,8 +12,11 @@ import org.junit.jupiter.api.Order;
  */
 @Order(1)
 final class Lab2ModelBasedTaskTests {
-    @Graded(step = "2A", points = 1, rules = "2A.9 2A.10 2A.operations", runs = 100)
+    private static final int STORE_RUNS = 100;
+
+    @Graded(step = "2A", points = 1, rules = "2A.9 2A.10 2A.operations", runs = STORE_RUNS)
     void aStoreExecutesEachOperation(KvTrial trial) {
+        trial.runSmallStoreInputs(STORE_RUNS);
         trial.runRandomStoreCommands();
     }
 

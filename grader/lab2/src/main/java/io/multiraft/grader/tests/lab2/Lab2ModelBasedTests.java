@@ -51,6 +51,7 @@ final class Lab2ModelBasedTests {
 
     @Graded(step = "2D", points = 1, rules = "2D.5 2D.6 2D.store-read", runs = 500, hasRandomRuns = true)
     void eachReadReturnsTheLatestValueInEveryOrderOfCommandsAndLeaders(KvTrial trial) {
+        trial.runSmallStoreReads(/* runs= */ 100);
         trial.runRandomEvents(ServiceTestProfile.READS);
     }
 

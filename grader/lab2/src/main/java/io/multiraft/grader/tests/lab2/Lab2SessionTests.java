@@ -194,7 +194,7 @@ final class Lab2SessionTests {
         expectEqualCommandTakesEffect(cluster, client, append, "a");
     }
 
-    @Graded(step = "2B", points = 2, rules = "2B.4", runs = 2)
+    @Graded(step = "2B", points = 2, rules = "2B.4")
     void aVeryLateDuplicateHasNoEffect(KvTrial trial) {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
@@ -217,6 +217,27 @@ final class Lab2SessionTests {
         expectOk(cluster, late, Text.of("kv-tests.very-late-duplicate", otherClients));
         expectValue(cluster, cluster.awaitLeader(), "k", "a", Text.of("kv-tests.very-late-append"));
         expectEqualCommandTakesEffect(cluster, client, append, "a");
+        checkSessionOutlastsALongLog(trial.serverOnScriptedRaft(new ScopedSessionStore()));
+    }
+
+    /** A scripted Raft makes it affordable to pass the round numbers at which a session might expire. */
+    private static void checkSessionOutlastsALongLog(ServerUnderTest n1) {
+        KvCommand append = command(APPEND, "0/k", "a");
+        expectReply(n1, n1.doCommand(1, append), "a", Text.of("kv-tests.once-in-each-scope"));
+        int otherClients = 10_100;
+        int clientsPerBatch = 100;
+        int entriesPerClient = 10;
+        for (int number = 1; number <= otherClients; number++) {
+            n1.doFirstCommandOf(1L + number, command(PUT, "0/other", "x"));
+            if (number % clientsPerBatch == 0) {
+                n1.runMillis(5);
+                n1.applyNoOps(clientsPerBatch * (entriesPerClient - 1));
+            }
+        }
+        n1.runMillis(500); // a service may collect commands before it proposes them
+        n1.applyNoOps(1);
+        Text why = Text.of("kv-tests.duplicate-after-long-log", otherClients, otherClients * entriesPerClient);
+        expectReply(n1, n1.doCommand(1, append), "a", why);
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.7 2B.8 2B.9 2B.10 2B.11", runs = 2)

@@ -183,10 +183,12 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             catchUp(catchUp.commands());
         } else if (step instanceof ConfigStep.Restart restart) {
             Server server = restart.server().from(List.of(n1, n2));
+            announce("restart", versions.get((int) latest));
             record(Text.of("config.restarts", server.name));
             server.restart(server.state.snapshot());
             expectLatest(server, Text.of("config.wrong-after-restart", server.name));
         } else if (step instanceof ConfigStep.InstallSnapshot) {
+            announce("snapshot", versions.get((int) latest));
             record(Text.of("config.installs-snapshot"));
             n2.install(n1.state.snapshot());
             n2.executedCount = n1.executedCount;
@@ -204,6 +206,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     }
 
     private void change(ConfigCommand command, int bucketsOfReceiver) {
+        announce(command, versions.get(versions.size() - 1));
         ConfigCommand logged = withBucketCount(command, bucketsOfReceiver);
         Text description = bucketsOfReceiver == nBuckets
                 ? CommandRules.describe(command)

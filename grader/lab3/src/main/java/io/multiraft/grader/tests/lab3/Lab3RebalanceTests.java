@@ -18,13 +18,17 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /** Tests the rebalancer, a pure function of two arguments: the owner of each bucket, and the set of groups. */
 final class Lab3RebalanceTests {
+    /** So many consecutive runs share the {@link SmallRebalancerInputs}. */
+    private static final int ASSIGNMENT_RUNS = 200;
 
     /** Reports a wrong result with the smallest input found, unless it depends on earlier calls. */
     private static List<Long> rebalanceAndCheck(Rebalancer rebalancer, List<Long> before, Set<Long> gids, Text action) {
@@ -105,7 +109,7 @@ final class Lab3RebalanceTests {
         }
     }
 
-    @Graded(step = "3A", points = 8, rules = "3A.1 3A.2 3A.5", runs = 200)
+    @Graded(step = "3A", points = 8, rules = "3A.1 3A.2 3A.5", runs = ASSIGNMENT_RUNS)
     void anyAssignmentIsBalancedWithAsFewMovesAsPossible(ConfigTrial trial) {
         SimRandom random = trial.random();
         int buckets = 1 + random.nextInt(random.chancePermille(500) ? 12 : 200);
@@ -130,6 +134,23 @@ final class Lab3RebalanceTests {
                 : Text.of("config.rebalancing-over-many", buckets, gids.size());
         rebalanceAndCheck(trial.rebalancer(), owners, gids, action);
         checkGrowingAndShrinking(trial.rebalancer(), ConfigDimensions.OF_REBALANCER.draw(trial.seed()));
+        checkSmallInputs(trial);
+    }
+
+    private static void checkSmallInputs(ConfigTrial trial) {
+        Rebalancer rebalancer = trial.rebalancer();
+        Consumer<RebalancerInput> check = input -> {
+            trial.reportProgress();
+            check(rebalancer, input.newOwners(), input.newGids(), Text.of("config.rebalancing"));
+        };
+        List<RebalancerInput> inputs = SmallRebalancerInputs.ALL;
+        for (int i = Math.floorMod(trial.seed(), ASSIGNMENT_RUNS); i < inputs.size(); i += ASSIGNMENT_RUNS) {
+            Optional<RuntimeException> failure = inputs.get(i).failure(check);
+            if (failure.isPresent()) {
+                inputs.subList(0, i + 1).forEach(check); // throws at the smallest input of all runs that fails
+                throw failure.get();
+            }
+        }
     }
 
     /** The groups join in three steps, and then leave in three steps, those with the lowest gids first. */

@@ -57,7 +57,7 @@ record RebalancerInput(List<Long> owners, List<Long> gids) {
         return smallest.failure(check).map(failure -> needsLargeGids ? withRemark(failure) : failure);
     }
 
-    private Optional<RuntimeException> failure(Consumer<RebalancerInput> check) {
+    Optional<RuntimeException> failure(Consumer<RebalancerInput> check) {
         try {
             check.accept(this);
             return Optional.empty();

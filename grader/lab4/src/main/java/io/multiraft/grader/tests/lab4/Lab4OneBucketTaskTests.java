@@ -67,6 +67,7 @@ final class Lab4OneBucketTaskTests {
         trial.runInTurn(txn().expect("k0", "0").append("d0", "1"), txn().put("k0", "2"));
         trial.runInTurn(
                 txn().put("d0", "1"), txn().delete("d0").append("k0", "2").expectMissing("k0"));
+        trial.runSmallInputs();
     }
 
     @Order(4)

@@ -206,7 +206,7 @@ final class Lab4RoutingTests {
         return Key2BucketID.of(ByteString.copyFromUtf8(key), nBuckets);
     }
 
-    @Graded(step = "4A", points = 2, rules = "4A.12 4A.13", runs = 3)
+    @Graded(step = "4A", points = 2, rules = "4A.12 4A.13 4A.shard-client", runs = 3)
     void aClientFindsTheLeaderOfEachGroupAndItsSuccessor(ShardTrial trial) {
         ShardCluster cluster = threeJoinedGroups(trial);
         StoreClient client = clientThatWroteAllBuckets(cluster);
@@ -230,6 +230,7 @@ final class Lab4RoutingTests {
         cluster.gids()
                 .forEach(gid -> cluster.group(gid).crash(cluster.group(gid).awaitLeader()));
         appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.no-config-needed"));
+        trial.checkClientInEachPartition();
     }
 
     @Graded(step = "4A", points = 1, rules = "4A.15 4A.16", runs = 3)

@@ -221,6 +221,7 @@ final class Lab4TwoPhaseTaskTests {
         }
         trial.runInTurn(widest());
         trial.run(Transaction.MAX_OPERATIONS, List.of(begin(widest())));
+        trial.runSmallInputs();
     }
 
     @Order(11)

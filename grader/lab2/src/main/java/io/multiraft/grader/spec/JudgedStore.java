@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.MemoryState;
+import io.multiraft.grader.spec.ServiceSpecification.Execution;
+import io.multiraft.grader.spec.ServiceSpecification.LoggedCommand;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.KvStoreFactory;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.service.Application;
+import io.multiraft.service.Outcome;
+import io.multiraft.service.State;
+import io.multiraft.storage.MemoryStorage;
+import java.util.List;
+
+/** A store under test that begins empty. Each of its replies is compared with {@link ServiceSpecification}. */
+final class JudgedStore {
+    private final ServiceSpecification specification;
+    private final Application<KvCommand> store;
+    private final State state = new MemoryState(new MemoryStorage(MemoryStorage.Image.EMPTY));
+    private ServiceState expectedState = ServiceState.EMPTY;
+
+    JudgedStore(KvStoreFactory factory, KvLimits limits) {
+        specification = new ServiceSpecification(limits, /* scopes= */ List.of(0L));
+        store = factory.create(limits);
+        store.stateReplaced(state);
+    }
+
+    Text describeLimits() {
+        KvLimits limits = specification.limits();
+        return Text.of("kv-spec.store-limits", limits.maxKeyBytes(), limits.maxValueBytes());
+    }
+
+    /** Executes a command and checks its reply. Returns a sentence about both. */
+    Text execute(KvCommand command) {
+        ByteString reply =
+                store.execute(store.decode(command.toByteString()), state).reply();
+        return check(command, reply, "kv-spec.wrong-store-reply");
+    }
+
+    /** The same for a Get that does not go through the log. */
+    Text read(KvCommand get) {
+        return check(get, store.read(store.decode(get.toByteString()), state), "kv-spec.wrong-store-read");
+    }
+
+    private Text check(KvCommand command, ByteString encodedReply, String finding) {
+        Execution expected = specification.apply(expectedState, new LoggedCommand(0, 0, command));
+        expectedState = expected.next();
+        Outcome.Replied actual = new Outcome.Replied(encodedReply);
+        Operation operation = command.getOperation();
+        Text input = ScriptedClients.describe(command);
+        Text reply = ServiceJudge.describe(operation, actual);
+        Violation.require(
+                ServiceJudge.isSame(operation, expected.outcome(), actual),
+                Property.LINEARIZABILITY,
+                Property.SIZE_BUDGET,
+                () -> Text.of(finding, input, ServiceJudge.describe(operation, expected.outcome()), reply));
+        return Text.of("kv-spec.store-executes", input, reply);
+    }
+}

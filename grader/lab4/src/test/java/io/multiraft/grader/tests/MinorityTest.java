@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.tests;
+
+import io.multiraft.grader.campaign.SimulatedShardSystem;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.DiskModel;
+import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.PairTable;
+import io.multiraft.service.ServiceOptions;
+import io.multiraft.shard.ShardOptions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The clients of labs 2 to 4 find the majority of a simulated group, whichever minority is cut off with the leader. */
+class MinorityTest {
+    private static final Implementations CODE = PairTable.REFERENCE;
+    private static final int BUCKETS = 2;
+
+    /** Sizes of groups, and how many positions after the leader its companion is; 0 if the leader is alone. */
+    static List<Arguments> minorities() {
+        List<Arguments> minorities = new ArrayList<>(List.of(Arguments.of(3, 0)));
+        IntStream.range(0, 5).forEach(distance -> minorities.add(Arguments.of(5, distance)));
+        return minorities;
+    }
+
+    @ParameterizedTest
+    @MethodSource("minorities")
+    void theClientOfLab2FindsTheMajority(int size, int distance) {
+        KvCluster cluster = new KvCluster(newSimulation(), CODE, size, ServiceOptions.DEFAULT, true);
+        StoreClient client = cluster.client();
+        withEachLeaderCutOff(cluster, distance, () -> client.put("key", "value"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("minorities")
+    void theConfigClientFindsTheMajority(int size, int distance) {
+        ConfigCluster cluster = new ConfigCluster(newSimulation(), CODE, size, ServiceOptions.DEFAULT, BUCKETS, true);
+        withEachLeaderCutOff(cluster, distance, cluster.client()::latest);
+    }
+
+    @ParameterizedTest
+    @MethodSource("minorities")
+    void theClientOfLab4FindsTheMajority(int size, int distance) {
+        var topology = new SimulatedShardSystem.Topology(List.of(1L), size, BUCKETS);
+        ShardCluster cluster = new ShardCluster(newSimulation(), CODE, topology, ShardOptions.DEFAULT);
+        cluster.join(1);
+        StoreClient client = cluster.client();
+        withEachLeaderCutOff(cluster.group(1), distance, () -> cluster.write(client, "key", 0));
+    }
+
+    private static Simulation newSimulation() {
+        return new Simulation(/* seed= */ 1, NetworkModel.RELIABLE, DiskModel.FAST);
+    }
+
+    /** Cuts off one leader after the other, until each server has been one. {@code command} throws if it fails. */
+    private static void withEachLeaderCutOff(ServerGroup group, int distance, Runnable command) {
+        Set<Integer> leaders = new HashSet<>();
+        while (leaders.size() < group.size()) {
+            int leader = group.awaitLeader();
+            leaders.add(leader);
+            command.run();
+            int[] minority = {leader, (leader - 1 + distance) % group.size() + 1};
+            for (int inside : minority) {
+                for (int outside : group.others(minority)) {
+                    group.cutLink(inside, outside);
+                    group.cutLink(outside, inside);
+                }
+            }
+            command.run();
+            group.healNetwork();
+        }
+    }
+}
