@@ -10,7 +10,7 @@ import java.util.List;
 /** Decides which calls of an event are open at first, so that a reader sees those that have done the most. */
 final class CallFolding {
     /** Calls without a note are opened only while the event has at most this many open lines. */
-    private static final int LINES = 70;
+    private static final int LINES = 46;
 
     private CallFolding() {}
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.code;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -53,10 +54,10 @@ public record CodeText(CodeSummary summary) {
         }
     }
 
-    /** A sentence for each of the last events. It names the main methods among those that meet {@code condition}. */
+    /** A sentence for each of the last events, newest first. It names the main methods that meet {@code condition}. */
     public Text sentences(Predicate<Listing.Method> condition) {
         List<Text> sentences = new ArrayList<>();
-        for (CodeSummary.Event event : summary.events()) {
+        for (CodeSummary.Event event : Lists.reverse(summary.events())) {
             List<Text> names = mainMethodsOf(event).stream()
                     .filter(condition)
                     .map(CodeText::nameOf)
@@ -68,7 +69,7 @@ public record CodeText(CodeSummary summary) {
                 sentences.add(Text.of("code.ran", subjectOf(event), Text.list(names)));
             }
         }
-        return Text.sentences(sentences.subList(Math.max(0, sentences.size() - MAX_EVENTS_IN_HINT), sentences.size()));
+        return Text.sentences(sentences.subList(0, Math.min(MAX_EVENTS_IN_HINT, sentences.size())));
     }
 
     /** The methods that the panel shows unfolded. */

@@ -74,8 +74,7 @@ public final class HistoryTimeline {
                 List.of(),
                 keyEvents,
                 0,
-                hasLineNumbers,
-                /* listing= */ null);
+                hasLineNumbers);
     }
 
     /** Adds an event for each call and each return, in their order. */

@@ -5,7 +5,6 @@ import com.google.common.collect.Iterables;
 import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -74,7 +73,8 @@ final class LeadingEvents {
                 found = operation.to();
             }
         }
-        return Objects.requireNonNullElse(Iterables.getLast(events).cause, found);
+        Event last = Iterables.getLast(events);
+        return last.kind.equals("end") && last.cause != null ? last.cause : found;
     }
 
     /** If {@code violation} handles a reply, marks the event in which its sender last got a request from this node. */

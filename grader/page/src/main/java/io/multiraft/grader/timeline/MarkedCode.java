@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,7 +18,7 @@ final class MarkedCode {
     static List<Event> eventsOf(Timeline timeline, long number) {
         List<Event> events = timeline.events();
         if (number != Long.MAX_VALUE || events.isEmpty()) {
-            return events.stream().filter(event -> event.number == number).toList();
+            return withNumber(events, number);
         }
         Event last = Iterables.getLast(events);
 
@@ -31,6 +32,17 @@ final class MarkedCode {
             indexes.add(last.cause);
         }
         return indexes.stream().map(events::get).toList();
+    }
+
+    /** A report names the event in which a wrong message has left. After a disk sync, an earlier one has its code. */
+    private static List<Event> withNumber(List<Event> events, long number) {
+        Set<Event> found = new LinkedHashSet<>();
+        for (Event event : events) {
+            if (event.number == number) {
+                found.add(event.kind.equals("end") && event.cause != null ? events.get(event.cause) : event);
+            }
+        }
+        return List.copyOf(found);
     }
 
     static CodeSummary summaryOf(Timeline timeline, long number) {

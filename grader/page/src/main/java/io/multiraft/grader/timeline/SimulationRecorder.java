@@ -416,6 +416,19 @@ final class SimulationRecorder implements RunRecorder {
 
     // ---- the finished timeline ------------------------------------------------------------------------------------
 
+    /** Builds the timeline of a simulation that has gone on without this recorder. */
+    Timeline finishEarly(int earlierSimulationCount) {
+        nodeInProgress = null; // its state is no longer that of the event
+        Timeline timeline = finish(Optional.empty(), earlierSimulationCount);
+        for (SentMessage message : timeline.messages()) {
+            if (message.handlingEvents.isEmpty()) {
+                message.lost = Text.format("page.not-among-events");
+                message.inFlight = true;
+            }
+        }
+        return timeline;
+    }
+
     /**
      * Builds the timeline.
      *
@@ -451,8 +464,7 @@ final class SimulationRecorder implements RunRecorder {
                 bucketChanges.owners(),
                 eventsThatExplainFailure,
                 earlierSimulationCount,
-                /* hasLineNumbers= */ false,
-                /* listing= */ null);
+                /* hasLineNumbers= */ false);
     }
 
     /**

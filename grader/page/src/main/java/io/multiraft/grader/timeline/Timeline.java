@@ -33,6 +33,7 @@ import java.util.TreeSet;
  * @param earlierSimulationCount number of simulations of the same run that came before this one
  * @param hasLineNumbers whether the times are line numbers of a recorded history, not microseconds
  * @param listing the source of the code that the events have run; null if nobody has asked for it
+ * @param omission says which events are left out; null if none are
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record Timeline(
@@ -46,14 +47,40 @@ public record Timeline(
         List<Integer> keyEvents,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int earlierSimulationCount,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasLineNumbers,
-        Listing listing) {
+        Listing listing,
+        String omission) {
+    /** A timeline with all events, and without their code. */
+    Timeline(
+            List<Lane> lanes,
+            List<Event> events,
+            List<SentMessage> messages,
+            List<Band> bands,
+            List<Operation> operations,
+            List<BucketChange> buckets,
+            List<Owner> owners,
+            List<Integer> keyEvents,
+            int earlierSimulationCount,
+            boolean hasLineNumbers) {
+        this(
+                lanes,
+                events,
+                messages,
+                bands,
+                operations,
+                buckets,
+                owners,
+                keyEvents,
+                earlierSimulationCount,
+                hasLineNumbers,
+                null,
+                null);
+    }
 
     /** The timeline of a run without any simulation. */
     static final Timeline EMPTY = ofEvents(List.of(), List.of());
 
     static Timeline ofEvents(List<Lane> lanes, List<Event> events) {
-        return new Timeline(
-                lanes, events, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false, null);
+        return new Timeline(lanes, events, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false);
     }
 
     Timeline withKeyEvents(List<Integer> newKeyEvents) {
@@ -68,7 +95,8 @@ public record Timeline(
                 newKeyEvents,
                 earlierSimulationCount,
                 hasLineNumbers,
-                listing);
+                listing,
+                omission);
     }
 
     Timeline with(Listing newListing) {
@@ -83,7 +111,8 @@ public record Timeline(
                 keyEvents,
                 earlierSimulationCount,
                 hasLineNumbers,
-                newListing);
+                newListing,
+                omission);
     }
 
     /**

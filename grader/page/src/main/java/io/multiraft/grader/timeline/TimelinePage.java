@@ -118,18 +118,30 @@ public final class TimelinePage {
     }
 
     /**
-     * Writes a timeline to {@code file}, so that another process can make the page. Writes nothing if the timeline is
-     * too large for a page.
+     * Writes a timeline to {@code file}, so that another process can make the page. Of one that is too large, writes
+     * only the last events; nothing if even one event is too large.
      */
     public static void writeData(Path file, Timeline timeline) {
+        Timeline shown = timeline;
+        while (!fitsPage(shown)) {
+            if (shown.events().size() <= 1) {
+                return;
+            }
+            shown = TimelineTail.of(
+                    shown, Math.min(TimelineTail.MAX_EVENTS, shown.events().size() / 2));
+        }
+        FileAccess.write(file, embeddable(shown));
+    }
+
+    private static boolean fitsPage(Timeline timeline) {
         try {
             JSON.writeValue(new SizeLimit(MAX_DATA_BYTES).apply(OutputStream.nullOutputStream()), timeline);
         } catch (SizeLimit.ExceededException e) {
-            return;
+            return false;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        FileAccess.write(file, embeddable(timeline));
+        return true;
     }
 
     /**

@@ -207,12 +207,17 @@ public final class TimelineRecorder implements RunRecorder {
     }
 
     /**
-     * Returns what has been recorded. The recording must be {@linkplain #isComplete complete}.
+     * Returns what has been recorded. If it is not {@linkplain #isComplete complete}, these are its last events.
      *
      * @param thrown what the run has thrown; empty if it has passed
      */
     public Timeline finish(Optional<Throwable> thrown) {
         calls.stop();
+        if (!isDirect && !isComplete()) {
+            Timeline recorded = lastSimulation.finishEarly(simulationCount - 1);
+            int count = Math.min(TimelineTail.MAX_EVENTS, recorded.events().size());
+            return count == 0 ? recorded : TimelineTail.of(recorded, count);
+        }
         return isDirect ? directCalls.finish() : lastSimulation.finish(thrown, simulationCount - 1);
     }
 

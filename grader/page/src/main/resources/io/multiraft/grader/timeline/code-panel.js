@@ -52,10 +52,14 @@ function callView(call, listing) {
  */
 function foldedCalls(calls, listing) {
   if (!calls.length) return undefined;
-  const methods = [...new Set(calls.map((call) => methodName(listing.methods[call.method])))].join(', ');
-  const words = calls.every(({ fold }) => fold === 'LOWER_LAYER') ? say('code-lower-layer', { methods }) : methods;
+  const namesOf = (/** @type {CodeCall['fold']} */ reason) => {
+    const names = calls.filter(({ fold }) => fold === reason).map((call) => methodName(listing.methods[call.method]));
+    return [...new Set(names)].join(', ');
+  };
+  const lower = namesOf('LOWER_LAYER');
+  const words = [namesOf('MINOR'), lower && say('code-lower-layer', { methods: lower })].filter(Boolean).join(' · ');
   const style = `--depth: ${Math.min(calls[0].depth, MAX_INDENTED_CALLS)}`;
-  const summary = html('summary', { style, title: methods }, words);
+  const summary = html('summary', { style, title: words }, words);
   return html('details', { class: 'code-fold' }, summary, calls.map((call) => callView(call, listing)));
 }
 

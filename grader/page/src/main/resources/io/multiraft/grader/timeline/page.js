@@ -106,7 +106,7 @@ function showHeading() {
   byId('heading').replaceChildren(
     html('h1', { class: heading.failed ? 'failed' : 'passed' }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('small', {}, heading.meaning ?? '')),
     html('p', { class: 'facts' }, heading.facts),
-    html('dl', {}, ...line('marked', markedEvents()), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('note', run.listing?.problem), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
+    html('dl', {}, ...line('note', run.omission), ...line('marked', markedEvents()), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('note', run.listing?.problem), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
   );
 }
 

@@ -31,6 +31,7 @@ export class Run {
     this.operations = data.operations ?? [];
     this.bucketChanges = data.buckets ?? [];
     this.owners = data.owners ?? [];
+    this.omission = data.omission;
     this.listing = data.listing;
     this.keyEvents = data.keyEvents ?? [];
     this.earlierSimulationCount = data.earlierSimulationCount ?? 0;

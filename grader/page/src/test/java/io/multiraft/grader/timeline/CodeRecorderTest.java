@@ -130,6 +130,15 @@ class CodeRecorderTest {
     }
 
     @Test
+    void theEventThatHasSentTheMessageOfAViolationIsMarked() {
+        Timeline run = runs.run("send", "idle");
+        int vote = 3;
+
+        assertThat(LeadingEvents.addTo(run.withKeyEvents(List.of(vote))).keyEvents())
+                .containsExactly(1, vote);
+    }
+
+    @Test
     void aLongRunKeepsTheCodeOfItsLastEvents() {
         List<Timeline.Event> events = runs.run(Collections.nCopies(5_000, "add").toArray(String[]::new))
                 .events();

@@ -98,8 +98,7 @@ class TimelinePageTest {
                 owners,
                 keyEvents,
                 0,
-                false,
-                /* listing= */ null);
+                false);
         Path page = folder.resolve("page.html");
         TimelinePage.write(
                 page,

@@ -15,6 +15,7 @@ import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.SentMessage;
@@ -127,6 +128,30 @@ class TimelineRecorderTest {
         assertThat(timeline.events().get(timeline.events().size() - 1).cause)
                 .isEqualTo(indexOfMark(timeline, "candidate"));
         assertThat(timeline.events()).anyMatch(event -> event.kind.equals("step") && event.name.equals("a step"));
+    }
+
+    @Test
+    void aRunThatIsTooLongKeepsItsLastRecordedEventsWithTheirStateAndMessages() {
+        runGroup();
+        TraceRecord line = new TraceRecord(0, 0, "n1", "state", "x".repeat(1_000));
+        while (recorder.isComplete()) {
+            recorder.record(line);
+        }
+        simulation.runUntil(3_000_000);
+
+        Timeline tail = TimelineTail.of(recorder.finish(Optional.empty()), 20);
+
+        assertThat(tail.events()).hasSize(20).allMatch(event -> event.time <= 2_000_000);
+        assertThat(tail.events()).anyMatch(event -> "leader".equals(event.state.get("role")));
+        assertThat(tail.events())
+                .filteredOn(event -> event.messageIndex != null)
+                .isNotEmpty()
+                .allSatisfy(event -> {
+                    SentMessage message = tail.messages().get(event.messageIndex);
+                    assertThat(message.to).isEqualTo(event.lane);
+                    assertThat(message.sendingEventIndex).isEqualTo(event.cause);
+                });
+        assertThat(tail.omission()).contains("before event " + tail.events().get(0).number);
     }
 
     @Test

@@ -186,9 +186,7 @@ final class TestRunner {
 
         session.recordTo(recorder);
         TestResultListener result = OutputCapture.capture(session.metrics()::printed, () -> launch(request, session));
-        if (recorder.isComplete()) {
-            onTimeline.accept(recorder.finish(result.thrown));
-        }
+        onTimeline.accept(recorder.finish(result.thrown));
         return outcome(request, session, result);
     }
 
