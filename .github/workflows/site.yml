@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Builds and tests the site of the manual, and publishes that of the main branch.
+# Builds and tests the site of the manual, with and without the reference, and publishes that of the main branch.
+# Only a public repository publishes the reference, because the site of a private one can be public.
 # In the settings of the repository, choose "GitHub Actions" as the source of Pages.
 name: site
 
@@ -19,6 +20,9 @@ jobs:
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 30
+    strategy:
+      matrix:
+        reference: [true, false]
     permissions:
       contents: read
       pages: read
@@ -39,8 +43,10 @@ jobs:
         run: npm --prefix docs/site run verify
         env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}
-          SITE_SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.sha }}
-      - uses: actions/upload-pages-artifact@v3
+          SITE_SOURCE_URL: >-
+            ${{ !matrix.reference && format('{0}/{1}/blob/{2}', github.server_url, github.repository, github.sha) || '' }}
+      - if: matrix.reference == (github.event.repository.visibility == 'public')
+        uses: actions/upload-pages-artifact@v3
         with:
           path: docs/site/target/site
 

@@ -4,7 +4,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { build } from "vitepress";
-import { writeExamples } from "./examples.mjs";
+import { copyExamples, writeExamples } from "./examples.mjs";
 import { writePages } from "./pages.mjs";
 import { EXAMPLES, OUTPUT, PAGES, SITE, SOURCE_URL, STAGES } from "./settings.mjs";
 import { readStages } from "./stages.mjs";
@@ -26,7 +26,7 @@ try {
     await writeSteps(stages);
   }
   writeExamples();
-  fs.cpSync(EXAMPLES, path.join(PAGES, "public/examples"), { recursive: true });
+  copyExamples();
   fs.copyFileSync(path.join(SITE, "node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js"), path.join(PAGES, "public/mermaid.js"));
   await build(SITE);
   console.log(`The site is in ${OUTPUT}.`);

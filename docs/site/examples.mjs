@@ -3,7 +3,9 @@
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
-import { EXAMPLES, HOME } from "./settings.mjs";
+import { EXAMPLES, HOME, PAGES, SOURCE_URL } from "./settings.mjs";
+
+const LANGUAGES = ["en", "zh"];
 
 /** The mutant whose failure is shown: a server that forgets its vote in a crash. */
 const MUTANT = "lab1/rp-01-votedfor-not-persisted";
@@ -38,7 +40,7 @@ function removeCode(file) {
 /** Writes those examples that do not exist yet. */
 export function writeExamples() {
   fs.mkdirSync(EXAMPLES, { recursive: true });
-  for (const language of ["en", "zh"]) {
+  for (const language of LANGUAGES) {
     const failure = path.join(EXAMPLES, `failure-${language}.html`);
     if (!fs.existsSync(failure)) {
       const folder = path.join(EXAMPLES, "mutants");
@@ -46,15 +48,23 @@ export function writeExamples() {
       fs.renameSync(path.join(folder, `${MUTANT}.html`), failure);
       fs.rmSync(folder, { recursive: true });
     }
-    if (process.env.SITE_SOURCE_URL) {
-      removeCode(failure);
-    }
     const charts = path.join(EXAMPLES, `scale-${language}.html`);
     if (!fs.existsSync(charts)) {
       const folder = path.join(EXAMPLES, "scale");
       lab(["bench", "scale", "--impl", "reference", "--out", folder, "--lang", language]);
       fs.renameSync(path.join(folder, "scale.html"), charts);
       fs.rmSync(folder, { recursive: true });
+    }
+  }
+}
+
+/** Copies the examples into the site. The originals keep their code, because the next build may need it. */
+export function copyExamples() {
+  const folder = path.join(PAGES, "public/examples");
+  fs.cpSync(EXAMPLES, folder, { recursive: true });
+  if (SOURCE_URL) {
+    for (const language of LANGUAGES) {
+      removeCode(path.join(folder, `failure-${language}.html`));
     }
   }
 }

@@ -21,4 +21,4 @@ export const OUTPUT = path.join(SITE, "target/site");
 export const BASE = `/${process.env.SITE_BASE ?? ""}/`.replace(/\/+/g, "/");
 
 /** The address to which the path of a source file is appended. Without it, the site contains the linked files and the reference. */
-export const SOURCE_URL = process.env.SITE_SOURCE_URL?.replace(/\/*$/, "/");
+export const SOURCE_URL = process.env.SITE_SOURCE_URL ? process.env.SITE_SOURCE_URL.replace(/\/*$/, "/") : undefined;

@@ -126,6 +126,13 @@ for (const folder of ["", "zh/"]) {
   }
 }
 
+test("the example of a failure shows code only if the site contains the reference", () => {
+  for (const language of ["en", "zh"]) {
+    const example = fs.readFileSync(path.join(OUTPUT, `examples/failure-${language}.html`), "utf8");
+    assert.equal(example.includes("currentTerm++;"), !SOURCE_URL);
+  }
+});
+
 if (SOURCE_URL) {
   test("the site has no copy of the reference", () => {
     assert.deepEqual(["source", "steps", "zh/steps"].filter((folder) => fs.existsSync(path.join(OUTPUT, folder))), []);

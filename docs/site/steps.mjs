@@ -35,7 +35,7 @@ const CHINESE = {
   title: "参考实现：完成步骤 ",
   optional: "（选做）",
   introduction: "下面是这个步骤改动的文件，省略了 import。它新增或修改的行已高亮显示。带有 TODO 注释或 TodoException 的方法属于其他步骤。",
-  handout: "阅读这个步骤的讲义。",
+  handout: "阅读这个步骤的实验指导。",
   added: "高亮的行数：",
   next: "下一处改动",
   complete: "包含所有步骤的文件",
