@@ -2,13 +2,16 @@
 package io.multiraft.grader.clusterpage;
 
 import io.multiraft.grader.cluster.ShardedStatusQuery;
+import io.multiraft.node.NodeContext;
 import io.multiraft.node.TodoException;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -18,24 +21,42 @@ import java.util.function.Function;
  */
 record GroupBuckets(long configVersion, List<ShardedStatusQuery.BucketInfo> buckets) {
 
-    /** Reads all pages of a shard server's status; empty if the code for the status is not written yet. */
-    static Optional<GroupBuckets> read(Function<StatusRequest, StatusReply> status) {
-        List<ShardedStatusQuery.BucketInfo> buckets = new ArrayList<>();
-        int first = 0;
-        try {
-            while (true) {
-                StatusReply page = status.apply(
+    /**
+     * Reads all pages of a shard server's status, each in an event of its own, so that heartbeats need not wait. The
+     * result is empty if the code for the status is not written yet.
+     */
+    static final class Reader {
+        private final NodeContext context;
+        private final Function<StatusRequest, StatusReply> status;
+        private final Consumer<Optional<GroupBuckets>> onResult;
+        private final List<ShardedStatusQuery.BucketInfo> buckets = new ArrayList<>();
+        private long oldestVersion = Long.MAX_VALUE;
+
+        Reader(
+                NodeContext context,
+                Function<StatusRequest, StatusReply> status,
+                Consumer<Optional<GroupBuckets>> onResult) {
+            this.context = context;
+            this.status = status;
+            this.onResult = onResult;
+        }
+
+        void readFrom(int first) {
+            StatusReply page;
+            try {
+                page = status.apply(
                         StatusRequest.newBuilder().setFirstBucket(first).build());
-                page.getBucketsList().stream()
-                        .map(ShardedStatusQuery.BucketInfo::of)
-                        .forEach(buckets::add);
-                if (page.getNextBucket() <= first) {
-                    return Optional.of(new GroupBuckets(page.getConfigVersion(), List.copyOf(buckets)));
-                }
-                first = page.getNextBucket();
+            } catch (TodoException e) {
+                onResult.accept(Optional.empty()); // opening the page must not stop a server
+                return;
             }
-        } catch (TodoException e) {
-            return Optional.empty(); // opening the page must not stop a server
+            page.getBucketsList().forEach(bucket -> buckets.add(ShardedStatusQuery.BucketInfo.of(bucket)));
+            oldestVersion = Math.min(oldestVersion, page.getConfigVersion());
+            if (page.getNextBucket() > first) {
+                context.setTimer("page/buckets", Duration.ofMillis(1), () -> readFrom(page.getNextBucket()));
+            } else {
+                onResult.accept(Optional.of(new GroupBuckets(oldestVersion, List.copyOf(buckets))));
+            }
         }
     }
 

@@ -98,8 +98,15 @@ final class ObservedNode implements Node {
             reply.send(ByteString.EMPTY);
         });
         services.handleTask(READ_BUCKETS, (none, reply) -> {
-            buckets = shardStatus.flatMap(GroupBuckets::read);
-            reply.send(ByteString.EMPTY);
+            Consumer<Optional<GroupBuckets>> onResult = result -> {
+                buckets = result;
+                reply.send(ByteString.EMPTY);
+            };
+            if (shardStatus.isPresent()) {
+                new GroupBuckets.Reader(context, shardStatus.get(), onResult).readFrom(0);
+            } else {
+                onResult.accept(Optional.empty());
+            }
         });
     }
 
