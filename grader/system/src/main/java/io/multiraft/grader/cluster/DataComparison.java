@@ -33,7 +33,7 @@ public record DataComparison(List<Address> members, long index, Map<Address, Dig
         return lists;
     }
 
-    /** Whether the code of a server cannot show its data. This is no fault: the labs do not ask for it. */
+    /** Whether the code of a server cannot show its data. */
     public boolean isUnsupported() {
         return replies.values().stream().anyMatch(reply -> reply.getState() == State.FAILED);
     }

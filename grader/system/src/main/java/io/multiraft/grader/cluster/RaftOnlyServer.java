@@ -82,8 +82,7 @@ final class RaftOnlyServer implements Node, StateMachine {
     @Override
     public void start(NodeContext context, Services services) {
         storage = context.storage();
-        DigestingStateMachine machine =
-                new DigestingStateMachine(this, snapshot -> snapshot.view().scan(KEYSPACE));
+        DigestingStateMachine machine = new DigestingStateMachine(this, () -> storage.scan(KEYSPACE));
         machine.serve(context, services);
         raft = raftFactory.create(
                 new RaftConfig(members, ServiceOptions.REAL_SERVERS.raft()), machine, (term, role) -> pending.clear());

@@ -8,13 +8,11 @@ import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.host.rpc.DigestReply;
 import io.multiraft.host.rpc.DigestReply.State;
 import io.multiraft.host.storage.StorageException;
-import io.multiraft.raft.Snapshot;
-import io.multiraft.raft.StateMachine;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.StoredRecord;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The digest of the records at one index. They are read in short slices, between which the server does its work. */
 final class DigestJob {
@@ -24,7 +22,6 @@ final class DigestJob {
     private final long index;
     private final Hasher hasher = Hashing.sha256().newHasher();
     private final DigestReply.Builder reply = DigestReply.newBuilder();
-    private Optional<Snapshot> snapshot = Optional.empty();
     private Optional<Cursor> records = Optional.empty();
 
     DigestJob(long index) {
@@ -39,23 +36,16 @@ final class DigestJob {
         return reply.clone();
     }
 
-    /** Takes a snapshot if {@code machine} has just reached the index, and returns whether there is something to read. */
-    boolean beginIfDue(StateMachine machine, Function<Snapshot, Cursor> reader) {
-        if (reply.getState() != State.WAITING || machine.appliedIndex() < index) {
+    /** Opens a cursor if the server has just reached the index, and returns whether there is something to read. */
+    boolean beginIfDue(long appliedIndex, Supplier<Cursor> reader) {
+        if (reply.getState() != State.WAITING || appliedIndex < index) {
             return false;
-        } else if (machine.appliedIndex() > index) {
+        } else if (appliedIndex > index) {
             reply.setState(State.MISSED);
             return false;
         }
         reply.setState(State.READING);
-        runGuarded(() -> {
-            snapshot = Optional.of(machine.snapshot());
-            long included = snapshot.get().lastIncludedIndex();
-            if (included != index) {
-                throw new IllegalStateException("the snapshot has index " + included + " instead of " + index);
-            }
-            records = snapshot.map(reader);
-        });
+        runGuarded(() -> records = Optional.of(reader.get()));
         return isReading();
     }
 
@@ -81,7 +71,7 @@ final class DigestJob {
         hasher.putInt(bytes.size()).putBytes(bytes.asReadOnlyByteBuffer());
     }
 
-    /** No lab requires code to support this use, so an exception must not stop the server. A failing disk still does. */
+    /** A check must not stop a server whose code cannot scan all its state. A failing disk still does. */
     private void runGuarded(Runnable step) {
         try {
             step.run();
@@ -95,8 +85,6 @@ final class DigestJob {
 
     void close() {
         records.ifPresent(Cursor::close);
-        snapshot.ifPresent(Snapshot::close);
         records = Optional.empty();
-        snapshot = Optional.empty();
     }
 }

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A replicated service of lab 2 that also answers requests for a digest of its application's records. */
+/**
+ * A replicated service of lab 2 that also answers requests for a digest of its application's records. What else the
+ * service stores may differ between correct servers.
+ */
 public final class DigestingService implements ReplicatedService {
     private final ReplicatedService service;
     private Optional<DigestingStateMachine> stateMachine = Optional.empty();
-    private NodeContext context;
 
     private DigestingService(
             ServiceFactory factory,
@@ -30,9 +32,9 @@ public final class DigestingService implements ReplicatedService {
             List<Address> members,
             Application<?> application,
             ServiceOptions options) {
-        SnapshotReader reader = new SnapshotReader(factory, members, options);
         RaftFactory observed = (config, machine, roleListener) -> {
-            stateMachine = Optional.of(new DigestingStateMachine(machine, snapshot -> reader.read(snapshot, context)));
+            stateMachine = Optional.of(
+                    new DigestingStateMachine(machine, () -> state().scan(ByteString.EMPTY, ByteString.EMPTY)));
             return raft.create(config, stateMachine.get(), roleListener);
         };
         service = factory.create(observed, members, application, options);
@@ -45,8 +47,7 @@ public final class DigestingService implements ReplicatedService {
     }
 
     @Override
-    public void start(NodeContext nodeContext, Services services) {
-        context = nodeContext;
+    public void start(NodeContext context, Services services) {
         service.start(context, services);
         stateMachine.ifPresent(machine -> machine.serve(context, services));
     }

@@ -16,23 +16,23 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Stands between Raft and a state machine, and answers requests for the digest of the state at an applied index. */
 public final class DigestingStateMachine implements StateMachine {
-    /** A job may keep a snapshot open, so their number and their time without a request are limited. */
+    /** A job may keep a cursor open, so their number and their time without a request are limited. */
     private static final int MAX_JOBS = 16;
 
     private static final Duration EXPIRY = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(1);
 
     private final StateMachine machine;
-    private final Function<Snapshot, Cursor> reader;
+    private final Supplier<Cursor> reader;
     private final Map<DigestRequest, DigestJob> jobs = new LinkedHashMap<>();
     private NodeContext context;
 
-    /** Wraps {@code machine}; {@code reader} returns those records of a snapshot that all members must have in common. */
-    public DigestingStateMachine(StateMachine machine, Function<Snapshot, Cursor> reader) {
+    /** Wraps {@code machine}; {@code reader} scans the current records that all members must have in common. */
+    public DigestingStateMachine(StateMachine machine, Supplier<Cursor> reader) {
         this.machine = machine;
         this.reader = reader;
     }
@@ -62,7 +62,7 @@ public final class DigestingStateMachine implements StateMachine {
 
     private void beginDueJobs() {
         for (DigestJob job : jobs.values()) {
-            if (job.beginIfDue(machine, reader)) {
+            if (job.beginIfDue(appliedIndex(), reader)) {
                 scheduleSlice();
             }
         }

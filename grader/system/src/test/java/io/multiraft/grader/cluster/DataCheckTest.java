@@ -79,14 +79,6 @@ class DataCheckTest {
                         second -> assertThat(second).startsWith("The data of s:3 was not compared"));
     }
 
-    @Test
-    void codeThatCannotStartFromItsSnapshotKeepsRunning() {
-        start(SimulatedCluster.Kind.KV);
-        change(1, "applied", "?");
-        assertThat(problems()).singleElement().asString().startsWith("The data of s:1 was not compared");
-        assertThat(client.put("b", SimulatedCluster.PATIENCE)).isTrue();
-    }
-
     /** The load ends at various moments of the check. Its key is the last one, which is read several slices later. */
     @ParameterizedTest
     @ValueSource(ints = {3, 5, 8, 12, 1_000})
