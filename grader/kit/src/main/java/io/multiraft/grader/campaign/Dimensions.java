@@ -66,9 +66,14 @@ public final class Dimensions {
         return (randomSeed & -LONGEST_CYCLE) | ((firstSeed + runNumber) & (LONGEST_CYCLE - 1));
     }
 
+    /** The longest cycle that the seeds of so many {@code runs} complete. Only their lowest bits count up. */
+    public static int cycleWithin(int runs) {
+        return Math.min(LONGEST_CYCLE, Integer.highestOneBit(runs));
+    }
+
     /** A copy in which any {@code runs} consecutive runs contain all pairs. It is rounded down to a power of two. */
     public Dimensions within(int runs) {
-        return new Dimensions(dimensions, excluded, Math.min(LONGEST_CYCLE, Integer.highestOneBit(runs)));
+        return new Dimensions(dimensions, excluded, cycleWithin(runs));
     }
 
     /** A copy in which {@code dimension} keeps only some of its values, for a step that does not need the others. */

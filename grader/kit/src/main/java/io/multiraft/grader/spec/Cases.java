@@ -2,12 +2,12 @@
 package io.multiraft.grader.spec;
 
 import com.google.common.collect.Lists;
+import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * reach too seldom: each pair of overlapping operations, the same request before and after each change of a server's
  * state, and each deadline under each kind of traffic.
  */
-final class Cases {
+public final class Cases {
     /** Odd, so that it permutes the runs: a part of them gets cases of all kinds. */
     private static final int STRIDE = 37;
 
@@ -23,8 +23,20 @@ final class Cases {
 
     /** The cases of one run. Any {@code runs} consecutive runs, a power of two, get each case exactly once. */
     static <T> Stream<T> ofRun(List<T> cases, int runs, long seed) {
-        return IntStream.iterate(Math.floorMod(seed * STRIDE, runs), i -> i < cases.size(), i -> i + runs)
-                .mapToObj(cases::get);
+        return positionsOfRun(cases.size(), runs, seed).stream().map(cases::get);
+    }
+
+    /**
+     * The share of one run among {@code count} inputs, in ascending order. Any {@code runs} consecutive runs together get
+     * each position at least once.
+     */
+    public static List<Integer> positionsOfRun(int count, int runs, long seed) {
+        int cycle = Dimensions.cycleWithin(runs);
+        List<Integer> positions = new ArrayList<>();
+        for (int position = Math.floorMod(seed * STRIDE, cycle); position < count; position += cycle) {
+            positions.add(position);
+        }
+        return positions;
     }
 
     /** The steps of all {@code parts}, one after the other. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.check.Property;
@@ -14,6 +13,7 @@ import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
 
 /**
  * One run of a graded test. Using the code under test and the run's seed, it builds the test's fixture: a cluster, or a
@@ -123,18 +122,25 @@ public abstract class Trial {
      */
     final void executeShare(List<RandomSteps<?>> inputs, int runs) {
         search(onRun -> {
-            Predicate<RandomSteps<?>> fails = input -> {
+            for (int position : Cases.positionsOfRun(inputs.size(), runs, seed())) {
                 reportProgress();
-                return input.fails(onRun);
-            };
-            for (int i = Math.floorMod(seed(), runs); i < inputs.size(); i += runs) {
-                if (fails.test(inputs.get(i))) {
-                    List<RandomSteps<?>> earlier = inputs.subList(0, i);
-                    return Optional.of(Iterables.find(earlier, fails::test, inputs.get(i)));
+                if (inputs.get(position).fails(onRun)) {
+                    return Optional.of(firstFailingInput(inputs, position, onRun));
                 }
             }
             return Optional.empty();
         });
+    }
+
+    private RandomSteps<?> firstFailingInput(
+            List<RandomSteps<?>> inputs, int failedPosition, Consumer<Simulation> onRun) {
+        for (RandomSteps<?> earlier : inputs.subList(0, failedPosition)) {
+            reportProgress();
+            if (earlier.fails(onRun)) {
+                return earlier;
+            }
+        }
+        return inputs.get(failedPosition);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.BalanceChecker;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.text.Text;
@@ -144,7 +145,7 @@ final class Lab3RebalanceTests {
             check(rebalancer, input.newOwners(), input.newGids(), Text.of("config.rebalancing"));
         };
         List<RebalancerInput> inputs = SmallRebalancerInputs.ALL;
-        for (int i = Math.floorMod(trial.seed(), ASSIGNMENT_RUNS); i < inputs.size(); i += ASSIGNMENT_RUNS) {
+        for (int i : Cases.positionsOfRun(inputs.size(), ASSIGNMENT_RUNS, trial.seed())) {
             Optional<RuntimeException> failure = inputs.get(i).failure(check);
             if (failure.isPresent()) {
                 inputs.subList(0, i + 1).forEach(check); // throws at the smallest input of all runs that fails
