@@ -27,6 +27,7 @@ public final class RandomSteps<S> {
     private final List<PlainValues<?>> plainValues;
     private final Function<Situation, ModelBasedTest<S>> newTest;
     private List<TestInput<S>> examples = List.of();
+    private ShrinkPath path;
 
     /** Wraps {@code steps}; {@code newTest} creates a fresh test for each execution. */
     public RandomSteps(List<S> steps, Supplier<ModelBasedTest<S>> newTest) {
@@ -72,9 +73,13 @@ public final class RandomSteps<S> {
         if (first.reachedUnwrittenCode()) {
             throw failure;
         }
-        exampleFor(first).ifPresent(example -> throwIfFailed(execute(example, onStart), List.of()));
+        exampleFor(first).ifPresent(example -> {
+            path = new ShrinkPath(0, examples.indexOf(example), List.of(), List.of());
+            throwIfFailed(execute(example, onStart), List.of());
+        });
         StepShrinker<S> shrinker = new StepShrinker<>(first, plainValues, this::execute);
         TestInput<S> smallest = shrinker.shrink();
+        path = shrinker.path();
         List<Text> valuesThatPass = shrinker.valuesThatPass();
         throwIfFailed(execute(smallest, onStart), valuesThatPass);
         throw new Violation(Property.DETERMINISM, Text.of("spec.fails-sometimes", failure.getMessage()));
@@ -85,6 +90,19 @@ public final class RandomSteps<S> {
         TestExecution<S> execution = execute(input);
         execution.test().simulation().ifPresent(onRun);
         return !execution.hasPassed();
+    }
+
+    /** How the reported input was found; empty unless the steps have failed. */
+    public Optional<ShrinkPath> path() {
+        return Optional.ofNullable(path);
+    }
+
+    /** Executes only the input to which {@code given} leads, and throws its failure. */
+    public void repeat(ShrinkPath given, Consumer<ModelBasedTest<S>> onStart) {
+        TestInput<S> reported = given.example() == null
+                ? new StepShrinker<>(input, plainValues, given).shrink()
+                : examples.get(given.example());
+        throwIfFailed(execute(reported, onStart), List.of());
     }
 
     TestExecution<S> execute(TestInput<S> candidate) {

@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,6 +36,13 @@ final class StepShrinker<S> {
     private TestExecution<S> smallest;
     private int storyLength;
     private long events;
+    private TestInput<S> input;
+
+    /** The decisions so far; or all of them, if they are repeated without executing anything. */
+    private final ShrinkPath path;
+
+    private int candidateCount;
+    private int rounds;
 
     StepShrinker(
             TestExecution<S> failed,
@@ -44,6 +52,24 @@ final class StepShrinker<S> {
         this.storyLength = failed.story().size();
         this.plainValues = plainValues;
         this.executor = executor;
+        this.input = failed.input();
+        this.path = new ShrinkPath(0, null, new ArrayList<>(), new ArrayList<>());
+    }
+
+    /** A shrinker that repeats the decisions of {@code path}. */
+    StepShrinker(TestInput<S> input, List<PlainValues<?>> plainValues, ShrinkPath path) {
+        this.input = input;
+        this.plainValues = plainValues;
+        this.executor = null;
+        this.path = path;
+    }
+
+    private boolean isRepeating() {
+        return executor == null;
+    }
+
+    ShrinkPath path() {
+        return path;
     }
 
     /** Each kind of change can make another one possible, so all are repeated until none succeeds. */
@@ -87,7 +113,7 @@ final class StepShrinker<S> {
     }
 
     private TestInput<S> input() {
-        return smallest.input();
+        return input;
     }
 
     /** Fewer steps can make a longer story, if the checks after the last step must then find the bug. */
@@ -96,6 +122,18 @@ final class StepShrinker<S> {
     }
 
     private boolean tryInput(TestInput<S> candidate, int maxStoryLength) {
+        candidateCount++;
+        if (!isRepeating() && failsInSameWay(candidate, maxStoryLength)) {
+            path.accepted().add(candidateCount);
+        }
+        boolean isAccepted = path.accepted().contains(candidateCount);
+        if (isAccepted) {
+            input = candidate;
+        }
+        return isAccepted;
+    }
+
+    private boolean failsInSameWay(TestInput<S> candidate, int maxStoryLength) {
         if (events >= MAX_EVENTS || candidate.equals(input()) || !tried.add(candidate)) {
             return false;
         }
@@ -128,7 +166,10 @@ final class StepShrinker<S> {
     }
 
     private void skipParts() {
-        smallest.test().executedParts().forEach(part -> tryShorter(input().skipping(part)));
+        if (!isRepeating()) {
+            path.parts().add(smallest.test().executedParts());
+        }
+        path.parts().get(rounds++).forEach(part -> tryShorter(input().skipping(part)));
     }
 
     private void removeSteps() {

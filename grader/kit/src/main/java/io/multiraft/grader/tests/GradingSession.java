@@ -6,6 +6,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.spec.ShrinkPath;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -84,6 +85,12 @@ public final class GradingSession {
     public GradingSession limitToSchedule(Schedule schedule) {
         givenSchedule = schedule;
         return limitToSeed(schedule.seed());
+    }
+
+    /** Limits each test to the shrunk input that a run with this seed has reported, possibly for other code. */
+    public GradingSession limitToInput(long seed, ShrinkPath path) {
+        metrics.setGivenPath(path);
+        return limitToSeed(seed);
     }
 
     /** Records each run with {@code newRecorder}. */

@@ -6,6 +6,7 @@ import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
+import io.multiraft.grader.spec.ShrinkPath;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +28,8 @@ public final class RunMetrics {
     private long virtualMicros;
     private long traceHash;
     private Schedule schedule;
+    private ShrinkPath shrinkPath;
+    private ShrinkPath givenPath;
     private List<Text> transcript = List.of();
     private Simulation lastSimulation;
     private long stepsWithoutSimulation;
@@ -42,6 +45,7 @@ public final class RunMetrics {
         runs++;
         lastCall = null;
         schedule = null;
+        shrinkPath = null;
         transcript = List.of();
         lastSimulation = null;
     }
@@ -86,6 +90,24 @@ public final class RunMetrics {
     /** Sets the fault schedule of the current run. */
     void setSchedule(Schedule newSchedule) {
         schedule = newSchedule;
+    }
+
+    void setShrinkPath(ShrinkPath path) {
+        shrinkPath = path;
+    }
+
+    /** How the failing input of the last run was shrunk; empty if it had none. */
+    public Optional<ShrinkPath> shrinkPath() {
+        return Optional.ofNullable(shrinkPath);
+    }
+
+    void setGivenPath(ShrinkPath path) {
+        givenPath = path;
+    }
+
+    /** The only input that model-based tests execute; empty if they execute all. */
+    Optional<ShrinkPath> givenPath() {
+        return Optional.ofNullable(givenPath);
     }
 
     /** Sets the description of the current run. The list may still grow while the run continues. */

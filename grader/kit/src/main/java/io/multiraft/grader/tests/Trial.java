@@ -14,7 +14,9 @@ import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
+import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.ShrinkPath;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +47,7 @@ public abstract class Trial {
             Optional<Schedule> givenSchedule) {}
 
     private final Context context;
+    private int executedInputs;
 
     /** A run that has not started yet. */
     protected Trial(Context context) {
@@ -101,14 +104,24 @@ public abstract class Trial {
      */
     protected final void execute(RandomSteps<?> input) {
         context.metrics().setRecorder(null);
-        input.execute(
-                test -> {
-                    context.metrics().setRecorder(context.recorder());
-                    context.metrics().setLastCall(null);
-                    test.simulation().ifPresent(this::addSimulation);
-                    context.metrics().setTranscript(test.sentences());
-                },
-                isTraced());
+        int position = executedInputs++;
+        Optional<ShrinkPath> given = context.metrics().givenPath();
+        if (given.isEmpty()) {
+            try {
+                input.execute(this::register, isTraced());
+            } finally {
+                input.path().ifPresent(path -> context.metrics().setShrinkPath(path.at(position)));
+            }
+        } else if (given.get().position() == position) {
+            input.repeat(given.get(), this::register);
+        }
+    }
+
+    private void register(ModelBasedTest<?> test) {
+        context.metrics().setRecorder(context.recorder());
+        context.metrics().setLastCall(null);
+        test.simulation().ifPresent(this::addSimulation);
+        context.metrics().setTranscript(test.sentences());
     }
 
     /** Executes many fixed inputs in their order. Only the first one that fails is recorded and reported. */
@@ -121,13 +134,20 @@ public abstract class Trial {
      * report shows the first of all inputs that fails, so the shortest ones should come first.
      */
     final void executeShare(List<RandomSteps<?>> inputs, int runs) {
+        if (context.metrics().givenPath().isPresent()) {
+            inputs.forEach(this::execute); // skips all but the given one
+            return;
+        }
         search(onRun -> {
             for (int position : Cases.positionsOfRun(inputs.size(), runs, seed())) {
                 reportProgress();
                 if (inputs.get(position).fails(onRun)) {
-                    return Optional.of(firstFailingInput(inputs, position, onRun));
+                    RandomSteps<?> first = firstFailingInput(inputs, position, onRun);
+                    executedInputs += inputs.indexOf(first);
+                    return Optional.of(first);
                 }
             }
+            executedInputs += inputs.size();
             return Optional.empty();
         });
     }

@@ -45,11 +45,21 @@ class RandomStepsTest {
                         "300=1", "300=1", "(The values matter: the test passes with small, positive numbers.)");
     }
 
+    @Test
+    void correctCodeCanBeGivenTheInputThatWasShrunkForABug() {
+        RandomSteps<Write> faulty = writes(256);
+        assertThatThrownBy(() -> faulty.execute(test -> {}, true)).hasMessage("lost.");
+        List<ModelBasedTest<Write>> repeated = new ArrayList<>();
+
+        writes(Long.MAX_VALUE).repeat(faulty.path().orElseThrow(), repeated::add);
+
+        assertThat(repeated).map(ModelBasedTest::transcript).containsExactly(List.of("300=1", "300=1"));
+    }
+
     /** The bug is in the second write to a key that is at least {@code minKey}. */
-    private static List<String> storyIfBugNeeds(long minKey) {
+    private static RandomSteps<Write> writes(long minKey) {
         List<Write> steps = List.of(new Write(new Pick(17), 5), new Write(new Pick(4), 6), new Write(new Pick(27), 7));
-        List<ModelBasedTest<Write>> reported = new ArrayList<>();
-        RandomSteps<Write> random = new RandomSteps<>(
+        return new RandomSteps<>(
                 steps,
                 Situation.EMPTY.with(BASE, 1L << 40),
                 List.of(PlainValues.lowest(BASE).called(PlainValues.SMALL_NUMBERS)),
@@ -70,7 +80,11 @@ class RandomStepsTest {
                         return Optional.empty();
                     }
                 });
-        assertThatThrownBy(() -> random.execute(reported::add, true)).hasMessage("lost.");
+    }
+
+    private static List<String> storyIfBugNeeds(long minKey) {
+        List<ModelBasedTest<Write>> reported = new ArrayList<>();
+        assertThatThrownBy(() -> writes(minKey).execute(reported::add, true)).hasMessage("lost.");
         return reported.get(0).transcript();
     }
 

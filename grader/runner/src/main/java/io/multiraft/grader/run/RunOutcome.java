@@ -9,6 +9,7 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.Schedule;
+import io.multiraft.grader.spec.ShrinkPath;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +68,15 @@ public sealed interface RunOutcome {
      * @param endedByEvent whether the last event caused the failure; otherwise the test has noticed it afterwards
      * @param transcript what happened in the run, a sentence for each event; empty if the test does not describe its
      *     runs. The middle of a long transcript is omitted
+     * @param shrinkPath how a model-based test has found the input of the transcript; null for other tests
      */
-    record LastRun(RunInput input, long micros, long events, boolean endedByEvent, List<Text> transcript) {
+    record LastRun(
+            RunInput input,
+            long micros,
+            long events,
+            boolean endedByEvent,
+            List<Text> transcript,
+            ShrinkPath shrinkPath) {
 
         /** The fault schedule of the run; empty if it had none. */
         Optional<Schedule> schedule() {

@@ -111,6 +111,9 @@ final class TestRunner {
 
     private static GradingSession sessionFor(RunInput input, Implementations code) {
         GradingSession session = new GradingSession(code, input.seed());
+        if (input instanceof RunInput.Shrunk shrunk) {
+            return session.limitToInput(shrunk.seed(), shrunk.path());
+        }
         return input instanceof RunInput.WithSchedule scheduled
                 ? session.limitToSchedule(scheduled.schedule())
                 : session.limitToSeed(input.seed());
@@ -328,7 +331,8 @@ final class TestRunner {
                 TimelineRecorder.wasThrownByEvent(thrown),
                 shortened(metrics.sentences()).stream()
                         .map(sentence -> sentence.limitedTo(MAX_SENTENCE_LENGTH))
-                        .toList());
+                        .toList(),
+                metrics.shrinkPath().orElse(null));
     }
 
     /** Replaces the middle of a transcript that is too long by a sentence that says how many events are omitted. */
