@@ -70,7 +70,10 @@ final class GradeCommand extends Subcommand {
         if (!spec.commandLine().getParseResult().hasMatchedPositional(0)) {
             HuntFolder.current().ifPresent(hunt -> targets = List.of(hunt.step().name()));
         }
-        GradedWork work = GradedWork.of(LabHome.path(), new TestCatalogue(), targets);
+        GradedWork selected = GradedWork.of(LabHome.path(), new TestCatalogue(), targets);
+        GradedWork work = HuntFolder.current()
+                .map(hunt -> new CurrentHunt(hunt).limit(selected))
+                .orElse(selected);
         List<TestCase> tests = work.tests();
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
         ProgressLine progress = new ProgressLine(err());
@@ -123,7 +126,7 @@ final class GradeCommand extends Subcommand {
             printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
         }
         new TextReport(out(), LabHome.path(), coverage).print(report, seconds);
-        HuntCommand.printEndIfSolved(out());
+        boolean isRepairSafe = finishHunt(work.isSuccess(report));
 
         if (json != null) {
             Json.write(json, report);
@@ -134,6 +137,18 @@ final class GradeCommand extends Subcommand {
         if (report.hasErrors()) {
             return ExitCode.INTERNAL_ERROR;
         }
-        return work.isSuccess(report) ? ExitCode.OK : ExitCode.FAILURE;
+        return work.isSuccess(report) && isRepairSafe ? ExitCode.OK : ExitCode.FAILURE;
+    }
+
+    /** Returns false if this is a hunt whose repair breaks another step. */
+    private boolean finishHunt(boolean hasPassed) {
+        Optional<HuntFolder> hunt = HuntFolder.current();
+        if (hunt.isEmpty()) {
+            return true;
+        }
+        if (schedules != null && hasPassed) {
+            printLine(Text.format("hunt.too-few-runs"));
+        }
+        return schedules != null || new CurrentHunt(hunt.get()).finish(out(), err());
     }
 }

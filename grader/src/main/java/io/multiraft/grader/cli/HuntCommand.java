@@ -5,17 +5,16 @@ import io.multiraft.grader.classroom.JsonFiles;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.hunt.Baseline;
 import io.multiraft.grader.hunt.HuntFolder;
+import io.multiraft.grader.hunt.KeyPrinter;
 import io.multiraft.grader.hunt.PlantedBug;
-import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.mutants.hunt.BugSearch;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
-import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
@@ -28,9 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.LongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,6 +39,8 @@ final class HuntCommand extends Subcommand {
     /** The commands that make sense in the folder of a hunt. Above all, nobody should hand in the copy. */
     static final List<String> IN_HUNT =
             List.of("grade", "watch", "show", "explore", "replay", "hint", "tests", "progress", "hunt");
+
+    static final ImplementationChoice OWN_CODE = ImplementationChoice.all("mine");
 
     @Parameters(paramLabel = "STEP", descriptionKey = "STEP", arity = "0..1")
     private String stepName;
@@ -65,13 +64,7 @@ final class HuntCommand extends Subcommand {
         } else if (stepName != null && !reveals) {
             return plant(LabStep.named(stepName));
         }
-        HuntFolder hunt = HuntFolder.current()
-                .filter(any -> stepName == null)
-                .or(() -> earlierHunts()
-                        .filter(each ->
-                                seed == null || each.path().endsWith(each.step().name() + "-" + seed))
-                        .max(Comparator.comparing(each -> keyOf(each).toFile().lastModified())))
-                .orElseThrow(() -> new IllegalArgumentException(Text.format("hunt.none")));
+        HuntFolder hunt = chosenHunt();
         if (hunt.isSolved()) {
             printEnd(hunt, out());
         } else if (reveals) {
@@ -82,13 +75,37 @@ final class HuntCommand extends Subcommand {
         return ExitCode.OK;
     }
 
+    /** The hunt of this folder, or else the last one that fits the arguments. */
+    private HuntFolder chosenHunt() {
+        if (stepName == null && HuntFolder.current().isPresent()) {
+            return HuntFolder.current().get();
+        }
+        return earlierHunts()
+                .filter(hunt -> seed == null || hunt.equals(folder(hunt.step(), seed)))
+                .max(Comparator.comparing(hunt -> keyOf(hunt).toFile().lastModified()))
+                .orElseThrow(() -> new IllegalArgumentException(Text.format("hunt.none")));
+    }
+
     private Stream<HuntFolder> earlierHunts() {
-        return Stream.of(hunts)
-                .filter(Files::isDirectory)
-                .flatMap(folder -> FileAccess.list(folder).stream())
+        if (!Files.isDirectory(hunts)) {
+            return Stream.empty();
+        }
+        return FileAccess.list(hunts).stream()
                 .filter(LabHome::isHunt)
                 .map(HuntFolder::new)
                 .filter(hunt -> stepName == null || hunt.step().equals(LabStep.named(stepName)));
+    }
+
+    private HuntFolder folder(LabStep step, long number) {
+        return new HuntFolder(hunts.resolve(step.name() + "-" + number));
+    }
+
+    private long firstUnusedNumber(LabStep step) {
+        long number = 1;
+        while (Files.exists(folder(step, number).path())) {
+            number++;
+        }
+        return number;
     }
 
     private static Path keyOf(HuntFolder hunt) {
@@ -96,27 +113,30 @@ final class HuntCommand extends Subcommand {
     }
 
     private int plant(LabStep step) {
-        if (!passes(step)) {
+        TestCatalogue catalogue = new TestCatalogue();
+        List<TestCase> ofStep = catalogue.select(List.of(step.name()));
+        Baseline baseline = measureBaseline(catalogue, step);
+        if (baseline.among(ofStep).isEmpty()) {
             printNotice(Text.format("hunt.not-passed", step.name()));
             return ExitCode.FAILURE;
         }
+        int failed = (int) ofStep.stream().filter(test -> !test.hidden()).count()
+                - baseline.among(ofStep).size();
+        if (failed > 0) {
+            printLine(Text.format("hunt.tests-left-out", failed, step.name()));
+        }
         printLine(Text.format("hunt.searching", step.name(), minutes));
         SortedMap<String, byte[]> code = HuntFolder.codeIn(home);
-        LongFunction<HuntFolder> folder = each -> new HuntFolder(hunts.resolve(step.name() + "-" + each));
-        long number = seed != null
-                ? seed
-                : LongStream.iterate(1, each -> each + 1)
-                        .filter(each -> !Files.exists(folder.apply(each).path()))
-                        .findFirst()
-                        .orElseThrow();
-        HuntFolder hunt = folder.apply(number);
+        long number = seed != null ? seed : firstUnusedNumber(step);
+        HuntFolder hunt = folder(step, number);
         Set<String> known = earlierHunts()
                 .filter(other -> !other.equals(hunt))
                 .flatMap(other -> JsonFiles.read(keyOf(other), PlantedBug.class).stream())
                 .map(PlantedBug::id)
                 .collect(Collectors.toSet());
         try (BugSearch search = new BugSearch(
-                home, home, new PlantedBug.Request(step.name(), number, known, Set.of(), minutes, null))) {
+                home, home, new PlantedBug.Request(step.name(), number, known, Set.of(), minutes, null, baseline))) {
+            search.notes().forEach(note -> printNotice(note.shown()));
             Optional<PlantedBug> bug = search.find();
             if (bug.isEmpty()) {
                 printNotice(
@@ -133,21 +153,23 @@ final class HuntCommand extends Subcommand {
         return ExitCode.OK;
     }
 
-    /** Grades the step, unless the progress shows that the present code passes it. The progress stays as it is. */
-    private boolean passes(LabStep step) {
-        List<TestCase> tests = new TestCatalogue().select(List.of(step.name()));
-        if (new ProgressFile(home).hasCompleted(step, tests)) {
-            return true;
-        }
-        printLine(Text.format("hunt.checking", step.name()));
-        GradeReport report = new Grading(
-                        home,
-                        ImplementationChoice.all("mine"),
-                        1,
-                        Runtime.getRuntime().availableProcessors(),
-                        (completed, total, events) -> {})
-                .grade(tests, 0, true);
-        return report.max() > 0 ? report.hasFullMarks() : report.allTests().allMatch(test -> test.failure() == null);
+    /** Runs the tests that the present code has not passed in an earlier grading. The progress stays as it is. */
+    private Baseline measureBaseline(TestCatalogue catalogue, LabStep step) {
+        printLine(Text.format("hunt.checking", step.lab()));
+        ProgressFile progress = new ProgressFile(home);
+        ProgressLine line = new ProgressLine(err());
+        Baseline baseline = Baseline.measure(
+                catalogue,
+                step,
+                gradingOf(home, line),
+                test -> progress.hasCompleted(LabStep.named(test.step()), List.of(test)));
+        line.clear();
+        return baseline;
+    }
+
+    /** A grading of the student's code in {@code folder}, with the default seed. */
+    static Grading gradingOf(Path folder, Grading.Progress progress) {
+        return new Grading(folder, OWN_CODE, 1, Runtime.getRuntime().availableProcessors(), progress);
     }
 
     private void printInstructions(HuntFolder hunt) {
@@ -161,12 +183,7 @@ final class HuntCommand extends Subcommand {
         }
     }
 
-    /** Ends the output of a command that may have solved the current hunt. */
-    static void printEndIfSolved(PrintWriter out) {
-        HuntFolder.current().filter(HuntFolder::isSolved).ifPresent(hunt -> printEnd(hunt, out));
-    }
-
-    private static void printEnd(HuntFolder hunt, PrintWriter out) {
+    static void printEnd(HuntFolder hunt, PrintWriter out) {
         out.println(Text.format("hunt.solved", hunt.step().name()));
         printKey(hunt, out);
     }
@@ -177,15 +194,6 @@ final class HuntCommand extends Subcommand {
             out.println(Text.format("hunt.no-key"));
             return;
         }
-        out.println(bug.place() + "\n");
-        bug.change().forEach(out::println);
-        out.println();
-        TextReport.printParagraph(
-                out, Text.format("hunt.label-failure"), bug.failureLines().get(0));
-        for (Rule rule : bug.brokenRules()) {
-            TextReport.printParagraph(
-                    out, Text.format("hunt.label-rule"), rule.wording(LabHome.repositoryOf(hunt.path())));
-            TextReport.printParagraph(out, Text.format("hunt.label-why"), rule.reason());
-        }
+        new KeyPrinter(out, LabHome.repositoryOf(hunt.path())).print(bug);
     }
 }

@@ -120,6 +120,8 @@ public final class Lab implements Callable<Integer> {
             Console.writer(System.err).println(Text.format("hunt.not-here", Text.list(HuntCommand.IN_HUNT)));
             return ExitCode.CANNOT_START;
         }
+        HuntFolder.current()
+                .ifPresent(hunt -> new CurrentHunt(hunt).prepareFor(List.of(args), Console.writer(System.err)));
         CommandLine commandLine = args.length == 0 ? commandLine() : commandLineFor(args[0]);
         commandLine.setOut(Console.writer(System.out)).setErr(Console.writer(System.err));
         commandLine.setExpandAtFiles(args.length == 0 || !args[0].equals("kv")); // a key or value may begin with @

@@ -2,6 +2,7 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
@@ -19,7 +20,7 @@ final class WatchCommand extends Subcommand {
     public Integer call() {
         LabStep step = HintCommand.stepOrCurrent(stepName);
         new Watch(LabHome.path(), step).run();
-        HuntCommand.printEndIfSolved(out());
+        HuntFolder.current().ifPresent(hunt -> new CurrentHunt(hunt).finish(out(), err()));
         return ExitCode.OK;
     }
 }

@@ -7,15 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class WatchScreenTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));
@@ -66,6 +70,18 @@ class WatchScreenTest {
         screen.finished(failed(TESTS.get(0), "a ".repeat(300)));
         screen.finished(failed(TESTS.get(1), "n1 voted twice"));
         assertThat(screen.failedTest()).contains(TESTS.get(1));
+    }
+
+    @Test
+    void onlyAHuntKeepsThePlaceToItself(@TempDir Path folder) {
+        FileAccess.writeAll(folder, SampleFiles.below(SampleFiles.LAB1, SampleFiles.skeleton()));
+        WatchScreen inFolder = new WatchScreen(
+                folder, new TestCatalogue(), LabStep.named("1A"), TESTS, Optional.empty(), new StepStart(false));
+        inFolder.finished(failed(TESTS.get(0), "n1 voted twice"));
+        assertThat(inFolder.lines(100)).anyMatch(line -> line.contains("RaftNode"));
+
+        FileAccess.write(folder.resolve(LabHome.HUNT_FILE), "1A");
+        assertThat(inFolder.lines(100)).noneMatch(line -> line.contains("RaftNode"));
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom;
 import io.multiraft.grader.classroom.MeetingKeys.Try;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.hunt.Baseline;
 import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.launcher.LabHome;
@@ -16,9 +17,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Plants the bugs of a class for one assignment. Thread-safe for different code. */
@@ -34,6 +38,9 @@ public final class Meetings {
 
     /** The keys of the class that have a bug. */
     private final List<MeetingKeys.Key> planted = new CopyOnWriteArrayList<>();
+
+    /** What this command has measured, by the hash of the code and the name of the lab. */
+    private final Map<String, Baseline> baselines = new ConcurrentHashMap<>();
 
     /** {@code home} is the root of this repository. Outdated keys of the {@code students} must have been withdrawn. */
     public Meetings(Path home, LabRecord lab, List<String> students, Sandbox.Mode sandbox, int minutes) {
@@ -88,21 +95,34 @@ public final class Meetings {
         List<String> steps = stepsInOrder(result, secret + position + number);
         Set<String> inSameCode = new HashSet<>();
         Set<String> inOtherCode = new HashSet<>();
+
         for (MeetingKeys.Key other : planted) {
-            (other.code().equals(result.code()) ? inSameCode : inOtherCode)
-                    .add(other.bug().id());
+            if (other.code().equals(result.code())) {
+                inSameCode.add(other.bug().id());
+            } else {
+                inOtherCode.add(other.bug().id());
+            }
         }
-        // the process may have to grade the earlier labs before its search
+        // the process may have to grade this lab and the earlier ones before its search
         GradingProcess process =
                 new GradingProcess(home, Duration.ofMinutes(minutes).plusMinutes(options.timeLimitMinutes()), sandbox);
+        Set<String> remarks = new LinkedHashSet<>();
         for (String step : steps) {
+            String codeAndLab = result.code() + LabStep.named(step).lab();
             PlantedBug.Request request = new PlantedBug.Request(
-                    step, seed, inSameCode, inOtherCode, minutes, options.isolated() ? sandbox : null);
+                    step,
+                    seed,
+                    inSameCode,
+                    inOtherCode,
+                    minutes,
+                    options.isolated() ? sandbox : null,
+                    baselines.get(codeAndLab));
             GradingProcess.Outcome<PlantedBug> outcome = process.plant(code, result.settings(), request);
             if (outcome.report().isPresent()) {
                 MeetingKeys.Key key = new MeetingKeys.Key(
                         result.code(), keys.seed(), minutes, outcome.report().get(), null);
                 planted.add(key);
+                baselines.put(codeAndLab, key.bug().baseline());
                 return key;
             } else if (!outcome.timedOut() && outcome.exitCode() != 0) {
                 return withoutBug(
@@ -111,12 +131,14 @@ public final class Meetings {
                         "the search has failed: "
                                 + outcome.messages().lines().findFirst().orElse("no message"));
             }
+            remarks.addAll(outcome.messages().lines().toList());
         }
         return withoutBug(
                 result,
                 minutes,
                 "no good bug was found in " + String.join(", ", steps) + " within " + minutes
-                        + " min each; a higher --time-limit searches again");
+                        + " min each; a higher --time-limit searches again"
+                        + (remarks.isEmpty() ? "" : "; " + String.join("; ", remarks)));
     }
 
     /** Steps with full marks come first, because the planted bug is then the only known one. */

@@ -3,13 +3,16 @@ package io.multiraft.grader.hunt;
 
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -23,6 +26,8 @@ import java.util.stream.Stream;
  * that the usual commands work on the copy. It never contains the key.
  */
 public record HuntFolder(Path path) {
+    private static final String BASELINE = "hunt-tests.json";
+
     /** The hunt in whose folder this command was started. */
     public static Optional<HuntFolder> current() {
         return Optional.of(LabHome.path()).filter(LabHome::isHunt).map(HuntFolder::new);
@@ -42,9 +47,41 @@ public record HuntFolder(Path path) {
         return LabStep.named(TextFile.read(path.resolve(LabHome.HUNT_FILE)).strip());
     }
 
-    /** Whether the last gradings show that the step passes again. */
+    /** The tests that a repair must pass. In a hunt of release 1.3.0, these are the tests of the step that have points. */
+    public List<TestCase> tests(TestCatalogue catalogue) {
+        if (Files.exists(path.resolve(BASELINE))) {
+            return Json.read(path.resolve(BASELINE), Baseline.class).among(catalogue.all());
+        }
+        boolean hasPoints = catalogue.pointsOf(step()) > 0;
+        return catalogue.select(List.of(step().name())).stream()
+                .filter(test -> test.points() > 0 || !hasPoints)
+                .toList();
+    }
+
+    /** Those of the {@link #tests} that belong to the step. */
+    public List<TestCase> testsOfStep(TestCatalogue catalogue) {
+        String step = step().name();
+        return tests(catalogue).stream()
+                .filter(test -> test.step().equals(step))
+                .toList();
+    }
+
+    /** Those of the {@link #tests} that the present code has not passed yet. */
+    public List<TestCase> openTests() {
+        ProgressFile progress = new ProgressFile(path);
+        return tests(new TestCatalogue()).stream()
+                .filter(test -> !progress.hasCompleted(LabStep.named(test.step()), List.of(test)))
+                .toList();
+    }
+
+    /** Whether the last gradings show that all {@link #tests} pass again. */
     public boolean isSolved() {
-        return new ProgressFile(path).hasCompleted(step(), new TestCatalogue().select(List.of(step().name())));
+        return openTests().isEmpty();
+    }
+
+    /** Lets an IDE find the given code, also after the folder has moved to another repository. */
+    public void updateProject() {
+        MavenProject.update(path);
     }
 
     /** Replaces the folder by {@code code} with {@code bug}. All files get the same time, so that none stands out. */
@@ -60,6 +97,10 @@ public record HuntFolder(Path path) {
                 path.resolve("lab.cmd"),
                 FileAccess.resource(HuntFolder.class, "lab.cmd").replaceAll("\\R", "\r\n"));
         FileAccess.write(path.resolve(".gitignore"), "*\n");
+        if (bug.baseline() != null) {
+            Json.write(path.resolve(BASELINE), bug.baseline());
+        }
+        updateProject();
         FileAccess.write(
                 path.resolve(LabHome.HUNT_FILE), bug.step() + "\n"); // last, because it marks a complete folder
         long now = System.currentTimeMillis();

@@ -8,9 +8,7 @@ import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.Set;
 
 /**
  * A rule of a handout, and the reason for it. All texts are in the reader's language.
@@ -18,7 +16,26 @@ import java.util.stream.Collectors;
  * @param id for example {@code 1A.9}
  */
 public record Rule(String id) {
-    private static final Pattern NEXT_ITEM = Pattern.compile("\\n(?=- |\\||\\n)");
+    /** The rules about what is checked or reported, and not about how servers and clients come to agree. */
+    private static final Set<String> BOOKKEEPING = Set.of(
+            "1A.role-listener",
+            "2A.4",
+            "2A.9",
+            "2A.10",
+            "2A.11",
+            "2A.operations",
+            "3A.5",
+            "3B.4",
+            "3B.6",
+            "3B.10",
+            "3B.11",
+            "4B.status",
+            "4E.4");
+
+    /** Whether a bug against this rule teaches little about the protocol. */
+    public boolean isBookkeeping() {
+        return BOOKKEEPING.contains(id);
+    }
 
     /** Whether the catalogue has a question and a reason. It has none for the rules of an instructor's own step. */
     public boolean isExplained() {
@@ -35,25 +52,25 @@ public record Rule(String id) {
         return Text.format("why." + id + ".answer");
     }
 
-    /** The item of the handout in {@code repository} that states the rule, or else its limits; and where to find it. */
-    public String wording(Path repository) {
+    /** What the handout in {@code repository} says. */
+    public Quotation quotation(Path repository) {
         Path page = repository.resolve(
                 Text.page(LabStep.named(id.substring(0, 2)).page()).shown());
-        List<String> items = List.of(NEXT_ITEM.split(Files.exists(page) ? TextFile.read(page) : ""));
-        String label = "<sub>" + id + "</sub>";
-        String words = items.stream()
-                .filter(item -> item.contains(label))
-                .map(item -> item.substring(0, item.lastIndexOf(label)) + label) // other rules may follow
-                .findFirst()
-                .orElseGet(() -> items.stream()
-                        .filter(row -> row.startsWith("| " + id + " |"))
-                        .collect(Collectors.joining()))
-                .replace("| " + id + " |", "")
-                .replaceAll("<sub>(.*?)</sub>", "[$1]")
-                .replaceAll("\\[([^\\]]*)]\\([^)]*\\)", "$1")
-                .replaceAll("^\\s*- |[*`|]", "");
-        return (words + " " + Text.format("course.see", Hint.placeOf(id)))
-                .replaceAll("\\s+", " ")
-                .strip();
+        return Quotation.of(id, Files.exists(page) ? TextFile.read(page) : "");
+    }
+
+    /** The sentences and the limits of the {@link #quotation}, which precede its table. */
+    public String wording(Path repository) {
+        Quotation quotation = quotation(repository);
+        String text = quotation.text().isEmpty() ? "[" + id + "]" : quotation.text();
+        if (quotation.limits().isEmpty()) {
+            return text;
+        }
+        return text + " " + Text.format("hunt.limit", String.join(" ", quotation.limits()));
+    }
+
+    /** A sentence that says where the handout has the rule. */
+    public String place() {
+        return Text.format("course.see", Hint.placeOf(id));
     }
 }

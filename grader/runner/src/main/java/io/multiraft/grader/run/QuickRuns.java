@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -68,8 +72,35 @@ public final class QuickRuns implements AutoCloseable {
         }
     }
 
-    /** The result of {@code test}, unless its first {@code runs} runs pass. */
-    public Optional<GradeReport.Test> failure(TestCase test, long runs, CompiledLayers layers) {
+    /** A test that has not passed. */
+    public record Failure(TestCase test, GradeReport.Test result, RunOutcome outcome) {}
+
+    /** The trace of a run, and the code of its marked events; the latter is empty if it cannot be recorded. */
+    public record Recording(String trace, Optional<CodeSummary> code) {}
+
+    /** Repeats the story of {@code failure} on {@code layers}, which need not be those that have failed. */
+    public Recording record(Failure failure, CompiledLayers layers, ShownSource source) {
+        RunOutcome.LastRun run = failure.outcome().lastRun().orElseThrow();
+        RunInput input = run.shrinkPath() == null
+                ? run.input()
+                : new RunInput.Shrunk(run.input().seed(), run.shrinkPath());
+        try (TemporaryFolder folder = new TemporaryFolder("lab-story")) {
+            Path trace = folder.path().resolve("run.trace.txt");
+            workers.execute(new RunRequest.TracedRun(
+                    failure.test().method(),
+                    layers,
+                    input,
+                    trace.toString(),
+                    Long.MAX_VALUE,
+                    CodeRequest.of(source, CodeRequest.MARKED_EVENTS)));
+            return new Recording(
+                    Files.exists(trace) ? TextFile.read(trace) : "",
+                    CodeSummary.readBeside(trace).filter(code -> code.listing().problem() == null));
+        }
+    }
+
+    /** The failure of {@code test}, unless its first {@code runs} runs pass. */
+    public Optional<Failure> failure(TestCase test, long runs, CompiledLayers layers) {
         RunOutcome outcome = workers.execute(
                 new RunRequest.Runs(test.method(), layers, SEEDS.of(test.method(), 0, Math.min(runs, test.runs()))));
         Grading.Tally tally = new Grading.Tally(new PlannedTest(test, choice, layers, Optional.empty()));
@@ -78,7 +109,7 @@ public final class QuickRuns implements AutoCloseable {
                 SEEDS.base(),
                 (planned, failed) -> FailureReporter.describeWithoutFiles(planned, failed, null, null),
                 compiler);
-        return outcome.hasPassed() ? Optional.empty() : Optional.of(builder.test(tally));
+        return outcome.hasPassed() ? Optional.empty() : Optional.of(new Failure(test, builder.test(tally), outcome));
     }
 
     @Override

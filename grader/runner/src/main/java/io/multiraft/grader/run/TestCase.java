@@ -120,6 +120,11 @@ public record TestCase(
                 .toList();
     }
 
+    /** The same test with at most so many runs. */
+    public TestCase limitedTo(int maxRuns) {
+        return with(points, Math.min(runs, maxRuns));
+    }
+
     /** The same test with other points and another number of runs. */
     TestCase with(int points, int runs) {
         return new TestCase(

@@ -2,6 +2,7 @@
 package io.multiraft.grader.watch;
 
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.TestCase;
@@ -110,7 +111,10 @@ public final class Watch {
 
     /** Starts with the test that has failed before, so that the student soon knows whether it passes now. */
     private void startTests(Optional<TestCase> failedBefore) {
-        List<TestCase> tests = catalogue.select(List.of(step.name()));
+        HuntFolder hunt = new HuntFolder(home);
+        List<TestCase> tests = LabHome.isHunt(home) && hunt.step().equals(step)
+                ? hunt.testsOfStep(catalogue)
+                : catalogue.select(List.of(step.name()));
         List<TestCase> order = new ArrayList<>(tests);
         failedBefore.ifPresent(test -> {
             order.remove(test);

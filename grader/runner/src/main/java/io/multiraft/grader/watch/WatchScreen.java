@@ -306,15 +306,16 @@ final class WatchScreen {
                     shown.test(),
                     Text.verbatim(shown.title()),
                     finding.property());
+            // in a hunt, finding the place is the exercise
+            String place = LabHome.isHunt(home) ? null : hint.place().orElse(null);
             finding.facts().arguments().stream()
                     .filter(argument -> argument.name().equals("frame"))
                     .flatMap(frame ->
                             SourceMethods.locateFrame(home, frame.value().toString()).stream())
                     .findFirst()
                     .ifPresentOrElse(
-                            place -> paragraphs.print(Text.format("report.label-source"), place),
-                            () -> paragraphs.print(
-                                    Text.format("watch.look-at"), hint.place().orElse(null)));
+                            source -> paragraphs.print(Text.format("report.label-source"), source),
+                            () -> paragraphs.print(Text.format("watch.look-at"), place));
             printHint(paragraphs, hint);
         }
         paragraphs.print(

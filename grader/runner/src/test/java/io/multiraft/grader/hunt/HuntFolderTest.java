@@ -24,7 +24,7 @@ class HuntFolderTest {
         new HuntFolder(folder)
                 .write(
                         new TreeMap<>(Map.of("A.java", new byte[1])),
-                        new PlantedBug("1A", "", "B.java", 1, "", "", List.of(), null, List.of()));
+                        new PlantedBug("1A", "", "B.java", 1, "", "", List.of(), null, null, List.of(), null, null));
         assertThat(FileAccess.filesIn(folder).stream()
                         .map(file -> file.toFile().lastModified())
                         .distinct())

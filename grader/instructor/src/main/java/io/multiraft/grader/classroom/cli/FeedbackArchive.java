@@ -12,7 +12,9 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.publish.Jar;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.util.HashMap;
@@ -28,6 +30,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 
 /**
  * The zip file for the bulk upload of feedback in Moodle or Canvas. Both split the name of a file at its underscores.
@@ -175,9 +180,22 @@ final class FeedbackArchive {
     synchronized void add(Row row, String page) {
         String name = entries.get(row.name());
         byte[] content = page.getBytes(StandardCharsets.UTF_8);
-        files.put(
-                name,
-                name.endsWith(".zip") ? Jar.zip(new TreeMap<>(Map.of(pageName, content)), TIME_OF_ENTRIES) : content);
+        files.put(name, name.endsWith(".zip") ? wrapped(content) : content);
+    }
+
+    /** A zip file with only the page. The archive compresses it anyway, and its text can then be searched there. */
+    private byte[] wrapped(byte[] page) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        FileAccess.runUnchecked(() -> {
+            try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+                ZipEntry entry = new ZipEntry(pageName);
+                entry.setTimeLocal(TIME_OF_ENTRIES);
+                zip.setLevel(Deflater.NO_COMPRESSION);
+                zip.putNextEntry(entry);
+                zip.write(page);
+            }
+        });
+        return bytes.toByteArray();
     }
 
     synchronized byte[] bytes() {

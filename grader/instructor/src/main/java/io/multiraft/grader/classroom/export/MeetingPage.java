@@ -34,10 +34,19 @@ public record MeetingPage(Text title, PlantedBug bug) {
         html.append(element("h2", Text.format("hunt.page-change")));
         html.append(element("p", bug.place())).append("<pre>");
         bug.change().forEach(line -> html.append(element(line.matches("[+-].*") ? "mark" : "span", line)));
-        html.append("</pre>").append(element("h2", Text.format("hunt.page-failure")));
+        html.append("</pre>");
+        if (bug.divergence() != null) {
+            html.append(
+                    element("p", Text.format("hunt.same-until", bug.divergence().event())));
+            html.append(table(bug.divergence().table()));
+        }
+        html.append(element("h2", Text.format("hunt.page-failure")));
         bug.failureLines().forEach(line -> html.append(element("p", line)));
         for (Rule rule : bug.brokenRules()) {
-            html.append(element("h2", Text.format("hunt.page-rule", rule.id())) + element("p", rule.wording(home)));
+            html.append(element("h2", Text.format("hunt.page-rule", rule.id())));
+            html.append(element("p", rule.wording(home)))
+                    .append(table(rule.quotation(home).table()));
+            html.append(element("p", rule.place()));
             html.append(element("h3", Text.format("hunt.page-question", rule.question())));
             html.append(element("p", Text.format("hunt.page-answer", rule.reason())));
         }
@@ -49,6 +58,18 @@ public record MeetingPage(Text title, PlantedBug bug) {
             }
         }
         return html + "</table>";
+    }
+
+    /** The first row has the titles. */
+    private static String table(List<List<String>> rows) {
+        StringBuilder html = new StringBuilder();
+        for (int i = 0; i < rows.size(); i++) {
+            html.append("<tr>");
+            for (String cell : rows.get(i)) {
+                html.append(element(i == 0 ? "th" : "td", cell));
+            }
+        }
+        return rows.isEmpty() ? "" : "<table>" + html + "</table>\n";
     }
 
     private static String element(String tag, String text) {

@@ -17,7 +17,6 @@ import com.github.javaparser.ast.stmt.BlockStmt;
 import com.github.javaparser.ast.stmt.IfStmt;
 import com.github.javaparser.ast.stmt.ReturnStmt;
 import com.github.javaparser.ast.stmt.Statement;
-import com.google.common.base.Splitter;
 import io.multiraft.grader.mutants.generated.Operators;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,12 +47,26 @@ final class Slips {
             "||",
             List.of("&&"));
 
-    private static final Map<String, String> CONFUSED = Splitter.on(',')
-            .withKeyValueSeparator('/')
-            .split(
-                    "true/false,false/true,0/1,1/0,min/max,max/min,anyMatch/allMatch,allMatch/anyMatch,continue;/break;,break;/return;,"
-                            + "DURABLE/RELAXED,recorded/notRecorded,notRecorded/recorded,commitIndex/lastApplied,"
-                            + "lastApplied/commitIndex,matchIndex/nextIndex,lastTerm/lastIndex,lastIndex/lastTerm");
+    /** What people write in place of a word. */
+    private static final Map<String, String> CONFUSED = Map.ofEntries(
+            Map.entry("true", "false"),
+            Map.entry("false", "true"),
+            Map.entry("0", "1"),
+            Map.entry("1", "0"),
+            Map.entry("min", "max"),
+            Map.entry("max", "min"),
+            Map.entry("anyMatch", "allMatch"),
+            Map.entry("allMatch", "anyMatch"),
+            Map.entry("continue;", "break;"),
+            Map.entry("break;", "return;"),
+            Map.entry("DURABLE", "RELAXED"),
+            Map.entry("recorded", "notRecorded"),
+            Map.entry("notRecorded", "recorded"),
+            Map.entry("commitIndex", "lastApplied"),
+            Map.entry("lastApplied", "commitIndex"),
+            Map.entry("matchIndex", "nextIndex"),
+            Map.entry("lastTerm", "lastIndex"),
+            Map.entry("lastIndex", "lastTerm"));
 
     /** People confuse "equal" with "at least" only for such numbers, and not for ids. */
     private static final Pattern ORDERED = Pattern.compile("(?i)term|index|version|seq|number|offset|round|size");
@@ -125,6 +138,9 @@ final class Slips {
     }
 
     private static boolean isForgettable(Statement statement) {
+        if (text(statement).contains("ServiceGrpc.get") && text(statement).contains(".handle(")) {
+            return false; // a server without one of its handlers teaches nothing
+        }
         return text(statement).lines().count() <= MAX_FORGOTTEN_LINES
                 && ((statement.isExpressionStmt()
                                 && !statement.asExpressionStmt().getExpression().isVariableDeclarationExpr())

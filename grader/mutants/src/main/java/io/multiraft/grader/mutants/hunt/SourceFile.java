@@ -6,8 +6,10 @@ import static io.multiraft.grader.mutants.generated.Operators.text;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.javaparser.JavaParser;
+import com.github.javaparser.ParseResult;
 import com.github.javaparser.ParserConfiguration;
 import com.github.javaparser.Position;
+import com.github.javaparser.ast.CompilationUnit;
 import com.github.javaparser.ast.Node;
 import com.github.javaparser.ast.body.CallableDeclaration;
 import com.github.javaparser.ast.stmt.IfStmt;
@@ -35,6 +37,7 @@ final class SourceFile {
     private final String path;
     private final Charset encoding;
     private final String source;
+    private final boolean isParsed;
 
     /** Each line with its line end. */
     private final List<String> lines;
@@ -96,13 +99,17 @@ final class SourceFile {
                 .orElse(StandardCharsets.ISO_8859_1);
         source = new String(content, encoding);
         lines = List.of(source.split("(?<=\\n)|(?<=\\r)(?!\\n)"));
-        new JavaParser(new ParserConfiguration()
+        ParseResult<CompilationUnit> parsed = new JavaParser(new ParserConfiguration()
                         .setLanguageLevel(ParserConfiguration.LanguageLevel.RAW)
                         .setAttributeComments(false))
-                .parse(source)
-                .ifSuccessful(unit -> unit.stream()
-                        .filter(CallableDeclaration.class::isInstance)
-                        .forEach(methods::add));
+                .parse(source);
+        isParsed = parsed.isSuccessful();
+        parsed.ifSuccessful(unit ->
+                unit.stream().filter(CallableDeclaration.class::isInstance).forEach(methods::add));
+    }
+
+    boolean isParsed() {
+        return isParsed;
     }
 
     String path() {

@@ -61,6 +61,14 @@ final class StepCode {
                 .toList();
     }
 
+    /** The paths of the files that the parser refuses. */
+    List<String> unparsedFiles() {
+        return files.stream()
+                .filter(file -> !file.isParsed())
+                .map(SourceFile::path)
+                .toList();
+    }
+
     static String labOf(String path) {
         return path.substring(0, path.indexOf('-'));
     }

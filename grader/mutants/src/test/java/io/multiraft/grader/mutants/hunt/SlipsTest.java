@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import io.multiraft.grader.course.LabStep;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -62,5 +63,13 @@ class SlipsTest {
         assertThat(step.changes())
                 .map(change -> change.method() + " " + step.isInMethodOfStep(change))
                 .containsExactly("A.shared false", "A.added true");
+    }
+
+    @Test
+    void aFileThatTheParserRefusesIsNamed() {
+        Map<String, byte[]> code = Map.of(PATH, source("return a < ;").getBytes(StandardCharsets.UTF_8));
+
+        assertThat(new StepCode(LabStep.named("1A"), code, Map.of()).unparsedFiles())
+                .containsExactly(PATH);
     }
 }
