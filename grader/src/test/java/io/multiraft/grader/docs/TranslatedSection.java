@@ -29,10 +29,11 @@ record TranslatedSection(Section english, Section chinese) {
     private static final Pattern RULE_NUMBER = Pattern.compile("(?m)^\\d+(?=\\. )|<sub>.*?</sub>|^\\| \\d[A-Z]\\.\\d+");
     private static final Pattern STUDENT_MARK = Pattern.compile("<!-- (not for students|end) -->");
 
-    /** A hash of what a translator must read. It ignores line breaks, and the code that is copied. */
+    /** A hash of what a translator must read. It ignores line breaks, copied code, and the size of a step. */
     String fingerprint() {
+        String written = StepSizesTest.SIZE.matcher(english.text()).replaceAll("");
         String prose = CODE_BLOCK
-                .matcher(english.text())
+                .matcher(written)
                 .replaceAll(block -> Matcher.quoteReplacement(
                         isDiagram(block.group())
                                 ? block.group()

@@ -88,6 +88,12 @@ class TranslationsTest {
         softly.assertAll();
     }
 
+    @ParameterizedTest
+    @MethodSource("chinesePages")
+    void aPageSaysThatAModelHasTranslatedIt(String page) throws IOException {
+        assertThat(sectionsOf(page).get(0).chinese().text()).contains("> 本页由语言模型译自[英文原文](");
+    }
+
     private static boolean isUpdate() {
         return "update".equals(System.getProperty("handouts"));
     }

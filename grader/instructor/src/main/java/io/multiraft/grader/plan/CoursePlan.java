@@ -113,7 +113,7 @@ public final class CoursePlan {
     }
 
     /** The lines of code that {@code step} adds to the steps that it builds on; 0 in a repository without the reference. */
-    private long linesOfReference(LabStep step) {
+    public long linesOfReference(LabStep step) {
         List<String> before = LabStep.namesOf(step.prerequisites());
         return Skeleton.labs(home).stream()
                 .filter(step::changes)
