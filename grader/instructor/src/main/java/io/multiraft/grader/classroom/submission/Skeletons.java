@@ -39,11 +39,13 @@ public record Skeletons(Path home) {
                         current.contains(code) || ReleasedFiles.contains(code.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Whether {@code paths} in a repository include each class of today's skeleton of {@code lab}. */
+    /** Whether {@code paths} in a repository include each class of today's skeleton of {@code lab}, if that is known. */
     public boolean hasAllFiles(String lab, Set<String> paths) {
-        return filesOf(lab).keySet().stream()
-                .filter(name -> name.matches("\\w+\\.java"))
-                .allMatch(name -> paths.contains(StudentCode.folderOf(lab) + name));
+        Set<String> names = filesOf(lab).keySet();
+        return !names.isEmpty()
+                && names.stream()
+                        .filter(name -> name.matches("\\w+\\.java"))
+                        .allMatch(name -> paths.contains(StudentCode.folderOf(lab) + name));
     }
 
     static String code(String source) {
