@@ -176,6 +176,7 @@ final class MutantsCommand extends Subcommand {
     private int evaluateMutants(PatchRunner runner, List<PatchRepository.Entry> entries) {
         long startNanos = System.nanoTime();
         MutantReport report = MutantReport.of(runner.evaluateAll(entries, MutantEvaluation::evaluate, this::print));
+        printPatchesOfEarlierCode(runner, entries);
         finish(report, startNanos, "killed " + report.killed() + "/" + report.total());
         if (report.has(MutantReport.Status.BAD_PATCH)) {
             return ExitCode.INTERNAL_ERROR;
@@ -204,6 +205,7 @@ final class MutantsCommand extends Subcommand {
                 entries,
                 (same, entry) -> HintEvaluation.evaluate(same, entry, Optional.ofNullable(pages)),
                 this::print));
+        printPatchesOfEarlierCode(runner, entries);
         String summary = "killed " + report.count(HintEvaluation.Result::killed) + "/" + entries.size()
                 + "; hints: " + counts(report, HintEvaluation.Fit.values(), HintEvaluation.Result::fit)
                 + "; pages: " + counts(report, WrittenPage.Marks.values(), HintEvaluation.Result::page);
@@ -252,6 +254,7 @@ final class MutantsCommand extends Subcommand {
                 entries,
                 (same, entry) -> VariantEvaluation.evaluate(same, entry, inLaterLabs.get(entry)),
                 this::print));
+        printPatchesOfEarlierCode(runner, entries);
         finish(report, startNanos, "clean " + report.clean() + "/" + report.total());
         if (report.has(VariantReport.Status.BAD_PATCH)) {
             return ExitCode.INTERNAL_ERROR;
@@ -278,6 +281,15 @@ final class MutantsCommand extends Subcommand {
     private void print(Object status, String lab, String id, long schedules, double seconds, String details) {
         printLine(String.format(
                 Locale.ROOT, "%-14s %-44s %5d runs %6.1f s  %s", status, lab + "/" + id, schedules, seconds, details));
+    }
+
+    private void printPatchesOfEarlierCode(PatchRunner runner, List<PatchRepository.Entry> entries) {
+        for (PatchRepository.Entry entry : entries) {
+            if (runner.usedEarlierCode(entry)) {
+                printLine(pathOfPatch(entry.lab(), entry.id()) + " does not fit the current reference, so it was tested"
+                        + " against code of an earlier release; update it with ./lab rebase-patches");
+            }
+        }
     }
 
     private void finish(Object report, long startNanos, String summary) {

@@ -33,19 +33,28 @@ final class RebasePatchesCommand extends Subcommand {
     public Integer call() {
         List<PatchRepository.Entry> entries =
                 MutantsCommand.patchesIn(patches, variants).select(List.of("all"));
+        PatchFile.Kind kind = variants ? PatchFile.Kind.VARIANT : PatchFile.Kind.MUTANT;
         int rewritten = 0;
         int failed = 0;
+        int outdated = 0;
         try (PatchRebase rebase =
                 new PatchRebase(LabHome.path(), commit, renames == null ? Renames.none() : Renames.read(renames))) {
             for (PatchRepository.Entry entry : entries) {
-                PatchRebase.Result result =
-                        rebase.rebase(entry, variants ? PatchFile.Kind.VARIANT : PatchFile.Kind.MUTANT);
-                result.problems().forEach(problem -> printLine(entry.lab() + "/" + entry.id() + ": " + problem));
-                failed += result.problems().isEmpty() ? 0 : 1;
-                rewritten += result.problems().isEmpty() && result.changed() ? 1 : 0;
+                String name = entry.lab() + "/" + entry.id();
+                PatchRebase.Result result = rebase.rebase(entry, kind);
+                result.problems().forEach(problem -> printLine(name + ": " + problem));
+                if (result.problems().isEmpty()) {
+                    rewritten += result.changed() ? 1 : 0;
+                } else if (rebase.worksOnEarlierCode(entry, kind)) {
+                    printLine(name + ": until you update it by hand, it is tested against code of an earlier release");
+                    outdated++;
+                } else {
+                    failed++;
+                }
             }
         }
-        printLine(entries.size() + " patches: " + rewritten + " rewritten, " + failed + " with problems");
+        printLine(entries.size() + " patches: " + rewritten + " rewritten, " + failed + " with problems"
+                + (outdated == 0 ? "" : ", " + outdated + " left on earlier code"));
         return failed == 0 ? ExitCode.OK : ExitCode.FAILURE;
     }
 }

@@ -97,7 +97,11 @@ public final class PatchRebase implements AutoCloseable {
             }
             if (problems.isEmpty()) {
                 Path draft = Files.write(newFolder().resolve("rebased.patch"), rebased);
-                reference.compile(PatchFile.read(draft, kind), entry.lab(), newFolder());
+                if (reference
+                        .build(PatchFile.read(draft, kind), entry.lab(), newFolder())
+                        .usesEarlierCode()) {
+                    throw new BadPatchException("does not compile with the current code");
+                }
                 Files.copy(draft, entry.file(), StandardCopyOption.REPLACE_EXISTING);
             }
             return new Result(true, problems);
@@ -113,10 +117,25 @@ public final class PatchRebase implements AutoCloseable {
         folder.close();
     }
 
+    /** Whether a patch that could not be rewritten can still be tested, against code of an earlier release. */
+    public boolean worksOnEarlierCode(PatchRepository.Entry entry, PatchFile.Kind kind) {
+        try {
+            return reference
+                    .build(PatchFile.read(entry.file(), kind), entry.lab(), newFolder())
+                    .usesEarlierCode();
+        } catch (BadPatchException e) {
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Compiling is slow, so a patch is compiled only if the code of its files or a name that it uses has changed. */
     private boolean stillWorks(PatchFile patch, String lab) throws IOException {
         try {
-            reference.changedFiles(patch, lab);
+            if (!reference.matchesCurrentCode(patch, lab)) {
+                return false;
+            }
             boolean isAffected = false;
             for (UnifiedDiffFile diff : patch.changes()) {
                 FileChange change = FileChange.of(diff);
@@ -128,10 +147,7 @@ public final class PatchRebase implements AutoCloseable {
                         .flatMap(hunk -> hunk.after().code().stream())
                         .anyMatch(name -> declarations.isRemoved(name) || renames.hasOldName(name));
             }
-            if (isAffected) {
-                reference.compile(patch, lab, newFolder());
-            }
-            return true;
+            return !isAffected || !reference.build(patch, lab, newFolder()).usesEarlierCode();
         } catch (BadPatchException e) {
             return false;
         }
@@ -221,7 +237,12 @@ public final class PatchRebase implements AutoCloseable {
         Files.writeString(merge.resolve("now"), now);
         Files.writeString(merge.resolve("base"), update.base());
         Files.writeString(merge.resolve("patched"), update.applyTo(patched));
-        return git(merge, "merge-file", "-p", "-q", "--diff3", "now", "base", "patched");
+        String merged = git(merge, "merge-file", "-p", "-q", "--diff3", "now", "base", "patched");
+        if (conflicts(merged).isEmpty()) {
+            return merged;
+        }
+        return AdjacentChanges.merge(update.base(), now, update.applyTo(patched))
+                .orElse(merged);
     }
 
     private static String conflicts(String merged) {

@@ -17,6 +17,8 @@ import io.multiraft.grader.run.Workers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,6 +41,7 @@ public final class PatchRunner implements AutoCloseable {
     private final CompiledLayers original;
     private final TestCatalogue catalogue = new TestCatalogue();
     private final TemporaryFolder folder = new TemporaryFolder("lab-mutants");
+    private final Set<PatchRepository.Entry> onEarlierCode = ConcurrentHashMap.newKeySet();
     private final int jobs;
     private final ReadWriteLock workersInUse = new ReentrantReadWriteLock();
     private volatile WorkerPool workers;
@@ -109,12 +112,21 @@ public final class PatchRunner implements AutoCloseable {
         if (catalogue.ofLab(entry.lab(), "").isEmpty()) {
             throw new BadPatchException("is in the folder " + entry.lab() + ", which is not the name of a lab");
         }
+        PatchedReference.Build build = reference.build(
+                patch, entry.lab(), folder.path().resolve(entry.lab()).resolve(entry.id()));
+        if (build.usesEarlierCode()) {
+            onEarlierCode.add(entry);
+        }
         CompiledLayers patched = original;
-        for (CompiledPackage each : reference.compile(
-                patch, entry.lab(), folder.path().resolve(entry.lab()).resolve(entry.id()))) {
+        for (CompiledPackage each : build.packages()) {
             patched = patched.with(each);
         }
         return patched;
+    }
+
+    /** Whether the patch was compiled with code of an earlier release, because it does not fit the current code. */
+    public boolean usedEarlierCode(PatchRepository.Entry entry) {
+        return onEarlierCode.contains(entry);
     }
 
     /** Executes runs {@code firstRun} to {@code endRunExclusive} of {@code test} on these classes. */

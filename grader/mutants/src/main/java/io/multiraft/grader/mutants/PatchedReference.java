@@ -33,6 +33,13 @@ public final class PatchedReference {
     private static final String JAVA_FOLDER = "src/main/java";
     private static final String SOURCES = "solutions/" + JAVA_FOLDER;
 
+    /**
+     * A compiled patch.
+     *
+     * @param usesEarlierCode whether the patch fits only the code that {@code solutions/src/main/earlier} restores
+     */
+    record Build(List<CompiledPackage> packages, boolean usesEarlierCode) {}
+
     private final Path home;
     private final LayerCompiler compiler;
 
@@ -54,18 +61,29 @@ public final class PatchedReference {
      */
     public synchronized List<CompiledPackage> compile(PatchFile patch, String lab, Path folder)
             throws BadPatchException {
-        return compile(patch, lab, folder, (name, source) -> source);
+        return build(patch, lab, folder).packages();
     }
 
     /** The same, where {@code edit} gets the name and the patched text of each file of the reference, and changes the text. */
     public synchronized List<CompiledPackage> compile(
             PatchFile patch, String lab, Path folder, BinaryOperator<String> edit) throws BadPatchException {
+        return build(patch, lab, folder, edit).packages();
+    }
+
+    /** Like {@link #compile(PatchFile, String, Path)}, but also tells to which code the patch was applied. */
+    synchronized Build build(PatchFile patch, String lab, Path folder) throws BadPatchException {
+        return build(patch, lab, folder, (name, source) -> source);
+    }
+
+    private Build build(PatchFile patch, String lab, Path folder, BinaryOperator<String> edit)
+            throws BadPatchException {
         Map<Path, String> changed = changedFiles(patch, lab);
         try {
-            return compile(changed, lab, folder, edit);
+            return new Build(compile(changed, lab, folder, edit), !matchesCurrentCode(patch, lab));
         } catch (BadPatchException errors) {
             try { // a patch of release 1.2.0 can still match, although it calls a method that has changed
-                return compile(changedFiles(patch, lab, /* asEarlier= */ true), lab, folder, edit);
+                Map<Path, String> earlier = changedFiles(patch, lab, /* asEarlier= */ true);
+                return new Build(compile(earlier, lab, folder, edit), /* usesEarlierCode= */ true);
             } catch (BadPatchException e) {
                 throw errors;
             }
@@ -185,6 +203,15 @@ public final class PatchedReference {
             } catch (BadPatchException e) {
                 throw mismatch;
             }
+        }
+    }
+
+    boolean matchesCurrentCode(PatchFile patch, String lab) {
+        try {
+            changedFiles(patch, lab, /* asEarlier= */ false);
+            return true;
+        } catch (BadPatchException mismatch) {
+            return false;
         }
     }
 

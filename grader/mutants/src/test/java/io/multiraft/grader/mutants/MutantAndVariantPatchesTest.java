@@ -17,6 +17,10 @@ import org.junit.jupiter.api.Test;
 class MutantAndVariantPatchesTest {
     private static final Path HOME = PatchFixture.home();
 
+    // The numbers of release 1.3.0. The id of a patch is public, so none may disappear.
+    private static final int RELEASED_MUTANTS = 749;
+    private static final int RELEASED_VARIANTS = 159;
+
     private final PatchedReference reference = new PatchedReference(HOME);
     private final Set<String> steps =
             new TestCatalogue().all().stream().map(TestCase::step).collect(Collectors.toSet());
@@ -34,7 +38,7 @@ class MutantAndVariantPatchesTest {
                     .as(entry.id() + " must differ from all other mutants")
                     .isTrue();
         }
-        assertThat(PatchRepository.mutants(HOME).all()).hasSizeGreaterThan(200);
+        assertThat(PatchRepository.mutants(HOME).all()).hasSizeGreaterThanOrEqualTo(RELEASED_MUTANTS);
     }
 
     @Test
@@ -45,6 +49,6 @@ class MutantAndVariantPatchesTest {
             assertThat(steps).as(entry.id()).contains(patch.step());
             reference.changedFiles(patch, entry.lab()); // throws if the patch cannot be applied
         }
-        assertThat(PatchRepository.variants(HOME).all()).hasSizeGreaterThanOrEqualTo(35);
+        assertThat(PatchRepository.variants(HOME).all()).hasSizeGreaterThanOrEqualTo(RELEASED_VARIANTS);
     }
 }

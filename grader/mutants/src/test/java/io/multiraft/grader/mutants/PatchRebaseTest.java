@@ -34,15 +34,19 @@ class PatchRebaseTest {
         FileAccess.writeAll(
                 repository.resolve(sources),
                 SampleFiles.filesIn(PatchFixture.home().resolve(sources)));
-        git("init", "-q");
-        git("add", ".");
-        git("-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-q", "-m", "the old version");
+        commitAll(repository);
         Path patches = Files.createDirectories(folder.resolve("patches"));
         String patch = header("VOTE_ONCE") + diff("Quorum.java", "members / 2 + 1", "members / 2");
         entry = new PatchRepository.Entry("lab1", "a", PatchFixture.write(patches, "a", patch));
     }
 
-    private void git(String... arguments) throws Exception {
+    static void commitAll(Path repository) throws Exception {
+        git(repository, "init", "-q");
+        git(repository, "add", ".");
+        git(repository, "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-q", "-m", "old");
+    }
+
+    private static void git(Path repository, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("git"));
         command.addAll(List.of(arguments));
         Process git = new ProcessBuilder(command)

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.Releases;
+import io.multiraft.grader.testing.SampleFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code rebase-patches} migrates the patches of release 1.3.0. */
+@Tag("ci")
+class EarlierPatchesTest {
+    @Test
+    void aMigratedMutantChangesTheSameLinesAsTheOneThatShipsToday(@TempDir Path folder) throws Exception {
+        Path repository = Releases.unpack("a337116f", "patches", folder);
+        PatchRebaseTest.commitAll(repository);
+        String sources = "solutions/src/main";
+        FileAccess.writeAll(repository.resolve(sources), SampleFiles.filesIn(Releases.HOME.resolve(sources)));
+        PatchedReference reference = new PatchedReference(repository);
+        List<PatchRepository.Entry> entries = new PatchRepository(repository.resolve("mutants")).all();
+        assertThat(entries).isNotEmpty();
+
+        try (PatchRebase rebase = new PatchRebase(repository, "HEAD", Renames.none())) {
+            for (PatchRepository.Entry entry : entries) {
+                assertThat(reference.matchesCurrentCode(read(entry), entry.lab()))
+                        .as(entry.id())
+                        .isFalse();
+
+                assertThat(rebase.rebase(entry, PatchFile.Kind.MUTANT))
+                        .as(entry.id())
+                        .isEqualTo(new PatchRebase.Result(true, List.of()));
+
+                PatchRepository.Entry shipped = PatchRepository.mutants(Releases.HOME)
+                        .select(List.of(entry.id()))
+                        .get(0);
+                assertThat(changedLines(entry)).as(entry.id()).isEqualTo(changedLines(shipped));
+                assertThat(reference.matchesCurrentCode(read(entry), entry.lab()))
+                        .as(entry.id())
+                        .isTrue();
+            }
+        }
+    }
+
+    private static PatchFile read(PatchRepository.Entry entry) throws BadPatchException {
+        return PatchFile.read(entry.file(), PatchFile.Kind.MUTANT);
+    }
+
+    private static List<String> changedLines(PatchRepository.Entry entry) throws IOException {
+        return Files.readAllLines(entry.file()).stream()
+                .filter(line -> line.startsWith("+") || line.startsWith("-"))
+                .toList();
+    }
+}
