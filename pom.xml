@@ -40,6 +40,7 @@
     <module>grader/bench</module>
     <module>grader/instructor</module>
     <module>grader/mutants</module>
+    <module>grader/hunt</module>
     <module>grader/explore</module>
     <module>grader</module>
     <!-- end -->

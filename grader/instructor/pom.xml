@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>grader-runner</artifactId>
+      <artifactId>grader-hunt</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

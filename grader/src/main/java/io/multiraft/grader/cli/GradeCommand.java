@@ -2,7 +2,7 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.files.Json;
-import io.multiraft.grader.hunt.HuntFolder;
+import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.AllLayerOptions;
@@ -15,6 +15,7 @@ import io.multiraft.grader.report.JUnitXml;
 import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.ProgressLine;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
@@ -67,13 +68,7 @@ final class GradeCommand extends Subcommand {
         if ((jobs != null && jobs < 1) || (schedules != null && schedules < 1)) {
             throw new IllegalArgumentException(Text.format("cli.schedules-or-jobs-not-positive"));
         }
-        if (!spec.commandLine().getParseResult().hasMatchedPositional(0)) {
-            HuntFolder.current().ifPresent(hunt -> targets = List.of(hunt.step().name()));
-        }
-        GradedWork selected = GradedWork.of(LabHome.path(), new TestCatalogue(), targets);
-        GradedWork work = HuntFolder.current()
-                .map(hunt -> new CurrentHunt(hunt).limit(selected))
-                .orElse(selected);
+        GradedWork work = selectedWork();
         List<TestCase> tests = work.tests();
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
         ProgressLine progress = new ProgressLine(err());
@@ -120,6 +115,20 @@ final class GradeCommand extends Subcommand {
         return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
     }
 
+    private GradedWork selectedWork() {
+        TestCatalogue catalogue = new TestCatalogue();
+        Optional<CurrentHunt> hunt = CurrentHunt.find();
+        if (hunt.isEmpty()) {
+            return GradedWork.of(LabHome.path(), catalogue, targets);
+        }
+        boolean hasTargets = spec.commandLine().getParseResult().hasMatchedPositional(0);
+        GradedWork work = GradedWork.of(
+                LabHome.path(),
+                catalogue,
+                hasTargets ? targets : List.of(hunt.get().step()));
+        return new GradedWork(catalogue, hunt.get().limit(work.tests(), catalogue), work.puzzles());
+    }
+
     /** Prints and stores {@code report}. Returns the exit code. */
     private int publish(GradedWork work, GradeReport report, double seconds) {
         if (!work.leftOut().isEmpty()) {
@@ -142,13 +151,13 @@ final class GradeCommand extends Subcommand {
 
     /** Returns false if this is a hunt whose repair breaks another step. */
     private boolean finishHunt(boolean hasPassed) {
-        Optional<HuntFolder> hunt = HuntFolder.current();
+        Optional<CurrentHunt> hunt = CurrentHunt.find();
         if (hunt.isEmpty()) {
             return true;
         }
         if (schedules != null && hasPassed) {
             printLine(Text.format("hunt.too-few-runs"));
         }
-        return schedules != null || new CurrentHunt(hunt.get()).finish(out(), err());
+        return schedules != null || hunt.get().finish(out(), err());
     }
 }

@@ -13,7 +13,8 @@ import io.multiraft.grader.cluster.cli.ServerCommand;
 import io.multiraft.grader.console.Arguments;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.console.LanguageChoice;
-import io.multiraft.grader.hunt.HuntFolder;
+import io.multiraft.grader.hunt.cli.CurrentHunt;
+import io.multiraft.grader.hunt.cli.HuntCommand;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.text.Language;
@@ -112,16 +113,18 @@ public final class Lab implements Callable<Integer> {
 
     /** Runs the command and returns its exit code. */
     static int run(String... args) {
-        if (HuntFolder.current().isPresent() && args.length == 0) {
-            return run("hunt");
-        } else if (HuntFolder.current().isPresent()
-                && !HuntCommand.IN_HUNT.contains(args[0])
-                && !args[0].matches("-.*|help")) {
-            Console.writer(System.err).println(Text.format("hunt.not-here", Text.list(HuntCommand.IN_HUNT)));
-            return ExitCode.CANNOT_START;
+        Optional<CurrentHunt> hunt = CurrentHunt.find();
+        if (hunt.isPresent()) {
+            if (args.length == 0) {
+                return run("hunt");
+            }
+            Optional<Text> objection = hunt.get().objectionTo(args[0]);
+            if (objection.isPresent()) {
+                Console.writer(System.err).println(objection.get().shown());
+                return ExitCode.CANNOT_START;
+            }
+            hunt.get().prepareFor(List.of(args), Console.writer(System.err));
         }
-        HuntFolder.current()
-                .ifPresent(hunt -> new CurrentHunt(hunt).prepareFor(List.of(args), Console.writer(System.err)));
         CommandLine commandLine = args.length == 0 ? commandLine() : commandLineFor(args[0]);
         commandLine.setOut(Console.writer(System.out)).setErr(Console.writer(System.err));
         commandLine.setExpandAtFiles(args.length == 0 || !args[0].equals("kv")); // a key or value may begin with @

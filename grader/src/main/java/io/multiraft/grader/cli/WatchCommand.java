@@ -2,11 +2,14 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.hunt.HuntFolder;
+import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.watch.Watch;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -19,8 +22,14 @@ final class WatchCommand extends Subcommand {
     @Override
     public Integer call() {
         LabStep step = HintCommand.stepOrCurrent(stepName);
-        new Watch(LabHome.path(), step).run();
-        HuntFolder.current().ifPresent(hunt -> new CurrentHunt(hunt).finish(out(), err()));
+        TestCatalogue catalogue = new TestCatalogue();
+        Optional<CurrentHunt> hunt = CurrentHunt.find();
+        if (hunt.isEmpty()) {
+            new Watch(LabHome.path(), catalogue, step, UnaryOperator.identity()).run();
+        } else {
+            new Watch(LabHome.path(), catalogue, step, tests -> hunt.get().limit(tests, catalogue)).run();
+            hunt.get().finish(out(), err());
+        }
         return ExitCode.OK;
     }
 }

@@ -7,6 +7,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.hunt.PlantedBug;
+import io.multiraft.grader.hunt.search.BugSearch;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.launcher.JavaOptions;
 import io.multiraft.grader.report.GradeReport;
@@ -76,7 +77,7 @@ final class GradingProcess {
         try (TemporaryFolder folder = new TemporaryFolder("lab-submission-")) {
             FileAccess.writeAll(folder.path().resolve(SubmissionResult.ANYBODY), code);
             Json.write(folder.path().resolve("request.json"), request);
-            List<String> command = JavaCommand.of(javaOptions(settings), "io.multiraft.grader.mutants.hunt.BugSearch");
+            List<String> command = JavaCommand.of(javaOptions(settings), BugSearch.class.getName());
             command.addAll(List.of(SubmissionResult.ANYBODY, "request.json", "bug.json"));
             return FileAccess.unchecked(() ->
                     run(command, folder.path(), Files.createFile(folder.path().resolve("bug.json")), PlantedBug.class));

@@ -2,7 +2,6 @@
 package io.multiraft.grader.watch;
 
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.TestCase;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs the tests of a step, and again whenever the student's code changes. A single thread handles all events: keys,
@@ -25,7 +25,8 @@ public final class Watch {
     private static final long POLL_INTERVAL_MILLIS = 100;
 
     private final Path home;
-    private final TestCatalogue catalogue = new TestCatalogue();
+    private final TestCatalogue catalogue;
+    private final UnaryOperator<List<TestCase>> selection;
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
     private final WorkersWithSpare workers =
             new WorkersWithSpare(Runtime.getRuntime().availableProcessors());
@@ -35,9 +36,15 @@ public final class Watch {
     private WatchScreen screen;
     private boolean quit;
 
-    /** Watches the student's code of {@code step} in the repository {@code home}. */
-    public Watch(Path home, LabStep step) {
+    /**
+     * Watches the student's code of {@code step} in the repository {@code home}.
+     *
+     * @param selection chooses those tests of a step that are run
+     */
+    public Watch(Path home, TestCatalogue catalogue, LabStep step, UnaryOperator<List<TestCase>> selection) {
         this.home = home;
+        this.catalogue = catalogue;
+        this.selection = selection;
         this.step = step;
     }
 
@@ -111,10 +118,7 @@ public final class Watch {
 
     /** Starts with the test that has failed before, so that the student soon knows whether it passes now. */
     private void startTests(Optional<TestCase> failedBefore) {
-        HuntFolder hunt = new HuntFolder(home);
-        List<TestCase> tests = LabHome.isHunt(home) && hunt.step().equals(step)
-                ? hunt.testsOfStep(catalogue)
-                : catalogue.select(List.of(step.name()));
+        List<TestCase> tests = selection.apply(catalogue.select(List.of(step.name())));
         List<TestCase> order = new ArrayList<>(tests);
         failedBefore.ifPresent(test -> {
             order.remove(test);

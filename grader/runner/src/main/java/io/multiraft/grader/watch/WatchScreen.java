@@ -271,7 +271,7 @@ final class WatchScreen {
             }
             printTask(paragraphs, withoutResult.get());
         } else if (isStepComplete() && LabHome.isHunt(home)) {
-            out.println("  " + Text.format("hunt.solved-in-watch"));
+            out.println("  " + Text.format("watch.hunt-step-passes"));
         } else if (isStepComplete()) {
             out.println("  " + (isLastStep() ? Text.format("watch.all-passed") : Text.format("watch.all-passed-next")));
         } else {

@@ -10,6 +10,7 @@ import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.hunt.Rubric;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Files;
@@ -101,7 +102,7 @@ final class ClassExportCommand extends Subcommand {
             if (marks == null) {
                 continue;
             }
-            if (marks.points().size() < MarkSheets.PARTS.size()) {
+            if (marks.points().size() < Rubric.PARTS.size()) {
                 printNotice(hunt + " lacks a mark for " + row.name() + ", who therefore has no file");
             } else if (format == ExportFormat.CLASSROOM50 && row.choices().isEmpty()) {
                 printNotice(hunt + " has no file for " + row.name() + ", because Classroom 50 needs a submission");

@@ -6,6 +6,7 @@ import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.table.Numbers;
+import io.multiraft.grader.hunt.Rubric;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.report.PrimaryFailure;
@@ -63,18 +64,18 @@ record StudentReport(String submission, boolean gradable, GradeReport report, Ma
     static StudentReport ofHunt(String submission, String hunt, MarkSheets.Marks marks) {
         List<GradeReport.Test> tests = new ArrayList<>();
         double sum = 0;
-        for (String part : MarkSheets.PARTS) {
+        for (String part : Rubric.PARTS) {
             double mark = marks.points().get(part);
             long rounded = Math.round(sum + mark) - Math.round(sum); // so that the sum is rounded only once
             sum += mark;
-            boolean isFull = mark == MarkSheets.POINTS_PER_PART;
+            boolean isFull = mark == Rubric.POINTS_PER_PART;
             tests.add(test(
                     part,
                     Text.english("hunt.part." + part),
                     rounded,
-                    MarkSheets.POINTS_PER_PART,
+                    Rubric.POINTS_PER_PART,
                     isFull ? GradeReport.Status.PASSED : GradeReport.Status.FAILED,
-                    isFull ? null : Text.of("feedback.points", Numbers.exact(mark), MarkSheets.POINTS_PER_PART)));
+                    isFull ? null : Text.of("feedback.points", Numbers.exact(mark), Rubric.POINTS_PER_PART)));
         }
         if (!marks.remark().isEmpty()) {
             String remark = "remark: " + marks.remark();

@@ -5,6 +5,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.hunt.Rubric;
 import io.multiraft.grader.text.Names;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +29,6 @@ import java.util.stream.Stream;
  * or xlsx file in {@code folder} counts that has the right columns. All else that somebody has put there causes a note.
  */
 public record MarkSheets(Path folder) {
-    /** The parts of the rubric, which are also the titles of their columns. */
-    public static final List<String> PARTS = List.of("finds", "explains", "repairs");
-
-    public static final int POINTS_PER_PART = 2;
 
     /** Added to the name of an assignment, this is the name of its hunt in tables and rules. */
     public static final String SUFFIX = "-hunt";
@@ -44,7 +41,7 @@ public record MarkSheets(Path folder) {
     private static final String NAME = "name";
     private static final List<String> TITLES = ImmutableList.<String>builder()
             .add(STUDENT, NAME)
-            .addAll(PARTS)
+            .addAll(Rubric.PARTS)
             .add(REMARK)
             .build();
 
@@ -124,7 +121,7 @@ public record MarkSheets(Path folder) {
         Map<String, Marks> byStudent = new HashMap<>();
         for (Marks marks : read(notes)) {
             Optional<String> key = marks.keyAmong(students);
-            if (marks.points().size() < PARTS.size() && !marks.remark().isEmpty()) {
+            if (marks.points().size() < Rubric.PARTS.size() && !marks.remark().isEmpty()) {
                 notes.accept(marks.place() + ": marks are missing beside the remark \"" + marks.remark() + "\"");
             }
             if (marks.points().isEmpty()) {
@@ -218,7 +215,7 @@ public record MarkSheets(Path folder) {
         for (Sheet.Row row : tab.rows()) {
             if (row.number() < header.number()) {
                 // a heading is usual there, but sorting can also move marks above the titles
-                if (PARTS.stream()
+                if (Rubric.PARTS.stream()
                         .anyMatch(part -> !row.cell(titles.indexOf(part)).isEmpty())) {
                     notes.accept(place + ":" + row.number() + ": this row is not read, because it is above the titles");
                 }
@@ -246,13 +243,13 @@ public record MarkSheets(Path folder) {
 
     private static Optional<Sheet.Row> header(Sheet sheet) {
         return sheet.rows().stream()
-                .filter(row -> Stream.concat(Stream.of(STUDENT), PARTS.stream())
+                .filter(row -> Stream.concat(Stream.of(STUDENT), Rubric.PARTS.stream())
                         .allMatch(title -> Collections.frequency(titles(row), title) == 1))
                 .findFirst();
     }
 
     private static String neededTitles() {
-        return "each of the columns student, " + String.join(", ", PARTS) + " once";
+        return "each of the columns student, " + String.join(", ", Rubric.PARTS) + " once";
     }
 
     private static IllegalArgumentException missingTitles(Path file) {
@@ -269,14 +266,14 @@ public record MarkSheets(Path folder) {
                     place + ": the row has more cells than titles; write 1.5 instead of 1,5");
         }
         Map<String, Double> points = new LinkedHashMap<>();
-        for (String part : PARTS) {
+        for (String part : Rubric.PARTS) {
             String cell = Normalizer.normalize(row.cell(titles.indexOf(part)), Normalizer.Form.NFKC)
                     .replace(',', '.');
-            if (cell.matches("\\d*\\.?\\d+") && Double.parseDouble(cell) <= POINTS_PER_PART) {
+            if (cell.matches("\\d*\\.?\\d+") && Double.parseDouble(cell) <= Rubric.POINTS_PER_PART) {
                 points.put(part, Double.valueOf(cell));
             } else if (!cell.isEmpty()) {
                 throw new IllegalArgumentException(place + ": " + part + " is \"" + Ascii.truncate(cell, 20, "…")
-                        + "\"; enter a number from 0 to " + POINTS_PER_PART + ", or leave the cell empty");
+                        + "\"; enter a number from 0 to " + Rubric.POINTS_PER_PART + ", or leave the cell empty");
             }
         }
         return new Marks(

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.table;
 
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.MarkSheets.Marks;
+import io.multiraft.grader.hunt.Rubric;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Set;
 
 /** Turns the marks of one bug hunt into grades. */
 final class HuntGrades {
-    private static final long MAX = (long) MarkSheets.PARTS.size() * MarkSheets.POINTS_PER_PART;
+    private static final long MAX = (long) Rubric.PARTS.size() * Rubric.POINTS_PER_PART;
 
     private final Map<String, Marks> byRow;
     private final List<String> notes;
@@ -33,7 +34,7 @@ final class HuntGrades {
             return LabGrade.withoutResult(Text.of("feedback.excused", excuse.get()), MAX, LabGrade.State.EXCUSED);
         } else if (marks == null && assignment.state() == LabGrade.State.EXCUSED) {
             return new LabGrade(null, 0, MAX, 0, LabGrade.State.EXCUSED, assignment.remarkTexts());
-        } else if (marks == null || marks.points().size() < MarkSheets.PARTS.size()) {
+        } else if (marks == null || marks.points().size() < Rubric.PARTS.size()) {
             return LabGrade.withoutResult(
                     Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete"), MAX, LabGrade.State.NOT_GRADED_YET);
         }

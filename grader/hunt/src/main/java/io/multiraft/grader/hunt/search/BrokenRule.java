@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.hunt.search;
+
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.course.Hints;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.hunt.Divergence;
+import io.multiraft.grader.hunt.Rule;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The one rule of a step that a finding names. The test in which the finding occurred cannot overrule
+ * it: a test about one rule also fails for bugs against others.
+ *
+ * @param alternatives rules of other steps that can cause the same finding, and still have to be ruled out
+ */
+record BrokenRule(Rule rule, List<String> alternatives) {
+    /** No rule explains why a server reports the leader in its status. */
+    private static final String WRONG_STATUS = "raft-spec.wrong-leader-in-status";
+
+    /** A lost term or vote looks the same whether it was not saved or not restored. Only the story tells which. */
+    private static final Rule SAVE = new Rule("1C.1");
+
+    private static final Rule RESTORE = new Rule("1C.2");
+
+    /** The rule for a failure after a change of {@code method}; empty if the finding leaves it open. */
+    static Optional<BrokenRule> of(Finding finding, LabStep step, String method, List<String> rulesOfTest) {
+        if (finding.kind().equals(WRONG_STATUS)) {
+            return Optional.empty();
+        }
+        List<String> ofStep = new ArrayList<>();
+        List<String> alternatives = new ArrayList<>();
+        // a hint can tell more from the arguments of the finding
+        List<String> cited = Hints.forFinding(finding, step.name(), "").cites();
+        for (String rule : finding.rules().isEmpty() ? cited : finding.rules()) {
+            if (!step.rules().containsKey(rule)) {
+                alternatives.add(rule);
+            } else if (cited.isEmpty() || cited.contains(rule)) {
+                ofStep.add(rule);
+            }
+        }
+        if (finding.facts().has("shard.not-requested") || finding.facts().has("shard.others-not-requested")) {
+            ofStep.remove("4C.2"); // this rule is about buckets that have arrived
+        }
+        if (ofStep.contains(SAVE.id())) {
+            ofStep.remove(RESTORE.id());
+        }
+        Set<String> ofMethod = Hints.rulesByMethod(step).get(method);
+        if (!Collections.disjoint(ofStep, ofMethod)) {
+            ofStep.retainAll(ofMethod);
+        }
+        // a finding such as "the bucket is not served" has no rules; its test has created the situation of one
+        if (ofStep.size() > 1 && finding.rules().isEmpty() && rulesOfTest.size() == 1) {
+            ofStep.retainAll(rulesOfTest);
+        }
+        if (ofStep.size() != 1 || !new Rule(ofStep.get(0)).isExplained()) {
+            return Optional.empty();
+        }
+        return Optional.of(new BrokenRule(new Rule(ofStep.get(0)), alternatives));
+    }
+
+    /** The rule, now that it is known where the change first shows. */
+    Rule inViewOf(Divergence divergence) {
+        return rule.equals(SAVE) && divergence.followsRestart() ? RESTORE : rule;
+    }
+
+    /** Whether {@code other}, a finding for the same change, points to an alternative and not to this rule. */
+    boolean isContradictedBy(Finding other) {
+        return !other.rules().contains(rule.id()) && !Collections.disjoint(other.rules(), alternatives);
+    }
+}

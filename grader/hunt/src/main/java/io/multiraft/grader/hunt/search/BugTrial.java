@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.hunt.search;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.code.Listing;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.hunt.Baseline;
+import io.multiraft.grader.hunt.Divergence;
+import io.multiraft.grader.hunt.PlantedBug;
+import io.multiraft.grader.hunt.Rule;
+import io.multiraft.grader.hunt.search.SourceFile.Change;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.ShownSource;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.PrimaryFailure;
+import io.multiraft.grader.report.StorySize;
+import io.multiraft.grader.report.TestKind;
+import io.multiraft.grader.run.QuickRuns;
+import io.multiraft.grader.run.QuickRuns.Failure;
+import io.multiraft.grader.run.RunOutcome;
+import io.multiraft.grader.run.TestCase;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** Decides whether one change is a good bug: a test fails with a short story that shows the change and names its rule. */
+final class BugTrial {
+    private static final int RANDOMIZED_RUNS = 1;
+
+    /** So many tests run before their failures are judged. It is fixed, so that the bug does not depend on the computer. */
+    private static final int BATCH = 4;
+
+    /** So many failures are repeated at most, to find a story that shows the change. */
+    private static final int MAX_STORIES = 3;
+
+    /** How long a trial looks for the first failure. Later kinds of tests are slower, and less clear. */
+    enum Effort {
+        QUICK(TestKind.MODEL_BASED, 8),
+        THOROUGH(TestKind.SCENARIO, 50);
+
+        private final TestKind lastKind;
+        private final int modelBasedRuns;
+
+        Effort(TestKind lastKind, int modelBasedRuns) {
+            this.lastKind = lastKind;
+            this.modelBasedRuns = modelBasedRuns;
+        }
+
+        boolean includes(TestKind kind) {
+            return kind.compareTo(lastKind) <= 0;
+        }
+    }
+
+    /**
+     * What all trials of a search share.
+     *
+     * @param tests those of the {@code baseline}
+     */
+    record Context(
+            LabStep step,
+            StepCode code,
+            Baseline baseline,
+            List<TestCase> tests,
+            QuickRuns runs,
+            BooleanSupplier isOver) {
+        List<TestCase> testsOfStep() {
+            return tests.stream()
+                    .filter(test -> test.step().equals(step.name()))
+                    .toList();
+        }
+    }
+
+    private final Context context;
+    private final Change change;
+    private final CompiledLayers layers;
+    private final List<Failure> failures = new ArrayList<>();
+
+    /** {@code layers} contain the change. */
+    BugTrial(Context context, Change change, CompiledLayers layers) {
+        this.context = context;
+        this.change = change;
+        this.layers = layers;
+    }
+
+    /** Whether a test has failed. More effort then makes no better bug of the change. */
+    boolean hasFailure() {
+        return !failures.isEmpty();
+    }
+
+    /** The change as a bug, if it is a good one. */
+    Optional<PlantedBug> run(Effort effort) {
+        if (!failsClearly(effort)) {
+            return Optional.empty();
+        }
+        Optional<PlantedBug> best = Optional.empty();
+        for (Failure failure : Iterables.limit(explainingFailures(), MAX_STORIES)) {
+            Optional<Divergence> divergence = divergenceIn(failure);
+            if (divergence.isPresent() && divergence.get().showsInTrace()) {
+                return bugWith(failure, divergence.get());
+            } else if (divergence.isPresent() && best.isEmpty()) {
+                best = bugWith(failure, divergence.get());
+            }
+        }
+        return best;
+    }
+
+    /** The clear failures that name one of the primary failure's rules, the primary one first; none if they disagree. */
+    private List<Failure> explainingFailures() {
+        Failure primary = primaryFailure();
+        List<String> possible = ruleOf(primary)
+                .map(broken -> List.of(broken.rule().id()))
+                .orElse(primary.outcome().finding().rules());
+        List<Failure> explaining = new ArrayList<>();
+        Set<Rule> named = new HashSet<>();
+        for (Failure failure : failures) {
+            Rule rule = ruleOf(failure).map(BrokenRule::rule).orElse(null);
+            if (rule != null && isClear(failure) && (possible.isEmpty() || possible.contains(rule.id()))) {
+                explaining.add(failure.equals(primary) ? 0 : explaining.size(), failure);
+                named.add(rule);
+            }
+        }
+        return named.size() == 1 || possible.isEmpty() ? explaining : List.of();
+    }
+
+    /** Empty unless the story of {@code failure} shows the change. */
+    private Optional<Divergence> divergenceIn(Failure failure) {
+        QuickRuns.Recording changed = context.runs().record(failure, layers, ShownSource.STUDENT);
+        // isolated code is not recorded; but it cannot behave differently in the story unless the change has run
+        if (changed.code().isPresent() && !hasRunIn(changed.code().get())) {
+            return Optional.empty();
+        }
+        QuickRuns.Recording original =
+                context.runs().record(failure, context.runs().original(), ShownSource.NONE);
+        boolean isCutOff = failure.outcome().lastRun().orElseThrow().endedByEvent();
+        return Divergence.between(original.trace(), changed.trace(), isCutOff);
+    }
+
+    private Optional<PlantedBug> bugWith(Failure failure, Divergence divergence) {
+        BrokenRule broken = ruleOf(failure).orElseThrow();
+        if (breaksAlternative(broken)) {
+            return Optional.empty();
+        }
+        return Optional.of(new PlantedBug(
+                context.step().name(),
+                change.place(),
+                change.file().path(),
+                change.line(),
+                change.method(),
+                Base64.getEncoder().encodeToString(change.content()),
+                change.diff(),
+                failure.result(),
+                failure.equals(primaryFailure()) ? null : primaryFailure().result(),
+                List.of(broken.inViewOf(divergence).id()),
+                divergence,
+                context.baseline()));
+    }
+
+    /** Runs the tests of the step. None may end in an exception, because that names a line. */
+    private boolean failsClearly(Effort effort) {
+        ListMultimap<TestKind, TestCase> byKind = Multimaps.index(context.testsOfStep(), TestCase::kind);
+        for (TestKind kind : TestKind.values()) {
+            if (kind == TestKind.RANDOMIZED
+                    && hasFailure()
+                    && explainingFailures().isEmpty()) {
+                return false; // these tests are slow, and have no short stories
+            }
+            for (List<TestCase> batch : Lists.partition(byKind.get(kind), BATCH)) {
+                if (context.isOver().getAsBoolean() || (!hasFailure() && !effort.includes(kind))) {
+                    return false;
+                }
+                boolean hadFailure = hasFailure();
+                failures.addAll(batch.parallelStream()
+                        .flatMap(test -> failure(test, effort).stream())
+                        .toList());
+                if (hasFailure() && (failures.stream().anyMatch(BugTrial::hasCrashed) || !isClear(primaryFailure()))) {
+                    return false;
+                }
+                if (hasFailure() && !hadFailure && belongsToEarlierStep()) {
+                    return false;
+                }
+            }
+        }
+        // otherwise the step would count as complete with the bug
+        boolean costsPoints =
+                failures.stream().anyMatch(failure -> failure.test().points() > 0)
+                        || context.testsOfStep().stream().allMatch(test -> test.points() == 0);
+        return hasFailure() && costsPoints;
+    }
+
+    private Optional<Failure> failure(TestCase test, Effort effort) {
+        int randomRuns = test.kind() == TestKind.RANDOMIZED ? RANDOMIZED_RUNS : effort.modelBasedRuns;
+        return context.runs().failure(test, test.hasRandomRuns() ? randomRuns : test.runs(), layers);
+    }
+
+    /** The failure that a report would show first. */
+    private Failure primaryFailure() {
+        List<GradeReport.Test> results = Lists.transform(failures, Failure::result);
+        return failures.get(results.indexOf(PrimaryFailure.among(results).orElseThrow()));
+    }
+
+    private static boolean hasCrashed(Failure failure) {
+        return !(failure.outcome() instanceof RunOutcome.FailedInRun)
+                || failure.outcome().property() == Property.CRASH;
+    }
+
+    private boolean isClear(Failure failure) {
+        List<String> rules = failure.outcome().finding().rules();
+        long rulesOfStep =
+                rules.stream().filter(context.step().rules()::containsKey).count();
+        TestKind kind = failure.test().kind();
+        // such a failure only says that nothing happened, or too much; but a model knows which request it is about
+        boolean isVague = switch (failure.outcome().property()) {
+            case LIVENESS -> rulesOfStep != 1 || (kind != TestKind.MODEL_BASED && kind != TestKind.TASK);
+            case RPC_BUDGET -> kind != TestKind.MODEL_BASED;
+            default -> false;
+        };
+        return !isVague && StorySize.of(failure.result().failure()).isShort() && (rules.isEmpty() || rulesOfStep > 0);
+    }
+
+    private Optional<BrokenRule> ruleOf(Failure failure) {
+        return BrokenRule.of(
+                failure.outcome().finding(),
+                context.step(),
+                change.method(),
+                failure.test().rules());
+    }
+
+    private boolean hasRunIn(CodeSummary story) {
+        for (Listing.Method method : story.listing().methods()) {
+            if (change.file().path().endsWith(method.path()) && method.source().containsKey(change.line())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Where the skeleton does not tell, code belongs to an earlier step if the tests of that step depend on it. */
+    private boolean belongsToEarlierStep() {
+        LabStep step = context.step();
+        if (context.code().isInMethodOfStep(change)
+                && StepCode.labOf(change.file().path()).equals(step.lab())) {
+            return false;
+        }
+        List<String> earlier = LabStep.namesOf(step.ownPrerequisites());
+        return context.tests().parallelStream()
+                .filter(test -> earlier.contains(test.step()) && test.kind() != TestKind.RANDOMIZED)
+                .anyMatch(test -> failure(test, Effort.QUICK).isPresent());
+    }
+
+    private boolean breaksAlternative(BrokenRule broken) {
+        return context.tests().parallelStream()
+                .filter(test -> isAboutAlternative(test, broken))
+                .flatMap(test -> failure(test, Effort.QUICK).stream())
+                .anyMatch(failure -> broken.isContradictedBy(failure.outcome().finding()));
+    }
+
+    /** A model-based test covers many rules, so its failure would not speak for any one of them. */
+    private static boolean isAboutAlternative(TestCase test, BrokenRule broken) {
+        return !test.hasRandomRuns() && !Collections.disjoint(test.rules(), broken.alternatives());
+    }
+}

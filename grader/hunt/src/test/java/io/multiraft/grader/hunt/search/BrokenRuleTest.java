@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.hunt.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.hunt.Rule;
+import io.multiraft.grader.text.Text;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class BrokenRuleTest {
+    private static Optional<BrokenRule> ruleOf(Text facts, String step) {
+        return BrokenRule.of(new Finding(Property.PROTOCOL, facts), LabStep.named(step), "Own.method", List.of("1A.4"));
+    }
+
+    @Test
+    void aFindingWithOneRuleExplainsOnlyABugOfThatStep() {
+        assertThat(ruleOf(Text.of("raft-tests.must-vote-once"), "1A"))
+                .contains(new BrokenRule(new Rule("1A.9"), List.of()));
+        assertThat(ruleOf(Text.of("raft-tests.must-vote-once"), "1B")).isEmpty();
+    }
+
+    @Test
+    void aDeniedVoteMayBeAWrongComparisonOfTheLogs() {
+        Text denied = Text.of("raft-spec.vote-denied", "n2", 1, "is empty");
+        BrokenRule broken = ruleOf(denied, "1A").orElseThrow();
+
+        assertThat(broken.isContradictedBy(new Finding(Property.PROTOCOL, denied)))
+                .isFalse();
+        assertThat(broken.isContradictedBy(
+                        new Finding(Property.PROTOCOL, Text.of("raft-spec.vote-for-stale-log", "is long"))))
+                .isTrue();
+    }
+
+    @Test
+    void aFindingWithSeveralRulesOfTheStepExplainsNothing() {
+        assertThat(ruleOf(Text.of("raft-tests.must-count-majority"), "1A")).isEmpty();
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.console.Console;
+import io.multiraft.grader.text.Columns;
+import io.multiraft.grader.text.Text;
+import java.io.PrintWriter;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import java.util.Set;
+
+/** Shows the progress of a grading in one line of a terminal. Prints nothing if the output is not a terminal. */
+public final class ProgressLine implements Grading.Progress {
+    private static final long UPDATE_INTERVAL_NANOS = 150_000_000L;
+
+    /** Longer titles are shortened, so that the line does not wrap. */
+    private static final int MAX_TITLE_LENGTH = 40;
+
+    private final PrintWriter out;
+    private final boolean isTerminal = Console.isTerminal();
+    private final Set<TestCase> failed = new LinkedHashSet<>();
+    private long lastUpdateNanos = System.nanoTime();
+    private int shownLength;
+
+    public ProgressLine(PrintWriter out) {
+        this.out = out;
+    }
+
+    @Override
+    public void advanced(long completed, long total, long events) {
+        long now = System.nanoTime();
+        if (!isTerminal || now - lastUpdateNanos < UPDATE_INTERVAL_NANOS) {
+            return;
+        }
+        lastUpdateNanos = now;
+        Text runs = Text.of("run.runs-so-far", completed, total, String.format(Locale.ROOT, "%,d", events));
+        show(failed.stream()
+                .findFirst()
+                .map(first -> Text.of(
+                        "run.failures-so-far",
+                        runs,
+                        failed.size(),
+                        first.step(),
+                        Columns.shortened(first.shownTitle(), MAX_TITLE_LENGTH)))
+                .orElse(runs)
+                .shown());
+    }
+
+    /** Overwrites the line with spaces, because not every terminal understands the escape code that clears it. */
+    private void show(String line) {
+        out.print("\r" + Columns.padded(line, shownLength) + (line.isEmpty() ? "\r" : ""));
+        out.flush();
+        shownLength = Columns.width(line);
+    }
+
+    @Override
+    public void failed(TestCase test, Finding finding) {
+        failed.add(test);
+    }
+
+    /** Clears the line. */
+    public void clear() {
+        if (shownLength > 0) {
+            show("");
+        }
+    }
+}
