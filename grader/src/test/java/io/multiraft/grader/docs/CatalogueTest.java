@@ -177,6 +177,7 @@ class CatalogueTest {
         new TestCatalogue().all().forEach(test -> titles.add(test.lab() + ".test." + test.name()));
         assertThat(CATALOGUE.keySet().stream()
                         .filter(key -> !key.startsWith("hints")) // see HintsTest
+                        .filter(key -> !key.startsWith("why-")) // see RulesTest
                         .filter(key -> !key.startsWith("todo.")) // see TranslatedMessagesTest
                         .filter(key -> !grader.strings.contains(key)
                                 && !titles.contains(key)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.mutants.BadPatchException;
@@ -12,9 +13,12 @@ import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.text.Catalogue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -42,8 +46,27 @@ class RulesTest {
     }
 
     @Test
-    void aBugHuntCanQuoteAndExplainTheRules() {
-        LabStep.REQUIRED.forEach(step -> assertThat(step.rules().keySet()).allMatch(id -> new Rule(id).isExplained()));
+    void eachLabHasAQuestionAndAReasonForExactlyItsRules() {
+        for (LabDescription lab : LabDescription.ALL) {
+            String area = "why-" + lab.name();
+            List<String> rules = lab.steps().stream()
+                    .flatMap(step -> step.rules().keySet().stream())
+                    .toList();
+            List<String> keys = new ArrayList<>();
+            for (String rule : rules) {
+                keys.add(area + "." + rule + ".question");
+                keys.add(area + "." + rule + ".answer");
+            }
+            assertThat(Catalogue.area(area).keySet())
+                    .as("the entries of %s.properties", area)
+                    .hasSameElementsAs(keys);
+            assertThat(rules).allMatch(id -> new Rule(id).isExplained());
+            assertThat(lab.bookkeepingRules()).isSubsetOf(rules);
+        }
+    }
+
+    @Test
+    void aBugHuntCanQuoteTheRules() {
         assertThat(new Rule("1A.9").wording(HOME))
                 .contains("at most one candidate", "[1A.9]")
                 .doesNotContain("*", "[1A.4]");

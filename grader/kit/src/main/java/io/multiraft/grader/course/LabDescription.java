@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * A lab, as the resource {@code lab.toml} of its module describes it. The module also has the lab's graded tests, its
- * {@link Hints}, and the titles of its steps and tests.
+ * {@link Hints}, the titles of its steps and tests, and a question and a reason for each rule.
  *
  * @param name for example {@code lab1}
  * @param handout path of the handout in the repository
@@ -81,6 +81,11 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
             previous = List.of(step.get("name").asText());
         }
         return steps;
+    }
+
+    /** The rules about what is checked or reported, and not about how servers and clients come to agree. */
+    public List<String> bookkeepingRules() {
+        return strings(table.path("bookkeepingRules")).toList();
     }
 
     private static LabStep stepOf(JsonNode lab, JsonNode step, List<String> buildsOn) {
