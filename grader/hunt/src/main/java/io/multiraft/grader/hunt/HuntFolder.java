@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * A copy of a student's packages with a planted bug. Its launchers start the grader of the repository around it, so
@@ -30,15 +29,18 @@ public record HuntFolder(Path path) {
 
     /** The hunt in whose folder this command was started. */
     public static Optional<HuntFolder> current() {
-        return Optional.of(LabHome.path()).filter(LabHome::isHunt).map(HuntFolder::new);
+        Path home = LabHome.path();
+        return LabHome.isHunt(home) ? Optional.of(new HuntFolder(home)) : Optional.empty();
     }
 
     /** The source files that a student has written in {@code repository}, by their paths. */
     public static SortedMap<String, byte[]> codeIn(Path repository) {
         SortedMap<String, byte[]> code = new TreeMap<>();
-        Stream.of(Layer.values())
-                .flatMap(layer -> SourceTree.ofStudent(repository, layer).files().stream())
-                .forEach(file -> code.put(FileAccess.relativePath(repository, file), FileAccess.readBytes(file)));
+        for (Layer layer : Layer.values()) {
+            for (Path file : SourceTree.ofStudent(repository, layer).files()) {
+                code.put(FileAccess.relativePath(repository, file), FileAccess.readBytes(file));
+            }
+        }
         return code;
     }
 

@@ -24,11 +24,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -133,17 +133,23 @@ public final class HuntCommand extends Subcommand {
         if (failed > 0) {
             printLine(Text.format("hunt.tests-left-out", failed, step.name()));
         }
+        return searchAndPlant(step, baseline);
+    }
+
+    private int searchAndPlant(LabStep step, Baseline baseline) {
         printLine(Text.format("hunt.searching", step.name(), minutes));
         SortedMap<String, byte[]> code = HuntFolder.codeIn(home);
         long number = seed != null ? seed : firstUnusedNumber(step);
         HuntFolder hunt = folder(step, number);
-        Set<String> known = earlierHunts()
-                .filter(other -> !other.equals(hunt))
-                .flatMap(other -> readKey(other).stream())
-                .map(PlantedBug::id)
-                .collect(Collectors.toSet());
-        try (BugSearch search = new BugSearch(
-                home, home, new PlantedBug.Request(step.name(), number, known, Set.of(), minutes, null, baseline))) {
+        PlantedBug.Request request = new PlantedBug.Request(
+                step.name(),
+                number,
+                bugsOfOtherHunts(hunt),
+                /* avoided= */ Set.of(),
+                minutes,
+                /* sandbox= */ null,
+                baseline);
+        try (BugSearch search = new BugSearch(home, home, request)) {
             search.notes().forEach(note -> printNotice(note.shown()));
             Optional<PlantedBug> bug = search.find();
             if (bug.isEmpty()) {
@@ -159,6 +165,16 @@ public final class HuntCommand extends Subcommand {
         printInstructions(hunt);
         printLine(Text.format("hunt.repeat", step.name(), Long.toString(number)));
         return ExitCode.OK;
+    }
+
+    private Set<String> bugsOfOtherHunts(HuntFolder hunt) {
+        Set<String> ids = new HashSet<>();
+        for (HuntFolder other : earlierHunts().toList()) {
+            if (!other.equals(hunt)) {
+                readKey(other).ifPresent(bug -> ids.add(bug.id()));
+            }
+        }
+        return ids;
     }
 
     /** Runs the tests that the present code has not passed in an earlier grading. The progress stays as it is. */

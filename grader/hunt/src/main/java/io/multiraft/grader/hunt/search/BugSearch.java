@@ -11,7 +11,7 @@ import io.multiraft.grader.hunt.Baseline;
 import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.hunt.Rule;
-import io.multiraft.grader.hunt.search.SourceFile.Change;
+import io.multiraft.grader.hunt.search.SourceFile.Edit;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
@@ -126,7 +126,7 @@ public final class BugSearch implements AutoCloseable {
 
     private Optional<PlantedBug> tryNext(Candidates candidates) {
         Candidates.Candidate candidate = candidates.next();
-        Change change = candidate.change();
+        Edit change = candidate.change();
         Optional<CompiledLayers> layers = compile(change);
         if (layers.isEmpty()) {
             candidates.discard(change);
@@ -140,7 +140,7 @@ public final class BugSearch implements AutoCloseable {
         return bug;
     }
 
-    private Optional<CompiledLayers> compile(Change change) {
+    private Optional<CompiledLayers> compile(Edit change) {
         String lab = StepCode.labOf(change.file().path());
         try (TemporaryFolder copy = new TemporaryFolder("lab-hunt")) {
             FileAccess.writeAll(copy.path(), Maps.filterKeys(code, path -> path.startsWith(lab)));

@@ -13,7 +13,7 @@ import io.multiraft.grader.hunt.Baseline;
 import io.multiraft.grader.hunt.Divergence;
 import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.hunt.Rule;
-import io.multiraft.grader.hunt.search.SourceFile.Change;
+import io.multiraft.grader.hunt.search.SourceFile.Edit;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.report.GradeReport;
@@ -81,12 +81,12 @@ final class BugTrial {
     }
 
     private final Context context;
-    private final Change change;
+    private final Edit change;
     private final CompiledLayers layers;
     private final List<Failure> failures = new ArrayList<>();
 
     /** {@code layers} contain the change. */
-    BugTrial(Context context, Change change, CompiledLayers layers) {
+    BugTrial(Context context, Edit change, CompiledLayers layers) {
         this.context = context;
         this.change = change;
         this.layers = layers;

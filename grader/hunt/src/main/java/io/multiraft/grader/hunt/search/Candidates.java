@@ -4,7 +4,7 @@ package io.multiraft.grader.hunt.search;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.multiraft.grader.hunt.PlantedBug;
-import io.multiraft.grader.hunt.search.SourceFile.Change;
+import io.multiraft.grader.hunt.search.SourceFile.Edit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,7 +31,7 @@ final class Candidates {
 
     private static final int MAX_USELESS_CHANGES = 3;
 
-    record Candidate(Change change, double position, BugTrial.Effort effort) {}
+    record Candidate(Edit change, double position, BugTrial.Effort effort) {}
 
     private final List<Candidate> remaining = new ArrayList<>();
     private final Multiset<String> triedMethods = HashMultiset.create();
@@ -39,7 +39,7 @@ final class Candidates {
     /** {@code hasQuickTests} says whether a quick trial would run any test. */
     Candidates(StepCode code, PlantedBug.Request request, boolean hasQuickTests) {
         double start = Math.floorMod(request.seed(), PLACES) * GOLDEN_RATIO;
-        for (Change change : code.changes()) {
+        for (Edit change : code.changes()) {
             if (request.excluded().contains(change.place())) {
                 continue;
             }
@@ -76,7 +76,7 @@ final class Candidates {
     }
 
     /** {@code change} is not tried again with more tests. */
-    void discard(Change change) {
+    void discard(Edit change) {
         remaining.removeIf(candidate -> candidate.change().equals(change));
     }
 }

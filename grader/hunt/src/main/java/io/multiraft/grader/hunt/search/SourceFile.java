@@ -25,11 +25,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/** A student's file, and the {@link Slips} that leave no trace in its comments, layout, line ends and encoding. */
+/** A student's file, and the {@link TypicalMistakes} that leave no trace in its comments, layout, line ends and encoding. */
 final class SourceFile {
     private static final Pattern COMMENT = Pattern.compile("//|/\\*|\\*/");
     private static final int CONTEXT_LINES = 4;
@@ -45,7 +45,7 @@ final class SourceFile {
     private final List<Node> methods = new ArrayList<>();
 
     /** Replaces the characters {@code from} (inclusive) to {@code to} (exclusive), which belong to {@code node}. */
-    record Change(SourceFile file, String method, Node node, int from, int to, String replacement) {
+    record Edit(SourceFile file, String method, Node node, int from, int to, String replacement) {
         /** The same for all changes of one line. */
         String place() {
             return hash(method + file.lines.get(line() - 1));
@@ -122,16 +122,23 @@ final class SourceFile {
         return Multimaps.index(methods, method -> prefix + ((CallableDeclaration<?>) method).getNameAsString());
     }
 
-    List<Change> changes() {
-        List<Change> changes = new ArrayList<>();
-        methods()
-                .forEach((name, method) -> method.stream()
-                        .filter(node -> node.getTokenRange().isPresent()
-                                && Stream.concat(Stream.of(node), node.stream(Node.TreeTraversal.PARENTS))
-                                        .noneMatch(SourceFile::isDiagnostic))
-                        .forEach(node -> Slips.of(node)
-                                .forEach(slip -> change(name, node, slip).ifPresent(changes::add))));
+    List<Edit> changes() {
+        List<Edit> changes = new ArrayList<>();
+        for (Map.Entry<String, Node> method : methods().entries()) {
+            for (Node node :
+                    method.getValue().stream().filter(SourceFile::mayChange).toList()) {
+                for (String replacement : TypicalMistakes.of(node)) {
+                    change(method.getKey(), node, replacement).ifPresent(changes::add);
+                }
+            }
+        }
         return changes;
+    }
+
+    private static boolean mayChange(Node node) {
+        return node.getTokenRange().isPresent()
+                && !isDiagnostic(node)
+                && node.stream(Node.TreeTraversal.PARENTS).noneMatch(SourceFile::isDiagnostic);
     }
 
     /** An assertion or a trace event is no part of the protocol. */
@@ -142,20 +149,20 @@ final class SourceFile {
                         && text(check.getThenStmt()).matches("(?s)[{\\s]*throw\\b.*"));
     }
 
-    Optional<Change> change(String method, Node node, String replacement) {
+    Optional<Edit> change(String method, Node node, String replacement) {
         Position begin = node.getBegin().orElseThrow();
         int from = offsetOf(begin.line - 1) + begin.column - 1;
         if (!source.startsWith(text(node), from) || COMMENT.matcher(text(node)).find()) {
             return Optional.empty();
         }
-        return replacement.isEmpty()
-                ? removal(method, node)
-                : Optional.of(
-                        new Change(this, method, node, from, from + text(node).length(), replacement));
+        if (replacement.isEmpty()) {
+            return removal(method, node);
+        }
+        return Optional.of(new Edit(this, method, node, from, from + text(node).length(), replacement));
     }
 
     /** Removes whole lines, unless this would leave a comment without its code, or a gap. */
-    private Optional<Change> removal(String method, Node node) {
+    private Optional<Edit> removal(String method, Node node) {
         int first = node.getBegin().orElseThrow().line - 1;
         int next = node.getEnd().orElseThrow().line;
         if (!String.join("", lines.subList(first, next)).strip().equals(text(node))) {
@@ -163,10 +170,14 @@ final class SourceFile {
         }
         String above = lines.get(first - 1).strip();
         String below = lines.get(next).strip();
-        boolean leavesGap = above.isEmpty() ? below.matches("|}.*") : above.endsWith("{") && below.isEmpty();
-        return leavesGap || above.matches("//.*|.*\\*/")
-                ? Optional.empty()
-                : Optional.of(new Change(this, method, node, offsetOf(first), offsetOf(next), ""));
+        boolean leavesTwoBlankLines = above.isEmpty() && below.isEmpty();
+        boolean leavesGapAtBrace =
+                (above.isEmpty() && below.startsWith("}")) || (above.endsWith("{") && below.isEmpty());
+        boolean leavesComment = above.startsWith("//") || above.endsWith("*/");
+        if (leavesTwoBlankLines || leavesGapAtBrace || leavesComment) {
+            return Optional.empty();
+        }
+        return Optional.of(new Edit(this, method, node, offsetOf(first), offsetOf(next), ""));
     }
 
     private int offsetOf(int lineIndex) {

@@ -13,17 +13,18 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.hunt.search.SourceFile.Change;
+import io.multiraft.grader.hunt.search.SourceFile.Edit;
 import io.multiraft.grader.mutants.generated.Operators;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -85,12 +86,15 @@ final class StepCode {
 
     /** Types are not resolved, so a call stands for all methods with its name. */
     private Stream<String> calledIn(Node node) {
-        Set<String> names = Stream.concat(
-                        node.findAll(MethodCallExpr.class).stream()
-                                .filter(call -> !isOfCollection(call))
-                                .map(MethodCallExpr::getNameAsString),
-                        node.findAll(MethodReferenceExpr.class).stream().map(MethodReferenceExpr::getIdentifier))
-                .collect(Collectors.toSet());
+        Set<String> names = new HashSet<>();
+        for (MethodCallExpr call : node.findAll(MethodCallExpr.class)) {
+            if (!isOfCollection(call)) {
+                names.add(call.getNameAsString());
+            }
+        }
+        for (MethodReferenceExpr reference : node.findAll(MethodReferenceExpr.class)) {
+            names.add(reference.getIdentifier());
+        }
         return methods.keySet().stream().filter(method -> names.contains(method.substring(method.indexOf('.') + 1)));
     }
 
@@ -103,13 +107,15 @@ final class StepCode {
     }
 
     /** All changes, except those of given code and of the methods of later steps. */
-    List<Change> changes() {
-        return files.stream()
-                .flatMap(file -> Stream.concat(file.changes().stream(), restoredStubs(file)))
-                .filter(change -> !givenChanges.contains(change.id())
-                        && !isLater(change.method())
-                        && !callsOnlyLaterSteps(change.node()))
-                .toList();
+    List<Edit> changes() {
+        List<Edit> changes = new ArrayList<>();
+        for (SourceFile file : files) {
+            changes.addAll(file.changes());
+            changes.addAll(restoredStubs(file));
+        }
+        changes.removeIf(change ->
+                givenChanges.contains(change.id()) || isLater(change.method()) || callsOnlyLaterSteps(change.node()));
+        return changes;
     }
 
     private boolean isLater(String method) {
@@ -122,28 +128,32 @@ final class StepCode {
     }
 
     /** A method returns what its stub did, as if the student had forgotten to write it. A constant would be too obvious. */
-    private Stream<Change> restoredStubs(SourceFile file) {
-        return file.methods().entries().stream()
-                .flatMap(method -> skeletonMethods.get(method.getKey()).stream()
-                        .flatMap(StepCode::onlyResult)
-                        .filter(Expression::isBinaryExpr)
-                        .flatMap(stub -> onlyResult(method.getValue())
-                                .filter(own -> !own.equals(stub))
-                                .flatMap(own -> file.change(method.getKey(), own, text(stub)).stream())));
+    private List<Edit> restoredStubs(SourceFile file) {
+        List<Edit> changes = new ArrayList<>();
+        for (Map.Entry<String, Node> method : file.methods().entries()) {
+            Optional<Expression> own = onlyResult(method.getValue());
+            for (Node given : skeletonMethods.get(method.getKey())) {
+                Optional<Expression> stub = onlyResult(given);
+                if (own.isPresent() && stub.isPresent() && stub.get().isBinaryExpr() && !own.equals(stub)) {
+                    file.change(method.getKey(), own.get(), text(stub.get())).ifPresent(changes::add);
+                }
+            }
+        }
+        return changes;
     }
 
-    private static Stream<Expression> onlyResult(Node method) {
+    private static Optional<Expression> onlyResult(Node method) {
         List<ReturnStmt> results = method.findAll(ReturnStmt.class);
-        return results.size() == 1 ? results.get(0).getExpression().stream() : Stream.empty();
+        return results.size() == 1 ? results.get(0).getExpression() : Optional.empty();
     }
 
     /** Whether the skeleton shows that the changed method belongs to the step. */
-    boolean isInMethodOfStep(Change change) {
+    boolean isInMethodOfStep(Edit change) {
         return step.name().equals(stepByMethod.get(change.method()));
     }
 
     /** Whether the change is in a method that the skeleton or a hint names for the step, or in a call of the former. */
-    boolean isLikelyOfStep(Change change) {
+    boolean isLikelyOfStep(Edit change) {
         return isInMethodOfStep(change)
                 || namedByHints.contains(change.method())
                 || calledIn(change.node()).map(stepByMethod::get).anyMatch(step.name()::equals);

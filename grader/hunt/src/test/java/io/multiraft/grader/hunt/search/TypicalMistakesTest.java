@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SlipsTest {
+class TypicalMistakesTest {
     private static final String PATH = "lab1-raft/A.java";
 
     private static String source(String body) {
@@ -39,7 +39,7 @@ class SlipsTest {
             throw new Error(a - 1);       #
             return a < ;                  #
             """)
-    void aSlipLeavesNoTraceInLayoutCommentsOrEncoding(String body, String expected) {
+    void aMistakeLeavesNoTraceInLayoutCommentsOrEncoding(String body, String expected) {
         for (String name : List.of("UTF-8", "GBK", "UTF-16LE")) {
             Charset encoding = Charset.forName(name);
             String mark = name.equals("GBK") ? "" : "\uFEFF";
