@@ -43,11 +43,14 @@ final class CourseUpdateCommand extends Subcommand {
                     folder + " is not a repository for students; name a folder that ./lab course new has created");
         }
         new CourseReview(home).requireFeasible().warnings().forEach(this::printLine);
-        boolean followsCourse = range == null && ofCourse.containsAll(present) && hasWholeCourse(repository, present);
-        List<String> labs = followsCourse
-                ? ofCourse
-                : CourseNewCommand.labs(
-                        home, range == null ? present.get(present.size() - 1).substring("lab".length()) : range);
+        List<String> labs;
+        if (range != null) {
+            labs = CourseNewCommand.labs(home, range);
+        } else if (ofCourse.containsAll(present) && hasWholeCourse(repository, present)) {
+            labs = ofCourse;
+        } else {
+            labs = CourseNewCommand.labs(home, present.get(present.size() - 1).substring("lab".length()));
+        }
         if (!labs.containsAll(present)) {
             throw new IllegalArgumentException(
                     "--labs cannot remove a lab, and " + folder + " has " + String.join(", ", present));

@@ -2,6 +2,7 @@
 package io.multiraft.grader.cli;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
@@ -15,15 +16,17 @@ import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The help of {@code ./lab} without a command: the most useful commands, grouped by purpose. It fits on one screen. */
 final class Overview {
     /** Key of the section of the help message that contains this text. */
     static final String SECTION = "overview";
+
+    /** The columns for the name of an assignment in the list of commands. */
+    private static final int NAME_WIDTH = 15;
 
     private Overview() {}
 
@@ -37,42 +40,56 @@ final class Overview {
     }
 
     private static String text(TestCatalogue catalogue) {
-
         Course course = catalogue.course();
         Optional<StepProgress> current = new ProgressFile(LabHome.path()).currentStep(catalogue.all());
-        Text next = current.map(step -> step.optional()
-                        ? Text.of(
-                                "cli.warm-up",
-                                step.step(),
-                                step.shownTitle(),
-                                Text.page(LabStep.named(step.step()).page()),
-                                LabStep.REQUIRED.get(0).name())
-                        : Text.of("cli.current-step", step.step(), step.shownTitle(), step.score(), step.max()))
-                .orElse(Text.of(course.hasFile() ? "cli.course-complete" : "cli.all-steps-complete"));
-        Assignment assignment = current.map(step -> course.assignmentOf(step.step())
-                        .orElse(course.assignments().get(0)))
-                .orElse(Iterables.getLast(course.assignments()));
-        List<String> due = course.assignments().subList(0, course.assignments().indexOf(assignment) + 1).stream()
-                .map(Assignment::name)
-                .toList();
-        List<String> puzzles = PuzzleGrading.of(LabHome.path(), due).selected().stream()
-                .filter(puzzle -> !puzzle.scoring().isBonus()
-                        && !Files.exists(LabHome.path().resolve(puzzle.answerPath())))
-                .map(Puzzle::name)
-                .toList();
-        Text heading = Text.of("cli.current-assignment", assignment.name(), Text.list(assignment.parts()));
-        Text open = puzzles.isEmpty() ? Text.EMPTY : Text.of("cli.open-puzzles", Text.list(puzzles));
-        Text students = Text.of("cli.overview-students", Columns.padded(assignment.name(), 15));
-        Text instructors = Skeleton.labs(LabHome.path()).isEmpty()
+        Assignment assignment;
+        Text next;
+        if (current.isPresent()) {
+            assignment = course.assignmentOf(current.get().step())
+                    .orElse(course.assignments().get(0));
+            next = describe(current.get());
+        } else {
+            assignment = Iterables.getLast(course.assignments());
+            next = Text.of(course.goesLabByLab() ? "cli.all-steps-complete" : "cli.course-complete");
+        }
+        Text heading = course.goesLabByLab()
                 ? Text.EMPTY
-                : Text.of("cli.overview-instructors", course.hasFile() ? "NAME" : "lab1");
-        return Stream.of(
-                        Text.concat(course.hasFile() ? heading : Text.EMPTY, open, next),
-                        students,
-                        instructors,
-                        Text.of("cli.overview-system"))
-                .filter(part -> !part.isEmpty())
-                .map(Text::shown)
-                .collect(Collectors.joining("\n\n", "", "\n"));
+                : Text.of("cli.current-assignment", assignment.name(), Text.list(assignment.parts()));
+
+        List<String> paragraphs = new ArrayList<>();
+        paragraphs.add(
+                Text.concat(heading, openPuzzles(course, assignment), next).shown());
+        paragraphs.add(Text.format("cli.overview-students", Columns.padded(assignment.name(), NAME_WIDTH)));
+        if (!Skeleton.labs(LabHome.path()).isEmpty()) {
+            paragraphs.add(Text.format("cli.overview-instructors", course.goesLabByLab() ? "lab1" : "NAME"));
+        }
+        paragraphs.add(Text.format("cli.overview-system"));
+        return String.join("\n\n", paragraphs) + "\n";
+    }
+
+    private static Text describe(StepProgress step) {
+        if (step.optional()) {
+            return Text.of(
+                    "cli.warm-up",
+                    step.step(),
+                    step.shownTitle(),
+                    Text.page(LabStep.named(step.step()).page()),
+                    LabStep.REQUIRED.get(0).name());
+        }
+        return Text.of("cli.current-step", step.step(), step.shownTitle(), step.score(), step.max());
+    }
+
+    /** Names the required puzzles without an answer, up to and including those of {@code current}. */
+    private static Text openPuzzles(Course course, Assignment current) {
+        List<Assignment> due =
+                course.assignments().subList(0, course.assignments().indexOf(current) + 1);
+        PuzzleGrading puzzles = PuzzleGrading.of(LabHome.path(), Lists.transform(due, Assignment::name));
+        List<String> open = new ArrayList<>();
+        for (Puzzle puzzle : puzzles.selected()) {
+            if (!puzzle.scoring().isBonus() && !Files.exists(LabHome.path().resolve(puzzle.answerPath()))) {
+                open.add(puzzle.name());
+            }
+        }
+        return open.isEmpty() ? Text.EMPTY : Text.of("cli.open-puzzles", Text.list(open));
     }
 }

@@ -73,7 +73,7 @@ final class ProgressCommand extends Subcommand {
     /** With a course file, each assignment has a heading with its points. */
     private void print(Course course, List<StepProgress> all, String current) {
         all.stream()
-                .filter(step -> !course.hasFile() || step.assignment() == null)
+                .filter(step -> course.goesLabByLab() || step.assignment() == null)
                 .sorted(Comparator.comparing(step -> step.step().charAt(0)))
                 .forEach(step -> printLine(row(step, step.step().equals(current))));
         for (String name : course.namesInFile()) {

@@ -80,13 +80,19 @@ final class TestsCommand extends Subcommand {
                 .forEach(key -> printLine("// " + key + ": " + Catalogue.pattern(key, Language.current())));
     }
 
+    /** Marks a test that is not required. */
+    private static String suffix(TestCase test, Course course) {
+        if (course.isBonus(test.step())) {
+            return " " + Text.format("course.bonus");
+        }
+        boolean isOptional =
+                course.goesLabByLab() ? test.optional() : test.isScenario() || !course.isRequired(test.step());
+        return isOptional ? " " + Text.format("course.optional") : "";
+    }
+
     private void list(List<TestCase> tests, Course course) {
         for (TestCase test : tests) {
-            boolean isExtra = course.hasFile() ? test.isScenario() || !course.isRequired(test.step()) : test.optional();
-            printLine(String.format("%s %3d  %s", test.step(), test.points(), test.name())
-                    + (isExtra
-                            ? " " + Text.format(course.isBonus(test.step()) ? "course.bonus" : "course.optional")
-                            : ""));
+            printLine(String.format("%s %3d  %s", test.step(), test.points(), test.name()) + suffix(test, course));
             printLine("        " + test.shownTitle());
         }
     }

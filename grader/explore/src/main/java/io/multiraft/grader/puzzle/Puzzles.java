@@ -141,7 +141,9 @@ public final class Puzzles {
                         .map(word -> oneOf(word, CONTROLS))
                         .toList(),
                 level,
-                course.hasFile() && scoring.assignment().isEmpty() ? 0 : pointsInCourse(name, Integer.parseInt(points)),
+                course.leavesOutUnassignedWork() && scoring.assignment().isEmpty()
+                        ? 0
+                        : pointsInCourse(name, Integer.parseInt(points)),
                 scoring,
                 table.has("zh")
                         ? Map.of(Language.ENGLISH, words(table), Language.CHINESE, words(table.get("zh")))
@@ -156,15 +158,22 @@ public final class Puzzles {
     /** The course file decides. Otherwise {@code gradedWith} means the assignment of that name, or the lab's last one. */
     private Puzzle.Scoring scoring(String name, String ownLab, Optional<String> gradedWith) {
         Optional<Assignment> listed = course.assignmentOf(name);
-        Optional<Assignment> assignment = listed.or(() -> gradedWith.flatMap(course::find))
-                .or(() -> gradedWith.flatMap(lab -> Streams.findLast(
-                        course.assignments().stream().filter(each -> each.labs().contains(lab)))));
+        Optional<Assignment> assignment = listed.isPresent() ? listed : gradedWith.flatMap(this::assignmentFor);
         return new Puzzle.Scoring(
                 assignment.map(Assignment::name),
                 listed.isPresent() ? ownLab : gradedWith.orElse(ownLab),
                 gradedWith,
                 course.isBonus(name),
                 maxActions(name, listed.isPresent()));
+    }
+
+    private Optional<Assignment> assignmentFor(String lab) {
+        Optional<Assignment> named = course.find(lab);
+        if (named.isPresent()) {
+            return named;
+        }
+        return Streams.findLast(
+                course.assignments().stream().filter(each -> each.labs().contains(lab)));
     }
 
     private OptionalInt maxActions(String name, boolean isListed) {

@@ -37,14 +37,14 @@ public final class MeetingKeys {
     public record Key(String code, String seed, int minutes, PlantedBug bug, String problem) {}
 
     /** Why a meeting no longer fits the results. */
-    public enum Change {
+    public enum OutdatedBy {
         CODE("other code counts now"),
         SEED("the seed has changed"),
         STEP("the step of the bug is no longer a part of the assignment");
 
         private final String description;
 
-        Change(String description) {
+        OutdatedBy(String description) {
             this.description = description;
         }
 
@@ -99,22 +99,22 @@ public final class MeetingKeys {
     }
 
     /** Why {@code key} does not fit the attempt that counts; {@code choice} is null if there is no such attempt. */
-    public Optional<Change> changeSince(Key key, Choice choice) {
-        Optional<Change> change = changeSince(key.code(), key.seed(), choice);
+    public Optional<OutdatedBy> changeSince(Key key, Choice choice) {
+        Optional<OutdatedBy> change = changeSince(key.code(), key.seed(), choice);
         if (change.isPresent() || key.bug() == null) {
             return change;
         }
         Scoring scoring = choice.result().map(lab.store()::scoringOf).orElse(Scoring.UNKNOWN);
         boolean hasLeft = !scoring.equals(Scoring.UNKNOWN)
                 && !scoring.parts().containsKey(key.bug().step());
-        return hasLeft ? Optional.of(Change.STEP) : Optional.empty();
+        return hasLeft ? Optional.of(OutdatedBy.STEP) : Optional.empty();
     }
 
-    private Optional<Change> changeSince(String code, String seed, Choice choice) {
+    private Optional<OutdatedBy> changeSince(String code, String seed, Choice choice) {
         if (!code.equals(codeOf(choice))) {
-            return Optional.of(Change.CODE);
+            return Optional.of(OutdatedBy.CODE);
         }
-        return seed == null || seed.equals(seed()) ? Optional.empty() : Optional.of(Change.SEED);
+        return seed == null || seed.equals(seed()) ? Optional.empty() : Optional.of(OutdatedBy.SEED);
     }
 
     private static String codeOf(Choice choice) {
@@ -124,7 +124,7 @@ public final class MeetingKeys {
     }
 
     /** What has changed since a bug was planted for {@code student}. */
-    public Optional<Change> changeSincePreparation(String student, Choice choice) {
+    public Optional<OutdatedBy> changeSincePreparation(String student, Choice choice) {
         for (Try attempt : Try.values()) {
             Key key = read(student, attempt).orElse(null);
             if (key != null && key.bug() != null && changeSince(key, choice).isPresent()) {
@@ -135,9 +135,9 @@ public final class MeetingKeys {
     }
 
     /** What has changed since the meeting in which {@code student} got these {@code points}. */
-    public Optional<Change> changeSinceMarks(String student, Map<String, Double> points, Choice choice) {
+    public Optional<OutdatedBy> changeSinceMarks(String student, Map<String, Double> points, Choice choice) {
         Marked marked = marked(student);
-        Optional<Change> change = changeSincePreparation(student, choice);
+        Optional<OutdatedBy> change = changeSincePreparation(student, choice);
         if (change.isEmpty() && marked != null && marked.points().equals(points)) {
             return changeSince(marked.code(), marked.seed(), choice);
         }

@@ -236,12 +236,14 @@ public record ResultFolder(Path root) {
     }
 
     List<String> labs() {
-        return (Files.isDirectory(root) ? FileAccess.list(root) : List.<Path>of())
-                .stream()
-                        .map(folder -> folder.getFileName().toString())
-                        .filter(lab -> Files.exists(classFile(lab))
-                                && (LabDescription.find(lab).isPresent() || Files.exists(factsFile(lab))))
-                        .toList();
+        if (!Files.isDirectory(root)) {
+            return List.of();
+        }
+        return FileAccess.list(root).stream()
+                .map(folder -> folder.getFileName().toString())
+                .filter(lab -> Files.exists(classFile(lab))
+                        && (LabDescription.find(lab).isPresent() || Files.exists(factsFile(lab))))
+                .toList();
     }
 
     ClassList classList(String lab) {

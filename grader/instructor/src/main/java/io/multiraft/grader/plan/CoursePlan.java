@@ -20,10 +20,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Describes assignments: their points, their amount of work, and what they need. */
 public final class CoursePlan {
+    private static final int TITLE_WIDTH = 34;
+    private static final int NUMBER_WIDTH = 11;
 
     private final Path home;
     private final TestCatalogue catalogue;
@@ -66,20 +67,21 @@ public final class CoursePlan {
         }
         Text bonus = work.bonusPoints() == 0 ? Text.EMPTY : Text.of("plan.plus-bonus", work.bonusPoints());
         lines.add(0, row(assignment.name(), work.maxPoints(), required, bonus));
-        work.puzzles()
-                .selected()
-                .forEach(puzzle ->
-                        lines.add(row("  " + Text.format("plan.puzzle"), puzzle.points(), 0, puzzle.label())));
-        work.tests().stream()
-                .filter(TestCase::hidden)
-                .map(TestCase::points)
-                .reduce(Integer::sum)
-                .ifPresent(points -> lines.add("  " + Text.format("plan.hidden", points)));
+        for (Puzzle puzzle : work.puzzles().selected()) {
+            lines.add(row("  " + Text.format("plan.puzzle"), puzzle.points(), 0, puzzle.label()));
+        }
+        List<TestCase> hidden = work.tests().stream().filter(TestCase::hidden).toList();
+        if (!hidden.isEmpty()) {
+            int points = hidden.stream().mapToInt(TestCase::points).sum();
+            lines.add("  " + Text.format("plan.hidden", points));
+        }
         addNeeds(lines, assignment, work.puzzles().selected());
-        Publication.of(course).stream()
-                .filter(each -> each.name().equals(assignment.name()))
-                .forEach(each -> lines.add("  "
-                        + Text.format("plan.publish", each.fileName(), Text.list(LabStep.namesOf(each.content())))));
+        for (Publication publication : Publication.of(course)) {
+            if (publication.name().equals(assignment.name())) {
+                Text steps = Text.list(LabStep.namesOf(publication.content()));
+                lines.add("  " + Text.format("plan.publish", publication.fileName(), steps));
+            }
+        }
         return lines;
     }
 
@@ -89,10 +91,20 @@ public final class CoursePlan {
         List<LabStep> published = new ArrayList<>();
         for (LabStep step : assignment.steps()) {
             own.addAll(step.ownPrerequisites());
-            step.prerequisites().forEach(needed -> (course.isRequired(needed.name()) ? any : published).add(needed));
         }
-        Stream.of(any, published).forEach(steps -> steps.removeAll(own));
-        Stream.of(own, any, published).forEach(steps -> steps.removeAll(assignment.steps()));
+        for (LabStep step : assignment.steps()) {
+            for (LabStep needed : step.prerequisites()) {
+                if (own.contains(needed) || assignment.steps().contains(needed)) {
+                    continue;
+                }
+                if (course.isRequired(needed.name())) {
+                    any.add(needed);
+                } else {
+                    published.add(needed);
+                }
+            }
+        }
+        own.removeAll(assignment.steps());
         puzzles.forEach(puzzle -> published.addAll(puzzle.neededSteps()));
         addList(lines, "plan.needs-own", LabStep.namesOf(own));
         addList(lines, "plan.needs-any", LabStep.namesOf(any));
@@ -106,10 +118,12 @@ public final class CoursePlan {
     }
 
     private static String row(String what, long points, long size, Text remark) {
-        return (Columns.padded(what, 34) + Columns.rightAligned(Text.format("plan.points", points), 11)
-                        + (size == 0 ? "" : Columns.rightAligned(Text.format("plan.lines", size), 11)) + "  "
-                        + remark.shown())
-                .stripTrailing();
+        String row = Columns.padded(what, TITLE_WIDTH)
+                + Columns.rightAligned(Text.format("plan.points", points), NUMBER_WIDTH);
+        if (size > 0) {
+            row += Columns.rightAligned(Text.format("plan.lines", size), NUMBER_WIDTH);
+        }
+        return (row + "  " + remark.shown()).stripTrailing();
     }
 
     /** The lines of code that {@code step} adds to the steps that it builds on; 0 in a repository without the reference. */

@@ -17,11 +17,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the settings of a course that are valid, but do not do what their author probably wants. */
 public final class CourseReview {
+    private static final Pattern LIKE_COURSE_FILE = Pattern.compile("(?i)(courses?|.*-weeks)\\.toml(\\.txt)?");
+
     private final TestCatalogue catalogue;
     private final Course course;
     private final Set<Text> warnings = new LinkedHashSet<>();
@@ -36,11 +40,19 @@ public final class CourseReview {
         puzzles.all().forEach(puzzle -> review(puzzle, home.resolve(puzzle.referenceAnswerPath())));
         catalogue.points().settings().forEach(this::review);
         LabStep.ALL.forEach(this::review);
-        Stream.of(home, home.resolve("grader"))
-                .flatMap(folder -> FileAccess.list(folder).stream())
-                .map(file -> FileAccess.relativePath(home, file))
-                .filter(name -> !course.hasFile() && name.matches("(?i)(grader/)?(courses?|.*-weeks)\\.toml(\\.txt)?"))
-                .forEach(name -> warnings.add(Text.of("plan.misplaced", name, Course.PATH)));
+        if (!course.hasFile()) {
+            findMisplacedFile(home);
+        }
+    }
+
+    private void findMisplacedFile(Path home) {
+        for (Path folder : List.of(home, home.resolve("grader"))) {
+            for (Path file : FileAccess.list(folder)) {
+                if (LIKE_COURSE_FILE.matcher(file.getFileName().toString()).matches()) {
+                    warnings.add(Text.of("plan.misplaced", FileAccess.relativePath(home, file), Course.PATH));
+                }
+            }
+        }
     }
 
     /** One line for each finding. */
@@ -73,36 +85,47 @@ public final class CourseReview {
             }
             return;
         }
+        reviewNeededSteps(puzzle, isListed);
+        OptionalInt limit = puzzle.scoring().maxActions();
+        if (limit.isPresent() && Files.exists(answer)) {
+            int length = RunFile.read(answer).actions().size();
+            if (length > limit.getAsInt()) {
+                warnings.add(Text.of("plan.limit-too-low", name, length));
+            }
+        }
+    }
+
+    /** A puzzle can be played only when the reference of its steps is published. */
+    private void reviewNeededSteps(Puzzle puzzle, boolean isListed) {
         Assignment assignment = course.named(puzzle.gradedWith().get());
         List<LabStep> missing = new ArrayList<>(puzzle.neededSteps());
         missing.removeAll(Publication.stepsBefore(course, assignment));
+        if (missing.isEmpty()) {
+            return;
+        }
         List<LabStep> never = missing.stream()
                 .filter(step -> course.leavesOut(step.name()) && !course.given().contains(step))
                 .toList();
-        if (!missing.isEmpty()) {
-            (isListed ? mistakes : warnings)
-                    .add(
-                            never.isEmpty()
-                                    ? Text.of(
-                                            "plan.puzzle-too-early",
-                                            name,
-                                            assignment.name(),
-                                            Text.list(LabStep.namesOf(missing)))
-                                    : Text.of("plan.puzzle-needs-left-out", name, Text.list(LabStep.namesOf(never))));
+        Text problem;
+        if (never.isEmpty()) {
+            problem = Text.of(
+                    "plan.puzzle-too-early", puzzle.name(), assignment.name(), Text.list(LabStep.namesOf(missing)));
+        } else {
+            problem = Text.of("plan.puzzle-needs-left-out", puzzle.name(), Text.list(LabStep.namesOf(never)));
         }
-        int length = Files.exists(answer) && puzzle.scoring().maxActions().isPresent()
-                ? RunFile.read(answer).actions().size()
-                : 0;
-        if (length > puzzle.scoring().maxActions().orElse(0)) {
-            warnings.add(Text.of("plan.limit-too-low", name, length));
+        if (isListed) {
+            mistakes.add(problem);
+        } else {
+            warnings.add(problem);
         }
     }
 
     private void review(Points.Setting setting) {
         List<String> rounded = catalogue.points().roundedToZero(setting.name());
-        if (!course.hasFile() && LabStep.isOptional(setting.step())) {
+        if (course.goesLabByLab() && LabStep.isOptional(setting.step())) {
             warnings.add(Text.of("plan.optional-step", setting.file(), setting.step(), Course.PATH));
-        } else if (course.hasFile() && course.assignmentOf(setting.step()).isEmpty()) {
+        } else if (course.leavesOutUnassignedWork()
+                && course.assignmentOf(setting.step()).isEmpty()) {
             warnings.add(Text.of("plan.no-effect", setting.file(), setting.name(), setting.step()));
         } else if (setting.points() != catalogue.points().sumOf(setting.name())) {
             warnings.add(Text.of("plan.overridden", setting.file(), setting.name(), Course.PATH));

@@ -13,10 +13,10 @@ import io.multiraft.grader.run.TestCatalogue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The tests and puzzles that some targets select in a course. All commands take their points from here.
@@ -87,7 +87,7 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
      */
     public GradeReport grade(Grading grading, long schedules, boolean brief, String implementation) {
         List<ImplementationException> problems = new ArrayList<>();
-        if (catalogue.course().hasFile()) {
+        if (!catalogue.course().goesLabByLab()) {
             grading.skipBrokenLabs(problems::add);
         }
         GradeReport ofCode = grading.grade(tests, schedules, brief)
@@ -132,12 +132,18 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
 
     /** The selected steps and puzzles that the course file leaves out. */
     public List<String> leftOut() {
-        return Stream.concat(
-                        tests.stream().map(TestCase::step).distinct().filter(catalogue.course()::leavesOut),
-                        puzzles.selected().stream()
-                                .filter(puzzle -> catalogue.course().hasFile()
-                                        && puzzle.gradedWith().isEmpty())
-                                .map(Puzzle::name))
-                .toList();
+        Course course = catalogue.course();
+        Set<String> names = new LinkedHashSet<>();
+        for (TestCase test : tests) {
+            if (course.leavesOut(test.step())) {
+                names.add(test.step());
+            }
+        }
+        for (Puzzle puzzle : puzzles.selected()) {
+            if (course.leavesOutUnassignedWork() && puzzle.gradedWith().isEmpty()) {
+                names.add(puzzle.name());
+            }
+        }
+        return List.copyOf(names);
     }
 }

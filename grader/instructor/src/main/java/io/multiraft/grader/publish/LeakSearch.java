@@ -55,14 +55,17 @@ final class LeakSearch {
                 examineJar(name, FileAccess.readBytes(file));
             } else if (!name.startsWith(".git/")
                     && !(ignores && UNPACKED_JAR.matcher(name).matches())) {
-                (ignores && IGNORED.matcher(name).matches() ? ignored : leaks)
-                        .addAll(detector.findIn(name, FileAccess.readBytes(file)));
+                List<String> found = detector.findIn(name, FileAccess.readBytes(file));
+                if (ignores && IGNORED.matcher(name).matches()) {
+                    ignored.addAll(found);
+                } else {
+                    leaks.addAll(found);
+                }
             }
         }
-        ignored.stream()
-                .limit(1)
-                .forEach(first ->
-                        notes.accept(first + "; Git ignores this folder, but delete it if you publish in another way"));
+        if (!ignored.isEmpty()) {
+            notes.accept(ignored.get(0) + "; Git ignores this folder, but delete it if you publish in another way");
+        }
         if (leaks.isEmpty()) { // the history can also contain the current files, and would repeat their leaks
             new GitHistory(folder)
                     .visitFiles((id, content) ->

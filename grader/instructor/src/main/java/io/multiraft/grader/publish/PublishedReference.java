@@ -70,11 +70,10 @@ public final class PublishedReference {
         publication.labs().forEach(lab -> files.putAll(compile(home, lab, publication.withheldFrom(lab))));
         files.keySet().removeIf(name -> !name.endsWith(".class"));
         files.replaceAll((name, content) -> withoutDebugInformation(content));
-        publication
-                .labs()
-                .forEach(lab -> files.put(
-                        PACKAGES + lab + "/" + ReferenceJar.WITHHELD,
-                        String.join("\n", publication.withheldFrom(lab)).getBytes(StandardCharsets.UTF_8)));
+        for (String lab : publication.labs()) {
+            String withheld = String.join("\n", publication.withheldFrom(lab));
+            files.put(PACKAGES + lab + "/" + ReferenceJar.WITHHELD, withheld.getBytes(StandardCharsets.UTF_8));
+        }
         return new Jar(files).toBytes();
     }
 
@@ -104,28 +103,32 @@ public final class PublishedReference {
         if (!jar.entries().keySet().stream().allMatch(ENTRY.asMatchPredicate())) {
             return List.of();
         }
-        return LabStep.ALL.stream()
-                .filter(step -> {
-                    String folder = PACKAGES + step.lab() + "/";
-                    byte[] withheld = jar.entries().get(folder + ReferenceJar.WITHHELD);
-                    return withheld == null
-                            ? jar.containsPrefix(folder) && (!step.optional() || step.isWarmUp())
-                            : !new String(withheld, StandardCharsets.UTF_8).contains(step.name());
-                })
-                .toList();
+        return LabStep.ALL.stream().filter(step -> publishes(jar, step)).toList();
+    }
+
+    private static boolean publishes(Jar jar, LabStep step) {
+        String folder = PACKAGES + step.lab() + "/";
+        byte[] withheld = jar.entries().get(folder + ReferenceJar.WITHHELD);
+        if (withheld == null) {
+            return jar.containsPrefix(folder) && (!step.optional() || step.isWarmUp());
+        }
+        return !new String(withheld, StandardCharsets.UTF_8).contains(step.name());
     }
 
     /** The steps that a jar of an earlier release has besides its {@link #stepsIn}. */
     static List<LabStep> surplusIn(byte[] file) {
         List<LabStep> steps = stepsIn(file);
-        return steps.isEmpty()
-                        || Jar.of(file).entries().keySet().stream()
-                                .anyMatch(name -> name.endsWith(ReferenceJar.WITHHELD))
-                ? List.of()
-                : LabStep.ALL.stream()
-                        .filter(step -> !steps.contains(step)
-                                && steps.stream().map(LabStep::lab).anyMatch(step::changes))
-                        .toList();
+        if (steps.isEmpty() || listsWithheldSteps(Jar.of(file))) {
+            return List.of();
+        }
+        List<String> labs = steps.stream().map(LabStep::lab).toList();
+        return LabStep.ALL.stream()
+                .filter(step -> !steps.contains(step) && labs.stream().anyMatch(step::changes))
+                .toList();
+    }
+
+    private static boolean listsWithheldSteps(Jar jar) {
+        return jar.entries().keySet().stream().anyMatch(name -> name.endsWith(ReferenceJar.WITHHELD));
     }
 
     private static byte[] withoutDebugInformation(byte[] classFile) {

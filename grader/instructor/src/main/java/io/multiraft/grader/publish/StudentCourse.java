@@ -11,6 +11,7 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,16 +64,16 @@ record StudentCourse(Path home, TestCatalogue catalogue) {
     /** The section of the README about the assignments; empty without a course file. */
     String readmeSection(Language language) {
         Course course = catalogue.course();
-        if (!course.hasFile()) {
+        if (course.goesLabByLab()) {
             return "";
         }
         StringBuilder text = new StringBuilder(Text.of("plan.readme").in(language) + "\n|---|---|---|\n");
         for (Assignment assignment : course.assignments()) {
-            List<String> parts = Stream.concat(
-                            LabStep.namesOf(assignment.steps()).stream(),
-                            PuzzleGrading.of(home, List.of(assignment.name())).selected().stream()
-                                    .map(Puzzle::name))
-                    .toList();
+            List<String> parts = new ArrayList<>(LabStep.namesOf(assignment.steps()));
+            for (Puzzle puzzle :
+                    PuzzleGrading.of(home, List.of(assignment.name())).selected()) {
+                parts.add(puzzle.name());
+            }
             text.append("| `" + assignment.name() + "` | "
                     + links(parts.stream().filter(part -> !course.isBonus(part)), language) + " | "
                     + links(parts.stream().filter(course::isBonus), language) + " |\n");
@@ -81,10 +82,11 @@ record StudentCourse(Path home, TestCatalogue catalogue) {
     }
 
     private static String links(Stream<String> parts, Language language) {
-        return parts.map(part -> "[" + part + "]("
-                        + Text.page(LabStep.find(part).map(LabStep::handout).orElse("docs/explore.md#puzzles"))
-                                .in(language)
-                        + ")")
-                .collect(Collectors.joining(", "));
+        return parts.map(part -> link(part, language)).collect(Collectors.joining(", "));
+    }
+
+    private static String link(String part, Language language) {
+        String section = LabStep.find(part).map(LabStep::handout).orElse("docs/explore.md#puzzles");
+        return "[" + part + "](" + Text.page(section).in(language) + ")";
     }
 }

@@ -42,6 +42,7 @@ public record Course(List<Assignment> assignments, List<LabStep> given, TomlValu
                 .toList();
     }
 
+    /** Only for code that copies the file or speaks of it. The other methods say what follows from it. */
     public boolean hasFile() {
         return !file.isMissing();
     }
@@ -64,12 +65,20 @@ public record Course(List<Assignment> assignments, List<LabStep> given, TomlValu
      * @throws IllegalArgumentException if there is no such assignment
      */
     public Assignment named(String name) {
-        return find(name)
-                .or(() -> LabStep.find(name)
-                        .filter(step -> !hasFile())
-                        .map(step -> Assignment.of(step.name(), List.of(step))))
-                .orElseThrow(() -> new IllegalArgumentException(noSuchAssignment(
-                        name, assignments.stream().map(Assignment::name).toList())));
+        Optional<Assignment> assignment = find(name);
+        if (assignment.isPresent()) {
+            return assignment.get();
+        }
+        Optional<LabStep> step = LabStep.find(name);
+        if (step.isPresent() && !hasFile()) {
+            return Assignment.of(step.get().name(), List.of(step.get()));
+        }
+        throw new IllegalArgumentException(noSuchAssignment(name, Lists.transform(assignments, Assignment::name)));
+    }
+
+    /** Whether the course file has an assignment with this name; upper and lower case are equivalent. */
+    public boolean defines(String name) {
+        return hasFile() && find(name).isPresent();
     }
 
     /** Says that {@code name} is none of {@code names}. */
@@ -92,10 +101,28 @@ public record Course(List<Assignment> assignments, List<LabStep> given, TomlValu
 
     /** Whether the course file leaves out {@code step}. The warm-up comes with the first step. */
     public boolean leavesOut(String step) {
-        return hasFile()
-                && assignmentOf(step).isEmpty()
-                && (LabStep.find(step).filter(LabStep::isWarmUp).isEmpty()
-                        || leavesOut(LabStep.REQUIRED.get(0).name()));
+        if (!leavesOutUnassignedWork() || assignmentOf(step).isPresent()) {
+            return false;
+        }
+        boolean isWarmUp = LabStep.find(step).map(LabStep::isWarmUp).orElse(false);
+        return !isWarmUp || leavesOut(LabStep.REQUIRED.get(0).name());
+    }
+
+    /** Whether a step or puzzle of no assignment has no points. Otherwise it is optional, and keeps its points. */
+    public boolean leavesOutUnassignedWork() {
+        return hasFile();
+    }
+
+    /** Whether each assignment is one whole lab. Otherwise an assignment may span labs, or return to an earlier one. */
+    public boolean goesLabByLab() {
+        return !hasFile();
+    }
+
+    /** Whether students are expected to have written {@code earlier}, a step of an earlier lab, when they do {@code step}. */
+    public boolean expectsBefore(String earlier, LabStep step) {
+        return goesLabByLab()
+                || isDueBy(earlier, step.name())
+                || LabStep.namesOf(step.prerequisites()).contains(earlier);
     }
 
     /** Whether students write no step of {@code lab}, but get it. */
@@ -115,10 +142,13 @@ public record Course(List<Assignment> assignments, List<LabStep> given, TomlValu
 
     /** The steps that are not left out, in the order in which students do them. */
     public List<LabStep> steps() {
+        if (goesLabByLab()) {
+            return LabStep.ALL;
+        }
+        // the only remaining step without an assignment is the warm-up, which comes first
         return LabStep.ALL.stream()
                 .filter(step -> !leavesOut(step.name()))
-                .sorted(Comparator.comparing(
-                        step -> hasFile() && assignmentOf(step.name()).isPresent() ? position(step.name()) : 0))
+                .sorted(Comparator.comparing(step -> assignmentOf(step.name()).isPresent() ? position(step.name()) : 0))
                 .toList();
     }
 }

@@ -65,7 +65,9 @@ public final class CourseFile {
         }
         List<LabStep> given = stepsAmong(parts(root.get("given")));
         List<Assignment> assignments = new ArrayList<>();
-        all.items().forEach(table -> assignments.add(assignment(table, assignments)));
+        for (TomlValue table : all.items()) {
+            assignments.add(assignment(table, assignments));
+        }
         Course course = new Course(List.copyOf(assignments), given, root);
         for (Assignment assignment : assignments) {
             List<LabStep> published = Publication.stepsBefore(course, assignment);
@@ -137,11 +139,13 @@ public final class CourseFile {
                     ? item.node().asText().strip()
                     : item.node().toString();
             List<String> ofLab = LabStep.namesOf(Course.requiredStepsOf(word));
-            if (!parts.addAll(known.stream()
+            List<String> meant = known.stream()
                     .filter(name -> name.equalsIgnoreCase(word) || ofLab.contains(name))
-                    .toList())) {
+                    .toList();
+            if (meant.isEmpty()) {
                 throw item.mistake(Text.format("course.unknown-part", list.key(), word, Text.list(known)));
             }
+            parts.addAll(meant);
         }
         for (String part : parts) {
             if (places.put(part, list) != null) {

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -73,20 +74,15 @@ public final class Points {
             BiFunction<String, String, IllegalArgumentException> mistake) {
         Map<String, String> keys = new HashMap<>();
         Map<String, Integer> chosen = new HashMap<>();
-        lines.forEach((key, points) -> {
-            String name = pointsByTest.containsKey(key)
-                    ? key
-                    : LabStep.find(key).map(LabStep::name).orElseGet(() -> TestNames.current(key));
-            Usual test = tests.stream()
-                    .filter(each -> each.name.equals(name) || each.step.equals(name))
-                    .findFirst()
-                    .orElseThrow(() -> mistake.apply(
-                            key,
-                            Text.format(
-                                    "course.points-unknown-test",
-                                    name,
-                                    Names.didYouMean(
-                                            name, Stream.concat(pointsByTest.keySet().stream(), puzzles.stream())))));
+        for (String key : lines.keySet()) {
+            String points = lines.get(key);
+            String name = currentName(key);
+            List<Usual> meant = testsOf(name);
+            if (meant.isEmpty()) {
+                Stream<String> known = Stream.concat(pointsByTest.keySet().stream(), puzzles.stream());
+                throw mistake.apply(
+                        key, Text.format("course.points-unknown-test", name, Names.didYouMean(name, known)));
+            }
             if (!points.matches("\\d{1,6}")) {
                 throw mistake.apply(key, Text.format("course.points-invalid", name, points));
             }
@@ -95,15 +91,11 @@ public final class Points {
             if (otherPoints != null && !otherPoints.equals(chosen.get(name))) {
                 throw mistake.apply(key, Text.format("course.points-differ", otherKey, key));
             }
-            settings.add(new Setting(file, name, test.step, chosen.get(name)));
-        });
+            settings.add(new Setting(file, name, meant.get(0).step, chosen.get(name)));
+        }
         pointsByTest.replaceAll(chosen::getOrDefault);
         for (String step : Sets.difference(chosen.keySet(), pointsByTest.keySet())) {
-            List<String> all = tests.stream()
-                    .filter(test -> test.step.equals(step))
-                    .map(Usual::name)
-                    .sorted()
-                    .toList();
+            List<String> all = testsOf(step).stream().map(Usual::name).sorted().toList();
             List<String> others =
                     all.stream().filter(test -> !chosen.containsKey(test)).toList();
             int fixed =
@@ -114,6 +106,22 @@ public final class Points {
             }
             divide(chosen.get(step) - fixed, others);
         }
+    }
+
+    /** Today's name of the test or step that {@code key} means. */
+    private String currentName(String key) {
+        if (pointsByTest.containsKey(key)) {
+            return key;
+        }
+        Optional<LabStep> step = LabStep.find(key);
+        return step.isPresent() ? step.get().name() : TestNames.current(key);
+    }
+
+    /** The test with this name, or the tests of the step with this name. */
+    private List<Usual> testsOf(String name) {
+        return tests.stream()
+                .filter(test -> test.name.equals(name) || test.step.equals(name))
+                .toList();
     }
 
     /**
@@ -157,10 +165,7 @@ public final class Points {
 
     /** The points of the test or step {@code name}. */
     public int sumOf(String name) {
-        return tests.stream()
-                .filter(test -> test.name.equals(name) || test.step.equals(name))
-                .mapToInt(test -> pointsOf(test.name))
-                .sum();
+        return testsOf(name).stream().mapToInt(test -> pointsOf(test.name)).sum();
     }
 
     /** The lines about tests and steps in both files. */

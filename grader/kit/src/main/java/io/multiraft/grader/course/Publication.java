@@ -6,6 +6,7 @@ import io.multiraft.grader.load.ReferenceJar;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,26 +67,30 @@ public record Publication(String name, List<LabStep> steps, List<String> labs) {
                 steps.add(step);
             }
         }
-        return LabStep.ALL.stream()
-                .filter(step -> steps.contains(step)
-                        || (step.isWarmUp()
-                                && course.assignmentOf(step.name()).isEmpty()
-                                && steps.contains(LabStep.REQUIRED.get(0))))
-                .toList();
+        boolean hasFirstStep = steps.contains(LabStep.REQUIRED.get(0));
+        for (LabStep step : LabStep.ALL) {
+            if (hasFirstStep
+                    && step.isWarmUp()
+                    && course.assignmentOf(step.name()).isEmpty()) {
+                steps.add(step);
+            }
+        }
+        return LabStep.ALL.stream().filter(steps::contains).toList();
     }
 
     /** The names of the earliest files that together contain the steps {@code needed}. */
     public static List<String> filesWith(Course course, List<LabStep> needed) {
         List<Publication> all = of(course);
-        return LabDescription.NAMES.stream()
-                .map(lab -> needed.stream().filter(step -> step.changes(lab)).toList())
-                .filter(ofLab -> !ofLab.isEmpty())
-                .flatMap(ofLab -> all.stream()
-                        .filter(each -> each.steps.containsAll(ofLab))
-                        .limit(1))
-                .map(Publication::fileName)
-                .distinct()
-                .toList();
+        Set<String> files = new LinkedHashSet<>();
+        for (String lab : LabDescription.NAMES) {
+            List<LabStep> ofLab =
+                    needed.stream().filter(step -> step.changes(lab)).toList();
+            if (!ofLab.isEmpty()) {
+                Publication earliest = Iterables.find(all, each -> each.steps.containsAll(ofLab));
+                files.add(earliest.fileName());
+            }
+        }
+        return List.copyOf(files);
     }
 
     public String fileName() {

@@ -9,11 +9,11 @@ import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +30,12 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
     /** The signs that word processors and Chinese keyboards put in place of those of ASCII. */
     private static final Pattern WRONG_SIGN = Pattern.compile("[^\\p{ASCII}\\p{L}\\p{M}]");
 
+    private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"[^\"]*\"|'[^']*'|#.*");
+    private static final Pattern DECIMAL_COMMA = Pattern.compile("[^#\"]*= *-?\\d+,\\d+.*");
+
+    /** Up to six digits. The parser turns {@code 30.0} into {@code 3E+1}. */
+    private static final Pattern WHOLE_NUMBER = Pattern.compile("\\d{1,6}(\\.0+)?|\\d(\\.\\d)?E\\+[1-5]");
+
     /** The whole {@code file}, which messages call {@code name}. */
     public static TomlValue read(Path file, String name) {
         String text = TextFile.read(file).replaceAll("\\p{Zs}", " ").replaceAll("\\p{Cf}", "");
@@ -44,7 +50,7 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
     }
 
     private static String explain(String line, String message) {
-        Matcher sign = WRONG_SIGN.matcher(line.replaceAll("\"[^\"]*\"|'[^']*'|#.*", ""));
+        Matcher sign = WRONG_SIGN.matcher(STRING_OR_COMMENT.matcher(line).replaceAll(""));
         if (sign.find()) {
             int character = sign.group().codePointAt(0);
             return Text.format(
@@ -54,7 +60,7 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
         } else if (message.startsWith("Duplicate") || message.contains("redefined")) {
             return Text.format("course.toml-twice");
         }
-        return Text.format(line.matches("[^#\"]*= *-?\\d+,\\d+.*") ? "course.toml-comma" : "course.toml-unreadable");
+        return Text.format(DECIMAL_COMMA.matcher(line).matches() ? "course.toml-comma" : "course.toml-unreadable");
     }
 
     /** The entry {@code key} of this table, which may be missing. */
@@ -85,16 +91,19 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
 
     /** The items of this list. A single value counts as a list. */
     public List<TomlValue> items() {
-        return node.isArray() || isMissing()
-                ? IntStream.range(0, node.size())
-                        .mapToObj(i -> child(Integer.toString(i), node.get(i)))
-                        .toList()
-                : List.of(this);
+        if (!node.isArray() && !isMissing()) {
+            return List.of(this);
+        }
+        List<TomlValue> items = new ArrayList<>();
+        for (int i = 0; i < node.size(); i++) {
+            items.add(child(Integer.toString(i), node.get(i)));
+        }
+        return items;
     }
 
     /** This value as a whole number of at least {@code min}. */
     public int wholeNumber(int min) {
-        if (!node.asText().strip().matches("\\d{1,6}(\\.0+)?|\\d(\\.\\d)?E\\+[1-5]") || node.asDouble() < min) {
+        if (!WHOLE_NUMBER.matcher(node.asText().strip()).matches() || node.asDouble() < min) {
             throw mistake(Text.format("course.toml-no-number", key(), min));
         }
         return (int) node.asDouble();
@@ -118,8 +127,11 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
             String name = line.replaceFirst("[=\\]#].*", "")
                             .replaceAll("[\\[\"']", "")
                             .strip() + ".";
-            if (line.startsWith("[")) {
-                section = line.startsWith("[[") ? name + tables++ + "." : name;
+            if (line.startsWith("[[")) {
+                section = name + tables + ".";
+                tables++;
+            } else if (line.startsWith("[")) {
+                section = name;
             }
             String found = line.startsWith("[") ? section : section + name;
             if (found.startsWith(wanted)) {

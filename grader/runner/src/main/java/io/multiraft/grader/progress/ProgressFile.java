@@ -109,7 +109,7 @@ public final class ProgressFile {
                 currentStep = reachedStep(lab.steps()).orElse(currentStep);
             }
         }
-        if (course.hasFile()) { // an assignment may span labs, and a course may return to an earlier lab
+        if (!course.goesLabByLab()) {
             List<String> order = course.steps().stream().map(LabStep::name).toList();
             graded.sort(Comparator.comparing(step -> order.indexOf(step.step())));
             currentStep = reachedStep(graded).orElse(currentStep);

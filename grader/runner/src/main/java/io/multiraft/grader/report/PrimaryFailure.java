@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.GradeReport.Test;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Chooses the failure that is described in detail and should be fixed first. One bug usually makes many tests fail, so
@@ -41,11 +41,13 @@ public final class PrimaryFailure {
     /** The test whose failure should be fixed first; empty if no test failed. */
     public static Optional<Test> of(GradeReport report) {
         List<Test> failed = failedTests(report);
-        return Stream.concat(failed.stream().filter(test -> test.points() > 0), failed.stream())
-                .findFirst() // a step that costs points comes first
-                .flatMap(first -> among(failed.stream()
-                        .filter(test -> test.step().equals(first.step()))
-                        .toList()));
+        if (failed.isEmpty()) {
+            return Optional.empty();
+        }
+        // a step that costs points comes first
+        Test first = Iterables.find(failed, test -> test.points() > 0, failed.get(0));
+        return among(
+                failed.stream().filter(test -> test.step().equals(first.step())).toList());
     }
 
     /** Chooses among the failed tests of one step, which are in the order of a report. */

@@ -168,7 +168,7 @@ public final class TestCatalogue {
         Set<TestCase> selected = new LinkedHashSet<>();
         for (String target : targets) {
             List<TestCase> matching = matching(target, withOptional);
-            if (matching.isEmpty() && !(course.hasFile() && course.find(target).isPresent())) {
+            if (matching.isEmpty() && !course.defines(target)) {
                 throw new IllegalArgumentException(
                         Text.format("run.no-such-target", target, Names.didYouMean(target, allNames())));
             }
@@ -182,7 +182,7 @@ public final class TestCatalogue {
     }
 
     private List<TestCase> matching(String name, boolean withOptional) {
-        if (course.hasFile() && course.find(name).isPresent()) { // it may have the name of a lab or a test
+        if (course.defines(name)) { // it may have the name of a lab or a test
             if (!assignments().contains(course.named(name))) {
                 throw new IllegalArgumentException(Text.format("run.assignment-not-published", name));
             }

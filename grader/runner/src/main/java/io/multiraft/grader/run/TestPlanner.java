@@ -163,9 +163,7 @@ final class TestPlanner {
         if (!step.needs().isEmpty()) {
             return step.needs().contains(earlier);
         }
-        return !course.hasFile()
-                || course.isDueBy(earlier, step.name())
-                || LabStep.namesOf(step.prerequisites()).contains(earlier);
+        return course.expectsBefore(earlier, step);
     }
 
     /** A lab that has step 2D calls what this step adds to Raft. So the reference replaces a Raft without that part. */

@@ -29,6 +29,7 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,15 +93,14 @@ final class ClassHuntCommand extends Subcommand {
         printLine("preparing a bug and a spare one for " + Quantity.of(open.size(), "student")
                 + (marked.isEmpty() ? "" : "; the folders of " + marked.size() + " with marks stay as they are"));
         // students with the same code take turns, so that each gets other bugs
-        Jobs.forEach(
-                List.copyOf(Multimaps.index(open, row -> resultOf(row).code())
-                        .asMap()
-                        .values()),
-                jobs,
-                team -> team.forEach(row -> {
-                    String steps = prepare(meetings, row, rows.indexOf(row));
-                    printLine(completed.incrementAndGet() + "/" + open.size() + "  " + row.who() + "  " + steps);
-                }));
+        Map<String, Collection<Row>> byCode =
+                Multimaps.index(open, row -> resultOf(row).code()).asMap();
+        Jobs.forEach(List.copyOf(byCode.values()), jobs, team -> {
+            for (Row row : team) {
+                String steps = prepare(meetings, row, rows.indexOf(row));
+                printLine(completed.incrementAndGet() + "/" + open.size() + "  " + row.who() + "  " + steps);
+            }
+        });
         writeAllPages(rows);
         printSummary(results, lab);
         state.printOutdated(table);
@@ -134,7 +134,7 @@ final class ClassHuntCommand extends Subcommand {
             boolean hasPage = Files.exists(keys.page(row.name(), attempt));
             Optional<String> reason = Optional.empty();
             if (key.isPresent()) {
-                reason = keys.changeSince(key.get(), row.choices().get(name)).map(MeetingKeys.Change::description);
+                reason = keys.changeSince(key.get(), row.choices().get(name)).map(MeetingKeys.OutdatedBy::description);
             } else if (hasPage) {
                 reason = Optional.of("its JSON file is missing");
             }

@@ -89,19 +89,19 @@ public final class SubmitCommand extends Subcommand {
         SortedMap<String, byte[]> files = new TreeMap<>();
         StudentCode.labsUpTo(scope.lastLab()).forEach(each -> files.putAll(filesOf(each)));
         List<String> ofOtherAssignments = scope.puzzles().stream()
-                .filter(puzzle ->
-                        scope.course().hasFile() && puzzle.gradedWith().isPresent() && !scope.counts(puzzle))
+                .filter(scope::countsElsewhere)
                 .map(Puzzle::answerPath)
                 .toList();
         // an answer may have been saved under another name, which the grader recognises or remarks upon
-        StudentCode.labsUpTo(scope.lastLab()).stream()
-                .flatMap(each ->
-                        FileAccess.filesIn(
-                                home.resolve(Layer.firstOf(each).module()).resolve("puzzles"))
-                                .stream())
-                .map(file -> FileAccess.relativePath(home, file))
-                .filter(path -> Submission.isRun(path) && !ofOtherAssignments.contains(path))
-                .forEach(path -> files.put(path, FileAccess.readBytes(home.resolve(path))));
+        for (String each : StudentCode.labsUpTo(scope.lastLab())) {
+            Path answers = home.resolve(Layer.firstOf(each).module()).resolve("puzzles");
+            for (Path file : FileAccess.filesIn(answers)) {
+                String path = FileAccess.relativePath(home, file);
+                if (Submission.isRun(path) && !ofOtherAssignments.contains(path)) {
+                    files.put(path, FileAccess.readBytes(file));
+                }
+            }
+        }
         return files;
     }
 

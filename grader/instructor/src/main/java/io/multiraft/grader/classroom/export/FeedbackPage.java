@@ -93,7 +93,13 @@ public final class FeedbackPage {
         if (grade.state() != LabGrade.State.FINAL) {
             add("h2", lab);
         } else if (grade.isOnlyBonus()) {
-            add("h2", Text.format("feedback.bonus-of-lab", lab, grade.text(), grade.bonus()));
+            add(
+                    "h2",
+                    Text.format(
+                            "feedback.bonus-of-lab",
+                            lab,
+                            grade.text(),
+                            grade.possible().bonus()));
         } else {
             add("h2", Text.format("feedback.points-of-lab", lab, grade.text(), grade.max()));
         }

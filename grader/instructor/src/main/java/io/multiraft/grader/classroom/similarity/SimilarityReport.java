@@ -70,15 +70,13 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
         Function<String, Fingerprints> fingerprints = name -> {
             Fingerprints found = new Fingerprints();
             List<Revision> revisions = choices.get(name).attempt().revisions();
+            if (revisions.isEmpty()) {
+                return found;
+            }
+            SortedMap<String, byte[]> code =
+                    record.store().code(Iterables.getLast(revisions).code());
             for (String lab : labs) {
-                sources(
-                                revisions.isEmpty()
-                                        ? Map.of()
-                                        : record.store()
-                                                .code(Iterables.getLast(revisions)
-                                                        .code()),
-                                StudentCode.folderOf(lab))
-                        .forEach((file, source) -> found.add(file, source, skeleton));
+                sources(code, StudentCode.folderOf(lab)).forEach((file, source) -> found.add(file, source, skeleton));
             }
             return found;
         };

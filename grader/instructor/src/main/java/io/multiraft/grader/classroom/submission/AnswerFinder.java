@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
 
 /** Finds the answers to puzzles among the files of a submission. Platforms and students may have renamed them. */
 final class AnswerFinder {
+    private static final int MAX_REMARKS = 3;
+
     private final Map<String, byte[]> runs;
     private final Map<String, byte[]> answers = new TreeMap<>();
 
@@ -45,10 +47,16 @@ final class AnswerFinder {
     /** The exact name of the file decides, then its first line, and then a part of its name. */
     private String puzzleOf(String path, List<String> names) {
         String name = baseName(path).toLowerCase(Locale.ROOT).replaceAll("[_ ]", "-");
-        return Optional.of(name)
-                .filter(names::contains)
-                .or(() -> puzzleIn(runs.get(path)))
-                .or(() -> names.stream().filter(name::contains).max(Comparator.comparing(String::length)))
+        if (names.contains(name)) {
+            return name;
+        }
+        Optional<String> inFirstLine = puzzleIn(runs.get(path));
+        if (inFirstLine.isPresent()) {
+            return inFirstLine.get();
+        }
+        return names.stream()
+                .filter(name::contains)
+                .max(Comparator.comparing(String::length))
                 .orElse("");
     }
 
@@ -76,7 +84,7 @@ final class AnswerFinder {
     List<Text> remarks() {
         return runs.keySet().stream()
                 .filter(path -> answers.values().stream().noneMatch(answer -> Arrays.equals(answer, runs.get(path))))
-                .limit(3)
+                .limit(MAX_REMARKS)
                 .map(path -> Text.of("feedback.run-not-used", UntrustedText.printable(path)))
                 .toList();
     }

@@ -42,6 +42,12 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
         return puzzle.gradedWith().equals(Optional.of(assignment.name()));
     }
 
+    /** Whether {@code puzzle} counts for another assignment of the course file. */
+    public boolean countsElsewhere(Puzzle puzzle) {
+        Optional<String> owner = puzzle.gradedWith();
+        return owner.isPresent() && course.defines(owner.get()) && !counts(puzzle);
+    }
+
     /** The puzzles whose answers are kept with a submission, whether they count or not. */
     public List<Puzzle> keptPuzzles() {
         List<String> labs = StudentCode.labsUpTo(lastLab());
@@ -71,16 +77,17 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
     /** Remarks about what {@code code} lacks, and about work in it that earns no points. */
     public List<Text> remarks(StudentCode code) {
         List<Text> remarks = new ArrayList<>();
-        assignment
-                .steps()
-                .forEach(step -> step.extendsLayer()
-                        .map(Layer::lab)
-                        .filter(earlier -> !code.has(earlier))
-                        .ifPresent(earlier -> remarks.add(StudentCode.describeMissing(step, earlier))));
-        assignment.labs().stream()
-                .filter(lab -> !code.has(lab))
-                .forEach(lab ->
-                        remarks.add(RejectedSubmissionException.without(lab).text()));
+        for (LabStep step : assignment.steps()) {
+            Optional<String> extended = step.extendsLayer().map(Layer::lab);
+            if (extended.isPresent() && !code.has(extended.get())) {
+                remarks.add(StudentCode.describeMissing(step, extended.get()));
+            }
+        }
+        for (String lab : assignment.labs()) {
+            if (!code.has(lab)) {
+                remarks.add(RejectedSubmissionException.without(lab).text());
+            }
+        }
         Skeletons skeletons = new Skeletons(home);
         if (assignment.labs().stream().anyMatch(code::has)
                 && assignment.labs().stream()
@@ -88,18 +95,29 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
                                 skeletons.isUnchanged(lab, code.filesOf(lab).values()))) {
             remarks.add(Text.of("feedback.only-skeleton"));
         }
-        List<String> uncounted = new ArrayList<>();
-        LabStep.ALL.stream()
-                .filter(step -> assignment.labs().contains(step.lab()) && !step.isWarmUp())
-                .filter(step -> course.assignmentOf(step.name()).isEmpty() && skeletons.isWritten(step, code))
-                .forEach(step -> uncounted.add(step.name()));
-        uncounted.removeAll(assignment.parts());
-        puzzles.stream()
-                .filter(puzzle -> !counts(puzzle) && code.files().containsKey(puzzle.answerPath()))
-                .forEach(puzzle -> uncounted.add(puzzle.name()));
+        List<String> uncounted = uncountedWork(code, skeletons);
         if (!uncounted.isEmpty()) {
             remarks.add(Text.of("feedback.not-counted", Text.list(uncounted), assignment.name()));
         }
         return remarks;
+    }
+
+    /** The written steps that belong to no assignment, and the answered puzzles that do not count for this one. */
+    private List<String> uncountedWork(StudentCode code, Skeletons skeletons) {
+        List<String> names = new ArrayList<>();
+        for (LabStep step : LabStep.ALL) {
+            boolean isHandedIn = assignment.labs().contains(step.lab()) && !step.isWarmUp();
+            boolean counts = assignment.steps().contains(step)
+                    || course.assignmentOf(step.name()).isPresent();
+            if (isHandedIn && !counts && skeletons.isWritten(step, code)) {
+                names.add(step.name());
+            }
+        }
+        for (Puzzle puzzle : puzzles) {
+            if (!counts(puzzle) && code.files().containsKey(puzzle.answerPath())) {
+                names.add(puzzle.name());
+            }
+        }
+        return names;
     }
 }

@@ -56,7 +56,9 @@ public final class Explanation {
                     case NOT_GRADED_YET -> "not graded yet";
                     case EXCUSED -> "excused";
                 });
-        Optional.ofNullable(term.labs().get(name)).ifPresent(this::addAttempts);
+        if (term.labs().containsKey(name)) {
+            addAttempts(term.lab(name));
+        }
         grade.remarks().forEach(remark -> lines.add("  " + remark));
     }
 

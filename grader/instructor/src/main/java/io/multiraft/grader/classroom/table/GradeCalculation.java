@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Applies the rules to the results of a class. Each entry of the rules changes a grade, or causes a note. */
@@ -121,7 +120,8 @@ final class GradeCalculation {
                 .mapToLong(result -> term.lab(lab).store().scoringOf(result).bonus())
                 .max()
                 .orElse(0);
-        if (max == 0 && bonus > 0 && rules.weights().isEmpty()) {
+        PossiblePoints possible = new PossiblePoints(max, bonus);
+        if (possible.kind() == PossiblePoints.Kind.ONLY_BONUS && rules.weights().isEmpty()) {
             notes.add(lab + " has only a bonus of " + Quantity.of(bonus, "point")
                     + ", but without weights it adds as much to the total as a whole assignment; set weights in "
                     + ResultFolder.RULES);
@@ -129,10 +129,10 @@ final class GradeCalculation {
         Map<String, List<Correction>> corrections = corrections(lab);
         Map<String, Text> excuses = excuses(lab);
         for (String key : members.keys()) {
-            LabGrade grade = byRow.containsKey(key) ? graded(byRow.get(key), key) : withoutResult(key, lab, max);
+            LabGrade grade = byRow.containsKey(key) ? graded(byRow.get(key), key) : withoutResult(key, lab, possible);
             if (excuses.containsKey(key)) {
                 lateness.skip(key, "the student is excused");
-                grade = LabGrade.withoutResult(excuses.get(key), max, LabGrade.State.EXCUSED);
+                grade = LabGrade.withoutResult(excuses.get(key), possible, LabGrade.State.EXCUSED);
             } else {
                 grade = afterLateness(grade, key, lab, lateness).corrected(corrections.getOrDefault(key, List.of()));
             }
@@ -162,7 +162,8 @@ final class GradeCalculation {
                 if (grade.result() != null) {
                     repeated.objectionTo(lab, grade.result())
                             .ifPresent(reason -> row.put(
-                                    lab, LabGrade.withoutResult(reason, grade.max(), LabGrade.State.NOT_GRADED_YET)));
+                                    lab,
+                                    LabGrade.withoutResult(reason, grade.possible(), LabGrade.State.NOT_GRADED_YET)));
                 }
             }
         }
@@ -249,12 +250,12 @@ final class GradeCalculation {
                 : grade.with(grade.points(), Text.of("feedback.graded-as", result.submission()));
     }
 
-    private LabGrade withoutResult(String key, String lab, long max) {
+    private LabGrade withoutResult(String key, String lab, PossiblePoints possible) {
         return members.submission(key, lab).isPresent()
-                ? LabGrade.withoutResult(Text.of("feedback.not-graded-yet"), max, LabGrade.State.NOT_GRADED_YET)
+                ? LabGrade.withoutResult(Text.of("feedback.not-graded-yet"), possible, LabGrade.State.NOT_GRADED_YET)
                 : LabGrade.withoutResult(
                         roster.isPresent() ? Text.of("feedback.nothing-handed-in") : Text.of("feedback.not-handed-in"),
-                        max,
+                        possible,
                         LabGrade.State.FINAL);
     }
 
@@ -312,15 +313,25 @@ final class GradeCalculation {
                 return Double.NaN;
             }
             sum += weight * grade.getValue().fractionOfMax();
-            // an assignment that has only a bonus raises the total, and cannot lower it
-            boolean requiresNothing =
-                    grade.getValue().max() == 0 && term.order().contains(grade.getKey());
-            weights += requiresNothing ? 0 : weight;
+            if (canLowerTotal(grade.getKey(), grade.getValue())) {
+                weights += weight;
+            }
         }
         if (weights == 0) {
             return byLab.keySet().stream().allMatch(lab -> rules.weight(lab) == 0) ? 0 : Double.NaN;
         }
         return 100 * sum / weights;
+    }
+
+    /** An assignment of the course file may turn out to require nothing, whereas a whole lab always requires points. */
+    private boolean canLowerTotal(String name, LabGrade grade) {
+        return grade.possible().kind() == PossiblePoints.Kind.REQUIRED
+                || !term.order().contains(name);
+    }
+
+    /** Whether the last grading had a course file without this assignment or hunt. */
+    private boolean isOutsideCourseFile(String name) {
+        return !term.order().isEmpty() && !term.order().contains(Term.assignmentOf(name));
     }
 
     /** Rejects missing weights, and notes the entries for labs without results. */
@@ -345,19 +356,18 @@ final class GradeCalculation {
         rules.corrections().forEach(each -> add.accept(each.lab(), "the correction for " + each.submission()));
         labs.forEach(unused::remove);
         hunts.forEach(unused::remove);
-        Predicate<String> isUnknown =
-                lab -> !term.order().isEmpty() && !term.order().contains(Term.assignmentOf(lab));
+
         unused.forEach((lab, entries) -> notes.add(lab
-                + (isUnknown.test(lab)
+                + (isOutsideCourseFile(lab)
                         ? " was no assignment at the last grading, so these rules have no effect: "
                         : " has no results, so these rules have no effect yet: ")
                 + String.join(", ", entries)));
-        labs.stream()
-                .filter(lab -> isUnknown.test(lab) && rules.weight(lab) > 0)
-                .forEach(
-                        lab -> notes.add(
-                                lab
-                                        + " is no longer in the course file, but its results count; if they should not, give it the weight 0"));
+        for (String lab : labs) {
+            if (isOutsideCourseFile(lab) && rules.weight(lab) > 0) {
+                notes.add(lab + " is no longer in the course file, but its results count;"
+                        + " if they should not, give it the weight 0");
+            }
+        }
         if (rules.timeZone().isPresent()
                 && rules.deadlines().isEmpty()
                 && rules.extensions().isEmpty()) {

@@ -13,7 +13,8 @@ import java.util.Set;
 
 /** Turns the marks of one bug hunt into grades. */
 final class HuntGrades {
-    private static final long MAX = (long) Rubric.PARTS.size() * Rubric.POINTS_PER_PART;
+    private static final PossiblePoints POSSIBLE =
+            new PossiblePoints((long) Rubric.PARTS.size() * Rubric.POINTS_PER_PART, /* bonus= */ 0);
 
     private final Map<String, Marks> byRow;
     private final List<String> notes;
@@ -31,12 +32,14 @@ final class HuntGrades {
             if (marks != null) {
                 notes.add(marks.place() + ": these marks do not count, because the student is excused");
             }
-            return LabGrade.withoutResult(Text.of("feedback.excused", excuse.get()), MAX, LabGrade.State.EXCUSED);
+            return LabGrade.withoutResult(Text.of("feedback.excused", excuse.get()), POSSIBLE, LabGrade.State.EXCUSED);
         } else if (marks == null && assignment.state() == LabGrade.State.EXCUSED) {
-            return new LabGrade(null, 0, MAX, 0, LabGrade.State.EXCUSED, assignment.remarkTexts());
+            return new LabGrade(null, 0, POSSIBLE, LabGrade.State.EXCUSED, assignment.remarkTexts());
         } else if (marks == null || marks.points().size() < Rubric.PARTS.size()) {
             return LabGrade.withoutResult(
-                    Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete"), MAX, LabGrade.State.NOT_GRADED_YET);
+                    Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete"),
+                    POSSIBLE,
+                    LabGrade.State.NOT_GRADED_YET);
         }
         List<Text> remarks = new ArrayList<>();
         marks.points()
@@ -46,6 +49,10 @@ final class HuntGrades {
             remarks.add(Text.verbatim(marks.remark()));
         }
         return new LabGrade(
-                null, marks.points().values().stream().reduce(0.0, Double::sum), MAX, 0, LabGrade.State.FINAL, remarks);
+                null,
+                marks.points().values().stream().reduce(0.0, Double::sum),
+                POSSIBLE,
+                LabGrade.State.FINAL,
+                remarks);
     }
 }

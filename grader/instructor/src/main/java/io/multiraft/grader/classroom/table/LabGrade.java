@@ -8,12 +8,10 @@ import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -21,13 +19,12 @@ import java.util.stream.Stream;
  *
  * @param result what the grader has found; null if there is no result
  * @param points the points that count, after the late penalty and manual corrections; never negative
- * @param max the points that are required; 0 if nothing is required, or if nobody has a result yet
- * @param bonus the points that can be earned above {@code max}
+ * @param possible what can be earned
  * @param state whether {@code points} mean anything
  * @param remarkTexts notes for the grade table, for example about late days and manual corrections
  */
 public record LabGrade(
-        SubmissionResult result, double points, long max, long bonus, State state, List<Text> remarkTexts) {
+        SubmissionResult result, double points, PossiblePoints possible, State state, List<Text> remarkTexts) {
     /** Stands for an excused student in tables, and in Canvas. */
     static final String EXCUSED = "EX";
 
@@ -58,8 +55,8 @@ public record LabGrade(
     }
 
     /** The grade of somebody without a result, for the given {@code reason}. */
-    static LabGrade withoutResult(Text reason, long max, State state) {
-        return new LabGrade(null, 0, max, 0, state, List.of(reason));
+    static LabGrade withoutResult(Text reason, PossiblePoints possible, State state) {
+        return new LabGrade(null, 0, possible, state, List.of(reason));
     }
 
     /** The points that the grader has given. */
@@ -83,20 +80,26 @@ public record LabGrade(
             remarks.add(Text.of("feedback.team", arrival.team()));
         }
         remarks.addAll(arrival.translatableRemarks());
-        Optional.ofNullable(result.report()).ifPresent(report -> addRemarks(report, remarks));
-        stepsHeldBack(result)
-                .forEach(step -> step.extendsLayer()
-                        .map(Layer::lab)
-                        .filter(earlier -> !arrival.remarks()
-                                .contains(StudentCode.describeMissing(step, earlier)
-                                        .toString()))
-                        .ifPresent(earlier -> remarks.add(Text.of(
-                                "feedback.earlier-lab-fails", step.name(), earlier.substring("lab".length())))));
+        if (result.report() != null) {
+            addRemarks(result.report(), remarks);
+        }
+        for (LabStep step : stepsHeldBack(result).toList()) {
+            if (step.extendsLayer().isEmpty()) {
+                continue;
+            }
+            String earlier = step.extendsLayer().get().lab();
+            boolean isMissing = arrival.remarks()
+                    .contains(StudentCode.describeMissing(step, earlier).toString());
+            if (!isMissing) {
+                remarks.add(Text.of("feedback.earlier-lab-fails", step.name(), earlier.substring("lab".length())));
+            }
+        }
         return new LabGrade(
                 result,
                 result.score(),
-                result.max(),
-                result.report() == null ? 0 : result.report().bonus(),
+                new PossiblePoints(
+                        result.max(),
+                        result.report() == null ? 0 : result.report().bonus()),
                 result.status() == Status.ERROR ? State.NOT_GRADED_YET : State.FINAL,
                 remarks);
     }
@@ -109,11 +112,15 @@ public record LabGrade(
         if (bonus > 0) {
             remarks.add(Text.of("feedback.with-bonus", bonus));
         }
-        report.allSteps()
-                .filter(step -> step.tests().stream()
-                        .anyMatch(test ->
-                                test.failure() != null && test.failure().kind().equals("run.lab-does-not-compile")))
-                .forEach(step -> remarks.add(Text.of("feedback.part-does-not-compile", step.step())));
+        for (GradeReport.Step step : report.allSteps().toList()) {
+            if (step.tests().stream().anyMatch(LabGrade::doesNotCompile)) {
+                remarks.add(Text.of("feedback.part-does-not-compile", step.step()));
+            }
+        }
+    }
+
+    private static boolean doesNotCompile(GradeReport.Test test) {
+        return test.failure() != null && test.failure().kind().equals("run.lab-does-not-compile");
     }
 
     /** The steps that were not graded, because the submission's own code of an earlier lab fails. */
@@ -158,7 +165,7 @@ public record LabGrade(
                     Text.verbatim((correction.points() < 0 ? "" : "+") + Numbers.text(correction.points()) + ": "
                             + correction.why()));
         }
-        return new LabGrade(result, Math.max(0, grade.points), max, bonus, state, grade.remarkTexts);
+        return new LabGrade(result, Math.max(0, grade.points), possible, state, grade.remarkTexts);
     }
 
     /** This grade with other points and one more remark. */
@@ -166,29 +173,36 @@ public record LabGrade(
         return new LabGrade(
                 result,
                 newPoints,
-                max,
-                bonus,
+                possible,
                 state,
                 Stream.concat(remarkTexts.stream(), Stream.of(remark)).toList());
     }
 
     /** This grade in an assignment with this bonus. Without a report, a grade cannot know it by itself. */
-    LabGrade withBonus(long possible) {
-        return new LabGrade(result, points, max, bonus > 0 ? bonus : possible, state, remarkTexts);
+    LabGrade withBonus(long bonus) {
+        if (possible.bonus() > 0) {
+            return this;
+        }
+        return new LabGrade(result, points, new PossiblePoints(max(), bonus), state, remarkTexts);
+    }
+
+    /** The points that are required. */
+    public long max() {
+        return possible.required();
     }
 
     /** Whether nothing is required, so that all points are a bonus. */
     public boolean isOnlyBonus() {
-        return max == 0 && bonus > 0;
+        return possible.kind() == PossiblePoints.Kind.ONLY_BONUS;
     }
 
     /** The points that make 100%. */
     public long outOf() {
-        return isOnlyBonus() ? bonus : max;
+        return isOnlyBonus() ? possible.bonus() : possible.required();
     }
 
     /** The points divided by {@link #outOf}. The fraction can be above 1. */
     double fractionOfMax() {
-        return outOf() == 0 ? 0 : points / outOf();
+        return possible.kind() == PossiblePoints.Kind.UNKNOWN ? 0 : points / outOf();
     }
 }

@@ -57,7 +57,7 @@ public final class OutdatedWork {
 
     private void checkResults(LabRecord lab) {
         List<String> order = table.term().order();
-        if (course.namesInFile().contains(lab.name()) || (order.isEmpty() && !course.hasFile())) {
+        if (course.namesInFile().contains(lab.name()) || (order.isEmpty() && course.goesLabByLab())) {
             compareScorings(lab);
         } else if (course.hasFile() && (order.isEmpty() || order.contains(lab.name()))) {
             // from the next grading on, the table knows this by itself
@@ -72,7 +72,7 @@ public final class OutdatedWork {
             choice.result().map(lab.store()::scoringOf).ifPresent(used::add);
         }
         used.remove(Scoring.UNKNOWN);
-        if (!course.hasFile() && used.stream().noneMatch(Scoring::hasDetails)) {
+        if (course.goesLabByLab() && used.stream().noneMatch(Scoring::hasDetails)) {
             return; // an earlier release may have divided a lab differently, which makes no result wrong
         }
         GradedWork work = GradedWork.of(home, catalogue.get(), List.of(lab.name()));
@@ -96,8 +96,8 @@ public final class OutdatedWork {
             return;
         }
         Map<String, Marks> marks = lab.marks().ifReadable(table.names()).orElse(Map.of());
-        ListMultimap<MeetingKeys.Change, String> prepared = ArrayListMultimap.create();
-        ListMultimap<MeetingKeys.Change, String> marked = ArrayListMultimap.create();
+        ListMultimap<MeetingKeys.OutdatedBy, String> prepared = ArrayListMultimap.create();
+        ListMultimap<MeetingKeys.OutdatedBy, String> marked = ArrayListMultimap.create();
         for (Row row : table.rows()) {
             String student = row.name();
             Choice choice = row.choices().get(lab.name());
@@ -110,7 +110,7 @@ public final class OutdatedWork {
         }
         String hunt = lab.name() + MarkSheets.SUFFIX;
         String command = results.command("hunt " + lab.name());
-        for (MeetingKeys.Change change : MeetingKeys.Change.values()) {
+        for (MeetingKeys.OutdatedBy change : MeetingKeys.OutdatedBy.values()) {
             if (prepared.containsKey(change)) {
                 notes.add(hunt + ": the prepared meetings of " + Lateness.some(prepared.get(change))
                         + " are outdated, because " + change.description() + "; enter " + command);
