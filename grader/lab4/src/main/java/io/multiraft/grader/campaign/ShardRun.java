@@ -178,7 +178,6 @@ public final class ShardRun extends StoreRun {
 
     @Override
     void awaitRecovery() {
-
         awaitWhileProgressing(Text.of("shard.config-command-pending"), changes::isIdle);
         changes.assignAllBuckets();
         awaitMigration();

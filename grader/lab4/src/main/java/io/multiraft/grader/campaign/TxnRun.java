@@ -48,16 +48,18 @@ public final class TxnRun extends ReplicatedRun {
     private static final List<String> KEYS = List.of("a", "b", "c", "d", "e;\0é", "");
 
     /** Without recovery, a client that gives up would leave its locks behind. */
-    private static final KvClientOptions PATIENT = KvClientOptions.DEFAULT.withDeadline(Duration.ofHours(1));
+    private static final KvClientOptions LONG_DEADLINE = KvClientOptions.DEFAULT.withDeadline(Duration.ofHours(1));
 
-    private static final KvClientOptions HASTY = KvClientOptions.DEFAULT.withDeadline(Duration.ofMillis(800));
+    private static final KvClientOptions SHORT_DEADLINE = KvClientOptions.DEFAULT.withDeadline(Duration.ofMillis(800));
+
     /** The numbers of two clients that each run has; see {@link #createClients()}. */
-    private static final int PATIENT_CLIENT = 1;
+    private static final int LONG_DEADLINE_CLIENT = 1;
 
-    private static final int HASTY_CLIENT = 2;
+    private static final int SHORT_DEADLINE_CLIENT = 2;
 
     private static final int CRASH_PERMILLE = 15;
     private static final int LARGE_BYTES = 500 << 10;
+    private static final int RUNS_PER_LARGE_VALUE = 8;
 
     private final Implementations code;
     private final boolean spansBuckets;
@@ -107,7 +109,8 @@ public final class TxnRun extends ReplicatedRun {
 
     @Override
     List<Client> createClients() {
-        return createClients(number -> new RandomClient(number, hasRecovery && number % 2 == 0 ? HASTY : PATIENT));
+        return createClients(
+                number -> new RandomClient(number, hasRecovery && number % 2 == 0 ? SHORT_DEADLINE : LONG_DEADLINE));
     }
 
     @Override
@@ -131,7 +134,7 @@ public final class TxnRun extends ReplicatedRun {
             super(number);
             byAddress.put(address, this);
             node.boot((context, services) -> {
-                plain = code.shardClient().create(newConfigClient(), PATIENT);
+                plain = code.shardClient().create(newConfigClient(), LONG_DEADLINE);
                 plain.start(context, services);
                 transactions = code.transactions().client(newConfigClient(), options);
                 transactions.start(context, services);
@@ -239,7 +242,8 @@ public final class TxnRun extends ReplicatedRun {
 
         /** One value of some runs is so large that its lock needs a chunk of its own. */
         private ByteString valueToPut() {
-            boolean isLarge = ++puts == 1 && simulation.seed() % 8 == 0;
+            puts++;
+            boolean isLarge = puts == 1 && simulation.seed() % RUNS_PER_LARGE_VALUE == 0;
             return Keys.ofText(isLarge ? "v".repeat(LARGE_BYTES) : "").concat(newValue());
         }
 
@@ -269,7 +273,7 @@ public final class TxnRun extends ReplicatedRun {
         awaitRecovery();
         awaitClients();
         long before = commits;
-        clientNumber(PATIENT_CLIENT).appendToAllKeys();
+        clientNumber(LONG_DEADLINE_CLIENT).appendToAllKeys();
         awaitWhileProgressing(Text.of("txn.no-commit"), () -> commits > before);
     }
 
@@ -280,7 +284,7 @@ public final class TxnRun extends ReplicatedRun {
 
     @Override
     void checkResultWithoutMajority() {
-        RandomClient client = clientNumber(HASTY_CLIENT);
+        RandomClient client = clientNumber(SHORT_DEADLINE_CLIENT);
         long before = commits;
         client.appendToAllKeys();
         simulation.runUntil(simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS, () -> client.onEnd.isEmpty());
@@ -290,7 +294,7 @@ public final class TxnRun extends ReplicatedRun {
                 () -> despiteRecovery(Text.of(
                         "txn.not-given-up",
                         client.address,
-                        HASTY.deadline().toMillis(),
+                        SHORT_DEADLINE.deadline().toMillis(),
                         PROGRESS_TIMEOUT_MICROS / 1_000_000)));
     }
 
@@ -326,7 +330,7 @@ public final class TxnRun extends ReplicatedRun {
     /** Only plain commands follow, so no transaction can help with the recovery. */
     @Override
     void checkFinalState() {
-        RandomClient reader = new RandomClient(clients().size() + 1, PATIENT);
+        RandomClient reader = new RandomClient(clients().size() + 1, LONG_DEADLINE);
         for (String key : KEYS) {
             awaitCleanBucket(reader, Keys.ofText(key));
         }

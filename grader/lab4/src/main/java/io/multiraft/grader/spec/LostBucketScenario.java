@@ -82,7 +82,7 @@ public final class LostBucketScenario {
         return Collections.unmodifiableList(story);
     }
 
-    private void tell(Text sentence) {
+    private void recordStep(Text sentence) {
         story.add(sentence);
         simulation.recordTestStep(sentence);
     }
@@ -100,7 +100,7 @@ public final class LostBucketScenario {
         group.log().append(accepted.put().command(), Optional.of(accepted.put()));
         long index = group.log().lastIndex();
         story.add(Text.of("shard.story.bucket-lost"));
-        tell(Text.of("shard.story.put-committed", KEY, index));
+        recordStep(Text.of("shard.story.put-committed", KEY, index));
         await(simulation, () -> leader.replica().appliedIndex() >= index);
 
         require(
@@ -113,12 +113,13 @@ public final class LostBucketScenario {
                         isWrongGroup(result.reply()),
                         SINGLE_OWNER,
                         () -> Text.of("shard-spec.not-rejected-after-loss", KEY, leader, index)));
-        accepted.get().ifPresent(get -> tell(Text.of("shard.story.get-executed", KEY, leader)));
-        accepted.get()
-                .ifPresent(get -> require(
-                        isWrongGroup(leader.replica().executeRead(get)),
-                        SINGLE_OWNER,
-                        () -> Text.of("shard-spec.read-after-loss", KEY, leader)));
+        accepted.get().ifPresent(get -> {
+            recordStep(Text.of("shard.story.get-executed", KEY, leader));
+            require(
+                    isWrongGroup(leader.replica().executeRead(get)),
+                    SINGLE_OWNER,
+                    () -> Text.of("shard-spec.read-after-loss", KEY, leader));
+        });
     }
 
     /** Lets a leader accept a Put and a Get, and checks that it executes the Put if its group keeps the bucket. */
@@ -183,7 +184,7 @@ public final class LostBucketScenario {
                     ? 0
                     : leader.member().status(request).getConfigVersion();
             if (version > 0 && world.equals(simulation) && story.isEmpty()) {
-                tell(Text.of("shard.story.commands-arrive", KEY, leader));
+                recordStep(Text.of("shard.story.commands-arrive", KEY, leader));
             }
             return version == latest;
         });

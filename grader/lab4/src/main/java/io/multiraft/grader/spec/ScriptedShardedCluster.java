@@ -354,7 +354,9 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
         private ConfigResult find(long version) {
             boolean isOutdated = queriesAreOutdated && latestReceived().equals(Optional.of(latest()));
-            long position = version < 0 ? history.size() - (isOutdated ? 2 : 1) : version;
+            long latestVersion = history.size() - 1L;
+            long reportedAsLatest = isOutdated ? latestVersion - 1 : latestVersion;
+            long position = version < 0 ? reportedAsLatest : version;
             if (position >= history.size()) {
                 return new ConfigResult.NoSuchVersion();
             }

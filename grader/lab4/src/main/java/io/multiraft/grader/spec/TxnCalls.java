@@ -174,18 +174,19 @@ final class TxnCalls {
     }
 
     /** The results since the last call, and the requests of clients for which not everything has gone smoothly. */
-    List<Text> takeNews() {
-        List<Text> news = new ArrayList<>();
+    List<Text> takeNewEvents() {
+        List<Text> newEvents = new ArrayList<>();
         for (Call call : calls) {
             if (!call.isTold) {
-                Text requests = call.client.takeNews();
-                news.add(call.isEventful || call.result.isEmpty() ? requests : Text.EMPTY);
-                call.result.ifPresent(result -> news.add(Text.of("txn.returns", call.name, ResultText.of(result))));
+                Text requests = call.client.takeNewEvents();
+                newEvents.add(call.isEventful || call.result.isEmpty() ? requests : Text.EMPTY);
+                call.result.ifPresent(
+                        result -> newEvents.add(Text.of("txn.returns", call.name, ResultText.of(result))));
                 call.isTold = call.result.isPresent();
             }
         }
-        clients.forEach(client -> news.add(client.takeNews()));
-        return news;
+        clients.forEach(client -> newEvents.add(client.takeNewEvents()));
+        return newEvents;
     }
 
     long waitingCount() {

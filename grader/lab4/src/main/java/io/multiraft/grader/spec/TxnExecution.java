@@ -14,18 +14,19 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnCoordinator;
 import io.multiraft.txn.rpc.Leftovers;
 import io.multiraft.txn.rpc.TxnOperation;
 import io.multiraft.txn.rpc.TxnRecord;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +43,10 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
     private static final int MAX_WAITING = 4;
     private static final int SECONDS_WITHOUT_RECOVERY = 6;
     private static final int SECONDS_WITH_RECOVERY = 12;
+    private static final int PAUSE_GROWTH = 4;
+
+    /** The story mentions a recovery only once, however often it is repeated. */
+    private record Recovery(int bucket, List<TxnRecord> records) {}
 
     final Simulation simulation;
     final ScriptedBuckets buckets;
@@ -77,7 +82,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
         } catch (Violation e) {
             throw buckets.causes.explain(e);
         } finally {
-            tellNews();
+            updateStory();
         }
     }
 
@@ -109,35 +114,55 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
         TxnSender leader = buckets.leaderOf(bucket);
         if (records.isEmpty() || buckets.isDown(bucket) || leader.isHeld()) {
             return false;
-        } else if (isNew) {
-            Text ids = Text.list(
-                    records.stream().map(each -> buckets.nameOf(each.getId())).toList());
-            record(
-                    buckets.haveOneLeader()
-                            ? Text.of(
-                                    "txn.recovers-bucket",
-                                    leader.node.address(),
-                                    ids,
-                                    ScriptedBuckets.addressOf(bucket))
-                            : Text.of("txn.recovers", leader.node.address(), ids));
+        }
+        if (isNew) {
+            record(describeRecovery(bucket, records));
             leader.expect(mishap);
         }
-        records.forEach(each -> leader.node.run(() -> leader.coordinator().recover(bucket, each)));
+        for (TxnRecord record : records) {
+            leader.node.run(() -> leader.coordinator().recover(bucket, record));
+        }
         return true;
+    }
+
+    private Text describeRecovery(int bucket, List<TxnRecord> records) {
+        Address leader = buckets.leaderOf(bucket).node.address();
+        Text attempts = Text.list(
+                records.stream().map(each -> buckets.nameOf(each.getId())).toList());
+        if (buckets.haveOneLeader()) {
+            return Text.of("txn.recovers-bucket", leader, attempts, ScriptedBuckets.addressOf(bucket));
+        }
+        return Text.of("txn.recovers", leader, attempts);
     }
 
     final void pass(long micros) {
         simulation.runUntil(simulation.nowMicros() + micros);
-        tellNews();
+        updateStory();
     }
 
-    final void tellNews() {
-        Stream.concat(buckets.leaders().stream().map(TxnSender::takeNews), calls.takeNews().stream())
-                .filter(news -> !news.isEmpty() && !sentences().isEmpty())
-                .forEach(this::recordResult);
+    /** Adds to the story what has happened to requests and transactions since the last call. */
+    final void updateStory() {
+        List<Text> events = new ArrayList<>();
+        for (TxnSender leader : buckets.leaders()) {
+            events.add(leader.takeNewEvents());
+        }
+        events.addAll(calls.takeNewEvents());
+        for (Text event : events) {
+            if (!event.isEmpty() && !sentences().isEmpty()) {
+                recordResult(event);
+            }
+        }
     }
 
     // ---- after the last step --------------------------------------------------------------------------------------
+
+    private Optional<Integer> firstBucketWithLock() {
+        return firstBucketWith(leftovers -> leftovers.getLockedKeysCount() > 0);
+    }
+
+    private Optional<Integer> firstBucketWithRecord() {
+        return firstBucketWith(leftovers -> leftovers.getRecordsCount() > 0);
+    }
 
     private Optional<Integer> firstBucketWith(Predicate<Leftovers> condition) {
         return buckets.numbers()
@@ -148,12 +173,16 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
     /** Waits until all clients have their results and all locks are gone. */
     final void settle() {
         boolean recovers = profile.hasRecovery() || buckets.needsRecovery();
-        Supplier<Optional<Integer>> locked = () -> firstBucketWith(left -> left.getLockedKeysCount() > 0);
         int seconds = recovers ? SECONDS_WITH_RECOVERY : SECONDS_WITHOUT_RECOVERY;
-        await(seconds, recovers, () -> calls.waitingCount() == 0 && locked.get().isEmpty());
+        await(
+                seconds,
+                recovers,
+                () -> calls.waitingCount() == 0 && firstBucketWithLock().isEmpty());
         calls.checkHistory();
         calls.requireResults(seconds);
-        locked.get().ifPresent(bucket -> {
+        Optional<Integer> locked = firstBucketWithLock();
+        if (locked.isPresent()) {
+            int bucket = locked.get();
             Text key = FieldText.describe(buckets.leftovers(bucket).getLockedKeys(0));
             throw new Violation(
                     Property.LIVENESS,
@@ -162,30 +191,45 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
                             ScriptedBuckets.addressOf(bucket),
                             key,
                             seconds));
-        });
+        }
     }
 
-    /** Waits up to {@code limit} seconds for {@code condition}, while leaders recover the records that stay. */
-    final void await(int limit, boolean recovers, BooleanSupplier condition) {
-        Set<List<Object>> told = new HashSet<>();
-        for (long waited = 0; waited < limit * SECOND && !condition.getAsBoolean(); waited += RECOVERY_MICROS) {
+    /** Waits up to so many {@code seconds} for {@code condition}, while leaders recover the records that stay. */
+    final void await(int seconds, boolean recovers, BooleanSupplier condition) {
+        Set<Recovery> begun = new HashSet<>();
+        for (long waited = 0; waited < seconds * SECOND && !condition.getAsBoolean(); waited += RECOVERY_MICROS) {
             List<List<TxnRecord>> before =
                     buckets.numbers().map(buckets::records).toList();
-            long end = simulation.nowMicros() + RECOVERY_MICROS;
-            for (long pause = STEP_MICROS; simulation.nowMicros() < end && !condition.getAsBoolean(); pause *= 4) {
-                pass(Math.min(pause, end - simulation.nowMicros()));
-            }
-            for (int bucket = 0; bucket < buckets.count && recovers && !condition.getAsBoolean(); bucket++) {
-                List<TxnRecord> old = buckets.records(bucket).stream()
-                        .filter(before.get(bucket)::contains)
-                        .toList();
-                if (recover(bucket, old, told.add(List.of(bucket, old)), Mishap.NONE) && !buckets.haveOneLeader()) {
-                    pass(STEP_MICROS);
+            passRecoveryDelay(condition);
+            if (recovers) {
+                for (int bucket = 0; bucket < buckets.count && !condition.getAsBoolean(); bucket++) {
+                    recoverRemaining(bucket, before.get(bucket), begun);
                 }
             }
             if (buckets.haveOneLeader()) { // it begins to recover all of them at the same instant
                 pass(STEP_MICROS);
             }
+        }
+    }
+
+    /** Ends early if {@code condition} holds. It is checked less and less often, because most waits are short. */
+    private void passRecoveryDelay(BooleanSupplier condition) {
+        long end = simulation.nowMicros() + RECOVERY_MICROS;
+        long pause = STEP_MICROS;
+        while (simulation.nowMicros() < end && !condition.getAsBoolean()) {
+            pass(Math.min(pause, end - simulation.nowMicros()));
+            pause *= PAUSE_GROWTH;
+        }
+    }
+
+    /** Recovers those of the {@code earlier} records that {@code bucket} still has. */
+    private void recoverRemaining(int bucket, List<TxnRecord> earlier, Set<Recovery> begun) {
+        List<TxnRecord> remaining =
+                buckets.records(bucket).stream().filter(earlier::contains).toList();
+        boolean isNew = begun.add(new Recovery(bucket, remaining));
+        boolean hasBegun = recover(bucket, remaining, isNew, Mishap.NONE);
+        if (hasBegun && !buckets.haveOneLeader()) {
+            pass(STEP_MICROS);
         }
     }
 
@@ -203,27 +247,32 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
 
     /** Reads all {@code keys} in one transaction, if the limits allow it. */
     void audit(List<ByteString> keys) {
-        if (keys.size() <= Transaction.MAX_OPERATIONS
-                && keys.stream()
-                                .flatMap(key -> buckets.valueOf(key).stream())
-                                .mapToLong(ByteString::size)
-                                .sum()
-                        <= Transaction.MAX_BYTES) {
-            Transaction audit = new Transaction(keys.stream()
-                    .map(key -> TxnOperation.newBuilder().setKey(key).build())
-                    .toList());
-            optionally("audit", () -> {
-                begin(audit, Mishap.NONE, 0);
-                settle();
-            });
+        long bytes = 0;
+        List<TxnOperation> gets = new ArrayList<>();
+        for (ByteString key : keys) {
+            bytes += buckets.valueOf(key).orElse(ByteString.EMPTY).size();
+            gets.add(TxnOperation.newBuilder()
+                    .setKind(TxnOperation.Kind.GET)
+                    .setKey(key)
+                    .build());
         }
+        if (gets.size() > Transaction.MAX_OPERATIONS || bytes > Transaction.MAX_BYTES) {
+            return;
+        }
+        optionally("audit", () -> {
+            begin(new Transaction(gets), Mishap.NONE, /* limitBytes= */ 0);
+            settle();
+        });
     }
 
     private void requireNoRecords() {
-        Supplier<Optional<Integer>> found = () -> firstBucketWith(left -> left.getRecordsCount() > 0);
-        await(SECONDS_WITH_RECOVERY, true, () -> found.get().isEmpty());
-        require(found.get().isEmpty(), Property.SIZE_BUDGET, () -> {
-            int bucket = found.get().orElseThrow();
+        await(
+                SECONDS_WITH_RECOVERY,
+                /* recovers= */ true,
+                () -> firstBucketWithRecord().isEmpty());
+        Optional<Integer> found = firstBucketWithRecord();
+        require(found.isEmpty(), Property.SIZE_BUDGET, () -> {
+            int bucket = found.orElseThrow();
             return Text.of(
                     "txn.record-remains",
                     ScriptedBuckets.addressOf(bucket),

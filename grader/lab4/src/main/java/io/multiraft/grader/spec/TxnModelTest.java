@@ -34,9 +34,12 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
 
     @Override
     void perform(List<TxnStep> steps) {
-        steps.stream().limit(1).forEach(this::perform);
-        hasFirstMishapHappened = buckets.hasHadMishap();
-        steps.stream().skip(1).forEach(this::perform);
+        for (int i = 0; i < steps.size(); i++) {
+            perform(steps.get(i));
+            if (i == 0) {
+                hasFirstMishapHappened = buckets.hasHadMishap();
+            }
+        }
         calls.checkHistory();
         endFaults();
     }
@@ -82,7 +85,7 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
             toggleOutage(outage.bucket().below(buckets.count));
         } else if (step instanceof TxnStep.Recover recover) {
             int bucket = recover.bucket().below(buckets.count);
-            if (recover(bucket, buckets.records(bucket), true, recover.mishap())) {
+            if (recover(bucket, buckets.records(bucket), /* isNew= */ true, recover.mishap())) {
                 pass(STEP_MICROS);
             }
         } else if (step instanceof TxnStep.PassMinutes time) {
@@ -90,7 +93,10 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
         } else if (step instanceof TxnStep.OneLeader) {
             buckets.useOneLeader();
         } else {
-            long seconds = TxnSender.OPTIONS.deadline().toSeconds() + 2;
+            long seconds = TxnSender.OPTIONS
+                    .deadline()
+                    .plus(TxnSender.DEADLINE_TOLERANCE)
+                    .toSeconds();
             record(Text.of("txn.deadline-passes", seconds));
             pass(seconds * SECOND);
             calls.requirePatientEnd(seconds);

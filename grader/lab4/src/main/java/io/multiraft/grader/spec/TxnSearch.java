@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Tries every placement of up to two disturbances in a small case. Each run begins from the start, and reports what else
@@ -73,11 +72,14 @@ public record TxnSearch(Implementations code, TxnProfile profile, long seed, Tra
             onRun.accept(run.simulation);
             if (!hasPassed) {
                 return Optional.of(inputFor(plan));
-            } else if (plan.size() < actions.size()) {
-                run.laterDisturbances().stream()
-                        .filter(next -> actions.get(plan.size()).contains(next.action()))
-                        .forEach(next -> plans.add(
-                                Stream.concat(plan.stream(), Stream.of(next)).toList()));
+            }
+            if (plan.size() < actions.size()) {
+                Set<Action> allowed = actions.get(plan.size());
+                for (Disturbance next : run.laterDisturbances()) {
+                    if (allowed.contains(next.action())) {
+                        plans.add(Cases.concat(plan, List.of(next)));
+                    }
+                }
             }
         }
         return Optional.empty();

@@ -16,9 +16,6 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * One run of a {@link TxnSearch}. Unless its plan says otherwise, each turn delivers one request, and the sender that has
@@ -29,8 +26,12 @@ final class TxnSearchRun extends TxnExecution<Disturbance> {
     /** A turn is far shorter than the pause of a client that meets a lock, so waiting takes few turns. */
     private static final long TURN_MICROS = 100;
 
-    private static final NetworkModel NETWORK = new NetworkModel(10, 10, 0, 0, 0, 0);
-    private static final DiskModel DISK = new DiskModel(10, 10);
+    /** Each message and each disk sync takes so long, so a request and its reply fit into a turn. */
+    private static final int DELAY_MICROS = 10;
+
+    private static final NetworkModel NETWORK = new NetworkModel(DELAY_MICROS, DELAY_MICROS, 0, 0, 0, 0);
+    private static final DiskModel DISK = new DiskModel(DELAY_MICROS, DELAY_MICROS);
+    private static final int NO_TARGET = 0;
 
     private final TxnSearch search;
     private final List<Exchange> pending = new ArrayList<>();
@@ -68,12 +69,18 @@ final class TxnSearchRun extends TxnExecution<Disturbance> {
     void perform(List<Disturbance> plan) {
         buckets.setInterceptor(Optional.of(pending::add));
         buckets.setGiveUpTime(Duration.ZERO);
-        calls.begin(search.first(), Mishap.NONE, 0, this::record);
+        calls.begin(search.first(), Mishap.NONE, /* limitBytes= */ 0, this::record);
         endTurn();
         for (int turn = 0; turn < TxnSearch.MAX_TURNS && !isOver(); turn++) {
             List<Disturbance> possible = disturbancesIn(turn);
             laterDisturbances.addAll(possible);
-            possible.stream().filter(plan::contains).findFirst().ifPresentOrElse(this::follow, this::proceed);
+            Optional<Disturbance> planned =
+                    possible.stream().filter(plan::contains).findFirst();
+            if (planned.isPresent()) {
+                follow(planned.get());
+            } else {
+                proceed();
+            }
             endTurn();
         }
         buckets.setInterceptor(Optional.empty());
@@ -94,46 +101,62 @@ final class TxnSearchRun extends TxnExecution<Disturbance> {
                 && pending.isEmpty()
                 && held.isEmpty()
                 && calls.waitingCount() == 0
-                && recoverable().findAny().isEmpty();
+                && buckets.numbers().noneMatch(this::isRecoverable);
+    }
+
+    /** The oldest request that can be delivered, of the sender that goes first. */
+    private Optional<Exchange> next() {
+        return pending.stream()
+                .filter(request -> !mustWait(request))
+                .max(Comparator.comparingInt(request -> order.lastIndexOf(request.sender)));
     }
 
     /** As in the real system, the requests of a sender to one bucket keep their order until the sender gives up. */
-    private Optional<Exchange> next() {
-        return pending.stream()
-                .filter(request -> awaited.stream()
-                        .noneMatch(earlier -> earlier.sender == request.sender && earlier.bucket == request.bucket))
-                .min(Comparator.comparingInt(request -> -order.lastIndexOf(request.sender)));
+    private boolean mustWait(Exchange request) {
+        return awaited.stream()
+                .anyMatch(earlier -> earlier.sender == request.sender && earlier.bucket == request.bucket);
     }
 
-    private Stream<Integer> recoverable() {
-        return buckets.numbers()
-                .filter(bucket ->
-                        profile.hasRecovery() && !buckets.records(bucket).isEmpty());
+    private boolean isRecoverable(int bucket) {
+        return profile.hasRecovery() && !buckets.records(bucket).isEmpty();
     }
 
     private List<Disturbance> disturbancesIn(int turn) {
         List<Disturbance> possible = new ArrayList<>();
-        Consumer<Action> add = action -> possible.add(new Disturbance(turn, action, 0));
         if (!hasSecondBegun && turn > 0) {
-            add.accept(Action.BEGIN_SECOND);
+            possible.add(new Disturbance(turn, Action.BEGIN_SECOND, NO_TARGET));
         }
-        IntStream.range(0, held.size())
-                .forEach(position -> possible.add(new Disturbance(turn, Action.RELEASE, position)));
-        if (undisturbed.isPresent() && undisturbed.equals(next().map(request -> request.sender))) {
+        for (int position = 0; position < held.size(); position++) {
+            possible.add(new Disturbance(turn, Action.RELEASE, position));
+        }
+        Optional<Exchange> request = next();
+        if (request.isPresent() && undisturbed.equals(Optional.of(request.get().sender))) {
             return possible;
         }
-        recoverable().forEach(bucket -> possible.add(new Disturbance(turn, Action.RECOVER, bucket)));
-        next().ifPresent(request -> {
-            add.accept(Action.HOLD);
-            if (used.get(request.bucket)) {
-                add.accept(Action.RESTART_RECEIVER);
+        for (int bucket = 0; bucket < buckets.count; bucket++) {
+            if (isRecoverable(bucket)) {
+                possible.add(new Disturbance(turn, Action.RECOVER, bucket));
             }
-            if (profile.hasRecovery()) {
-                Stream.of(Action.RESTART_SENDER, Action.LOSE_REQUEST, Action.LOSE_REPLY, Action.HOLD_BEYOND_TIMEOUT)
-                        .forEach(add);
+        }
+        if (request.isPresent()) {
+            for (Action action : actionsOn(request.get())) {
+                possible.add(new Disturbance(turn, action, NO_TARGET));
             }
-        });
+        }
         return possible;
+    }
+
+    /** What can happen instead of the delivery of {@code request}. */
+    private List<Action> actionsOn(Exchange request) {
+        List<Action> actions = new ArrayList<>(List.of(Action.HOLD));
+        if (used.get(request.bucket)) {
+            actions.add(Action.RESTART_RECEIVER);
+        }
+        if (profile.hasRecovery()) {
+            actions.addAll(
+                    List.of(Action.RESTART_SENDER, Action.LOSE_REQUEST, Action.LOSE_REPLY, Action.HOLD_BEYOND_TIMEOUT));
+        }
+        return actions;
     }
 
     // ---- without a disturbance ------------------------------------------------------------------------------------
@@ -149,29 +172,43 @@ final class TxnSearchRun extends TxnExecution<Disturbance> {
             pass(RECOVERY_MICROS);
             request = next();
         }
-        request.ifPresentOrElse(this::deliver, this::recoverOrRelease);
+        if (request.isPresent()) {
+            deliver(request.get());
+        } else {
+            recoverOrRelease();
+        }
     }
 
     /** The buckets take turns in descending order, because the recovery of the primary would finish all others. */
     private void recoverOrRelease() {
         hasTimePassed = false;
-        recoverable()
-                .filter(bucket -> awaited.stream().noneMatch(request -> request.sender == buckets.leaderOf(bucket)))
-                .max(Comparator.comparingInt(bucket -> Math.floorMod(bucket - lastRecovered, buckets.count)))
-                .ifPresentOrElse(this::recover, () -> held.stream().findFirst().ifPresent(this::release));
+        for (int distance = 1; distance <= buckets.count; distance++) {
+            int bucket = Math.floorMod(lastRecovered - distance, buckets.count);
+            if (isRecoverable(bucket) && !awaitsHeldRequest(buckets.leaderOf(bucket))) {
+                recover(bucket);
+                return;
+            }
+        }
+        if (!held.isEmpty()) {
+            release(held.get(0));
+        }
+    }
+
+    private boolean awaitsHeldRequest(TxnSender sender) {
+        return awaited.stream().anyMatch(request -> request.sender == sender);
     }
 
     private TxnSender beginSecond() {
-        tellNews();
+        updateStory();
         hasSecondBegun = true;
-        TxnSender client = calls.begin(search.second(), Mishap.NONE, 0, this::record);
+        TxnSender client = calls.begin(search.second(), Mishap.NONE, /* limitBytes= */ 0, this::record);
         order.add(client);
         return client;
     }
 
     private void deliver(Exchange request) {
-        if (senders().anyMatch(other -> other != request.sender && other.hasNews())) {
-            tellNews();
+        if (senders().anyMatch(other -> other != request.sender && other.hasNewEvents())) {
+            updateStory();
         }
         pending.remove(request);
         used.set(request.bucket);
@@ -179,26 +216,27 @@ final class TxnSearchRun extends TxnExecution<Disturbance> {
     }
 
     private void recover(int bucket) {
-        tellNews();
+        updateStory();
         lastRecovered = bucket;
         order.add(buckets.leaderOf(bucket));
-        recover(bucket, buckets.records(bucket), true, Mishap.NONE);
+        recover(bucket, buckets.records(bucket), /* isNew= */ true, Mishap.NONE);
     }
 
     private void release(Exchange request) {
-        tellNews();
+        updateStory();
         record(Text.of("txn.search.arrives", request.name()));
         held.remove(request);
         used.set(request.bucket);
         order.add(request.sender);
-        request.sender.node.run(awaited.remove(request) ? request::deliver : request::deliverLate);
+        boolean isAwaited = awaited.remove(request);
+        request.sender.node.run(isAwaited ? request::deliver : request::deliverLate);
     }
 
     // ---- with a disturbance ---------------------------------------------------------------------------------------
 
     private void follow(Disturbance disturbance) {
         laterDisturbances.clear();
-        tellNews();
+        updateStory();
         switch (disturbance.action()) {
             case BEGIN_SECOND -> beginSecond();
             case RELEASE -> release(held.get(disturbance.target()));

@@ -29,12 +29,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The coordinator under test of one node. Its requests go straight to the buckets, unless a mishap befalls them. */
+/** The coordinator under test of one node. Its requests go straight to the buckets, unless a fault hits them. */
 final class TxnSender implements Buckets {
     static final KvClientOptions OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(30));
 
+    /** By so much, a coordinator may miss its deadline. */
+    static final Duration DEADLINE_TOLERANCE = Duration.ofSeconds(2);
+
     private static final TxnReply NO_REPLY = TxnCommands.noReply("timeout");
-    private static final int MAX_TOLD = 6;
+    private static final int MAX_LISTED_EVENTS = 6;
 
     /** A client may have decided on an attempt in time, and then have been held up. */
     private static final int MAX_LATE_ATTEMPTS = 2;
@@ -44,9 +47,9 @@ final class TxnSender implements Buckets {
     private final List<Runnable> held = new ArrayList<>();
 
     /** What has happened to requests since the story last said so, without repetitions. */
-    private final Set<Text> news = new LinkedHashSet<>();
+    private final Set<Text> newEvents = new LinkedHashSet<>();
 
-    private final Set<Text> told = new HashSet<>();
+    private final Set<Text> knownEvents = new HashSet<>();
     private TxnCoordinator coordinator;
     private Mishap mishap = Mishap.NONE;
     private String transaction = "T?";
@@ -80,7 +83,7 @@ final class TxnSender implements Buckets {
         attemptCount = 0;
         lateAttemptCount = 0;
         lateFromMicros = buckets.simulation.nowMicros()
-                + OPTIONS.deadline().plusSeconds(2).toNanos() / 1_000;
+                + OPTIONS.deadline().plus(DEADLINE_TOLERANCE).toNanos() / 1_000;
     }
 
     /** Begins to count requests. */
@@ -88,7 +91,7 @@ final class TxnSender implements Buckets {
         mishap = next;
         requestCount = 0;
         hasMissedReply = false;
-        told.clear();
+        knownEvents.clear();
     }
 
     int requestCount() {
@@ -120,15 +123,15 @@ final class TxnSender implements Buckets {
         released.forEach(node::run);
     }
 
-    boolean hasNews() {
-        return !news.isEmpty();
+    boolean hasNewEvents() {
+        return !newEvents.isEmpty();
     }
 
     /** A sentence about the requests since the last call; empty if there is nothing new. */
-    Text takeNews() {
-        List<Text> shown = news.stream().limit(MAX_TOLD).toList();
-        Text more = news.size() > MAX_TOLD ? Text.verbatim(" …") : Text.EMPTY;
-        news.clear();
+    Text takeNewEvents() {
+        List<Text> shown = newEvents.stream().limit(MAX_LISTED_EVENTS).toList();
+        Text more = newEvents.size() > MAX_LISTED_EVENTS ? Text.verbatim(" …") : Text.EMPTY;
+        newEvents.clear();
         return shown.isEmpty() ? Text.EMPTY : Text.of("txn.sends", node.address(), Text.concat(Text.list(shown), more));
     }
 
@@ -157,10 +160,11 @@ final class TxnSender implements Buckets {
             boolean isHit = requestCount == mishap.request()
                     || (requestCount > mishap.request() && mishap.fate() == Fate.DELAYED);
             Exchange exchange = new Exchange(bucket, request, onReply);
-            buckets.interceptor()
-                    .ifPresentOrElse(
-                            interceptor -> interceptor.accept(exchange),
-                            () -> exchange.begin(isHit ? mishap.fate() : Fate.DELIVERED));
+            if (buckets.interceptor().isPresent()) {
+                buckets.interceptor().get().accept(exchange);
+            } else {
+                exchange.begin(isHit ? mishap.fate() : Fate.DELIVERED);
+            }
         }
     }
 
@@ -188,7 +192,7 @@ final class TxnSender implements Buckets {
         private void begin(Fate fate) {
             if (fate != Fate.DELIVERED) {
                 buckets.noteMishap(fate);
-                tell(Text.of("txn.fate." + fate));
+                addEvent(Text.of("txn.fate." + fate));
             }
             switch (fate) {
                 case DELIVERED -> deliver();
@@ -212,7 +216,7 @@ final class TxnSender implements Buckets {
 
         /** Delivers a request for whose reply nobody waits any more. */
         void deliverLate() {
-            call(reply -> tell(Text.of("txn.arrives-late", reply.getStatus())));
+            call(reply -> addEvent(Text.of("txn.arrives-late", reply.getStatus())));
         }
 
         void deliver() {
@@ -235,18 +239,18 @@ final class TxnSender implements Buckets {
         }
 
         private void complete(TxnReply reply) {
-            tell(Text.verbatim(reply.getStatus()));
+            addEvent(Text.verbatim(reply.getStatus()));
             onReply.accept(reply);
         }
 
-        private void tell(Text outcome) {
+        private void addEvent(Text outcome) {
             Text exchange = Text.of(
                     "txn.exchange",
                     TxnRequestText.nameOf(request, buckets.nameOf(request.getId())),
                     ScriptedBuckets.addressOf(bucket),
                     outcome);
-            if (told.add(exchange)) {
-                news.add(exchange);
+            if (knownEvents.add(exchange)) {
+                newEvents.add(exchange);
             }
         }
     }

@@ -70,11 +70,13 @@ final class Lab4CrashTests {
         cluster.configServers().crashAll();
         cluster.group(2).crashAll();
         ServerGroup group = cluster.group(1);
-        for (int round = 0; round < 7; round++) {
+        int fastRounds = 5;
+        int slowRounds = 2;
+        for (int round = 0; round < fastRounds + slowRounds; round++) {
             cluster.append(client, cluster.keyOf(cluster.bucketsOf(1).get(0)));
             long committed = group.commitIndex();
             group.crashAll();
-            if (round == 5) {
+            if (round == fastRounds) {
                 // from now on, elections are so slow that timers fire while the next leader is a candidate
                 IntStream.of(group.others()).forEach(node -> group.setDiskSyncTime(node, Duration.ofMillis(55)));
             }

@@ -24,7 +24,6 @@ import io.multiraft.grader.tests.TxnTrial;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.txn.Transaction;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 
@@ -82,7 +81,10 @@ final class Lab4RecoveryTaskTests {
         // neither the number of attempts nor the sum of their reads has a limit
         List<TxnStep> steps = new ArrayList<>(
                 List.of(begin(txn().put("k0", bytes(MAX_VALUE / 2))), begin(TWO_BUCKETS.get("k0"), Fate.DELAYED, 2)));
-        Collections.nCopies(50, List.of(recover(0), advance(1))).forEach(steps::addAll);
+        for (int round = 0; round < 50; round++) {
+            steps.add(recover(0));
+            steps.add(advance(1));
+        }
         trial.run(steps);
         steps.add(2, minutes(1)); // but the time has one
         trial.run(steps);

@@ -14,11 +14,11 @@ import io.multiraft.txn.Transaction;
 import io.multiraft.txn.layer.TxnCommands;
 import io.multiraft.txn.rpc.TxnOperation;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The words in which the tests of transactions are written. The digit in a key is its bucket. */
 final class TxnScripts {
@@ -92,21 +92,26 @@ final class TxnScripts {
     static List<List<ByteString>> unusualKeys(int bucket) {
         String allBytes = IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
         String longest = "k".repeat(KvLimits.DEFAULT.maxKeyBytes() - 4);
-        return Stream.of(
-                        List.of("a;b,c|d:e/f g", allBytes),
-                        List.of("\376", "\377"),
-                        List.of("Aa", "BB", "aa"),
-                        List.of("", " ", "\0"),
-                        List.of(longest + "1", longest + "2"))
-                .map(endings -> IntStream.range(100, 1_000)
-                        .mapToObj(prefix -> endings.stream()
-                                .map(ending -> ByteString.copyFrom(prefix + ending, StandardCharsets.ISO_8859_1))
-                                .toList())
-                        .filter(keys ->
-                                keys.stream().allMatch(key -> Key2BucketID.of(key, TxnProfile.BUCKETS) == bucket))
-                        .findFirst()
-                        .orElseThrow())
-                .toList();
+        return List.of(
+                keysIn(bucket, "a;b,c|d:e/f g", allBytes),
+                keysIn(bucket, "\376", "\377"),
+                keysIn(bucket, "Aa", "BB", "aa"),
+                keysIn(bucket, "", " ", "\0"),
+                keysIn(bucket, longest + "1", longest + "2"));
+    }
+
+    /** Keys with these {@code endings}, after the first prefix of three digits that puts them all into {@code bucket}. */
+    private static List<ByteString> keysIn(int bucket, String... endings) {
+        for (int prefix = 100; prefix <= 999; prefix++) {
+            List<ByteString> keys = new ArrayList<>();
+            for (String ending : endings) {
+                keys.add(ByteString.copyFrom(prefix + ending, StandardCharsets.ISO_8859_1));
+            }
+            if (keys.stream().allMatch(key -> Key2BucketID.of(key, TxnProfile.BUCKETS) == bucket)) {
+                return keys;
+            }
+        }
+        throw new IllegalStateException("no prefix puts all keys into bucket " + bucket);
     }
 
     /** Adds an append to each key. The values differ, and are no valid UTF-8. */
