@@ -107,9 +107,9 @@ final class RaftLogRules {
     }
 
     private void checkLog(RaftStatus status, long installedIndex) {
-        withoutConflict
-                .filter(shorter -> shorter.lastIndex() == status.lastIndex())
-                .ifPresent(shorter -> n1.become(n1.state().withLog(shorter)));
+        if (withoutConflict.isPresent() && withoutConflict.get().lastIndex() == status.lastIndex()) {
+            n1.become(n1.state().withLog(withoutConflict.get()));
+        }
         withoutConflict = Optional.empty();
         if (n1.role() == Role.LEADER && status.lastIndex() == n1.log().lastIndex() + 1) {
             appendNoOp();

@@ -144,13 +144,18 @@ final class ScriptedRequests {
 
     /** Adds {@code change} to the new {@code entries} if the leader can make it, and returns the resulting members. */
     private Optional<Members> append(MemberChange change, Members before, List<LogEntry> entries) {
-        Optional<Members> after = before.after(change, leaderLastIndex + 1L + entries.size())
-                .filter(members ->
-                        !members.votersExcept(SELF).isEmpty() || before.voters().contains(leader));
-        after.ifPresent(members -> entries.add(LogEntry.newBuilder()
+        Optional<Members> after = before.after(change, leaderLastIndex + 1L + entries.size());
+        if (after.isEmpty()) {
+            return after;
+        }
+        boolean hasOtherVoter = !after.get().votersExcept(SELF).isEmpty();
+        if (!hasOtherVoter && !before.voters().contains(leader)) {
+            return Optional.empty();
+        }
+        entries.add(LogEntry.newBuilder()
                 .setTerm(leaderTerm)
-                .setMembers(members.toMessage())
-                .build()));
+                .setMembers(after.get().toMessage())
+                .build());
         return after;
     }
 

@@ -39,7 +39,7 @@ final class TransferRules implements Observer {
 
     private boolean hasSentTimeoutNow;
 
-    /** Whether n1 has shown in this way that its latest transfer has ended. */
+    /** Whether n1 has accepted a command since its latest transfer, which shows that the transfer has ended. */
     private boolean hasAcceptedCommand;
 
     /** The term of the election that the latest TimeoutNow has asked of n1. */
@@ -60,8 +60,26 @@ final class TransferRules implements Observer {
     }
 
     private boolean isYoungerThan(ToLongFunction<Attempt> start, long age) {
-        return attempt.filter(current -> current.term() == n1.ledTerm && n1.now() - start.applyAsLong(current) < age)
-                .isPresent();
+        if (attempt.isEmpty() || attempt.get().term() != n1.ledTerm) {
+            return false;
+        }
+        return n1.now() - start.applyAsLong(attempt.get()) < age;
+    }
+
+    /** n1 has accepted a transfer to {@code target}. */
+    private void beginOrRepeat(Address target) {
+        boolean isRepeated = mayBeInProgress()
+                && !hasAcceptedCommand
+                && attempt.orElseThrow().target().equals(target);
+        if (isRepeated) {
+            Attempt first = attempt.orElseThrow();
+            attempt = Optional.of(new Attempt(target, n1.ledTerm, first.beganAt(), n1.now(), first.lastIndex()));
+        } else {
+            attempt = Optional.of(new Attempt(target, n1.ledTerm, n1.now(), n1.now(), n1.log.size()));
+            hasSentTimeoutNow = false;
+        }
+        waitingSince = NEVER;
+        hasAcceptedCommand = false;
     }
 
     /** Whether n1 has told a target to start an election, so that it may step down. */
@@ -88,17 +106,7 @@ final class TransferRules implements Observer {
         List<ChangeResult> allowed = allowedResults(target);
         ChangeResult result = raft.transferLeadership(target);
         if (result == ChangeResult.ACCEPTED) {
-            Optional<Attempt> same = attempt.filter(
-                    earlier -> earlier.target().equals(target) && mayBeInProgress() && !hasAcceptedCommand);
-            attempt = Optional.of(new Attempt(
-                    target,
-                    n1.ledTerm,
-                    same.map(Attempt::beganAt).orElse(n1.now()),
-                    n1.now(),
-                    same.map(Attempt::lastIndex).orElse((long) n1.log.size())));
-            waitingSince = NEVER;
-            hasSentTimeoutNow &= same.isPresent();
-            hasAcceptedCommand = false;
+            beginOrRepeat(target);
         }
         return () -> require(
                 result != null && allowed.contains(result),

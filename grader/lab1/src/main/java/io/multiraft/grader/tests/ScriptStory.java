@@ -17,8 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Lists what has happened to a server with scripted peers, for the report of a failure. */
 final class ScriptStory implements Observer {
@@ -37,23 +35,29 @@ final class ScriptStory implements Observer {
         return new ForwardingList<>() {
             @Override
             protected List<Text> delegate() {
-                Text remark = Text.of(
-                        RandomSteps.REMARK, Text.of(isShortened ? "raft.story.shortened" : "raft.story.notation"));
-                return sentences.isEmpty()
-                        ? List.of()
-                        : Stream.concat(sentences.stream(), Stream.of(remark)).toList();
+                return sentencesWithRemark();
             }
         };
+    }
+
+    private List<Text> sentencesWithRemark() {
+        List<Text> all = new ArrayList<>(sentences);
+        if (!all.isEmpty()) {
+            Text remark = Text.of(isShortened ? "raft.story.shortened" : "raft.story.notation");
+            all.add(Text.of(RandomSteps.REMARK, remark));
+        }
+        return all;
     }
 
     private void add(Text sentence) {
         sentences.add(sentence);
         if (sentences.size() > MAX_EVENTS) {
             isShortened = true;
-            sentences.remove(IntStream.range(0, sentences.size())
-                    .filter(this::isDispensable)
-                    .findFirst()
-                    .orElseThrow());
+            int oldest = 0;
+            while (!isDispensable(oldest)) {
+                oldest++;
+            }
+            sentences.remove(oldest);
         }
     }
 
@@ -80,12 +84,12 @@ final class ScriptStory implements Observer {
 
     @Override
     public void onEffect(SimNode node, NodeEffect effect) {
-        if (effect instanceof NodeEffect.Report report
-                && List.of("compacted", "installed").contains(report.kind())) {
-            add(Text.of(
-                    report.kind().equals("compacted") ? "raft.story.compacts" : "raft.story.installs",
-                    node.address(),
-                    report.number()));
+        if (effect instanceof NodeEffect.Report report) {
+            if (report.kind().equals("compacted")) {
+                add(Text.of("raft.story.compacts", node.address(), report.number()));
+            } else if (report.kind().equals("installed")) {
+                add(Text.of("raft.story.installs", node.address(), report.number()));
+            }
         } else if (effect instanceof NodeEffect.Applied applied) {
             sentences.remove(Text.of("raft.story.applies", node.address(), applied.index() - 1));
             add(Text.of("raft.story.applies", node.address(), applied.index()));
@@ -102,7 +106,7 @@ final class ScriptStory implements Observer {
                     "raft.story.campaigns",
                     message.from(),
                     request.getTerm(),
-                    request.getLastLogIndex() + "@" + request.getLastLogTerm()));
+                    entry(request.getLastLogIndex(), request.getLastLogTerm())));
         } else if (message.methodName().equals("AppendEntries")) {
             addOnce(Text.of(
                     "raft.story.leads",
@@ -119,31 +123,44 @@ final class ScriptStory implements Observer {
     }
 
     private static Optional<Text> describeReply(Message reply) {
-        if (reply.methodName().equals("RequestVote")) {
-            RequestVoteReply vote = reply.parse(RequestVoteReply.parser());
-            return Optional.of(Text.of(
-                    vote.getVoteGranted() ? "raft.story.votes" : "raft.story.denies",
-                    reply.from(),
-                    reply.to(),
-                    vote.getTerm()));
-        } else if (!reply.methodName().equals("AppendEntries")) {
-            return Optional.empty();
-        }
-        AppendEntriesRequest request = reply.request().parse(AppendEntriesRequest.parser());
-        int count = request.getEntriesCount();
-        Text content = count == 0
-                ? Text.of("raft.story.heartbeat")
-                : Text.of(
-                        "raft.story.entries",
-                        count,
-                        (request.getPrevLogIndex() + count) + "@"
-                                + request.getEntries(count - 1).getTerm());
-        return Optional.of(Text.of(
-                reply.parse(AppendEntriesReply.parser()).getSuccess() ? "raft.story.accepts" : "raft.story.rejects",
+        return switch (reply.methodName()) {
+            case "RequestVote" -> Optional.of(describeVote(reply));
+            case "AppendEntries" -> Optional.of(describeAppend(reply));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Text describeVote(Message reply) {
+        RequestVoteReply vote = reply.parse(RequestVoteReply.parser());
+        return Text.of(
+                vote.getVoteGranted() ? "raft.story.votes" : "raft.story.denies",
                 reply.from(),
-                content,
-                request.getPrevLogIndex() + "@" + request.getPrevLogTerm(),
                 reply.to(),
-                request.getTerm()));
+                vote.getTerm());
+    }
+
+    private static Text describeAppend(Message reply) {
+        AppendEntriesRequest request = reply.request().parse(AppendEntriesRequest.parser());
+        boolean isAccepted = reply.parse(AppendEntriesReply.parser()).getSuccess();
+        return Text.of(
+                isAccepted ? "raft.story.accepts" : "raft.story.rejects",
+                reply.from(),
+                describeEntries(request),
+                entry(request.getPrevLogIndex(), request.getPrevLogTerm()),
+                reply.to(),
+                request.getTerm());
+    }
+
+    private static Text describeEntries(AppendEntriesRequest request) {
+        int count = request.getEntriesCount();
+        if (count == 0) {
+            return Text.of("raft.story.heartbeat");
+        }
+        long lastTerm = request.getEntries(count - 1).getTerm();
+        return Text.of("raft.story.entries", count, entry(request.getPrevLogIndex() + count, lastTerm));
+    }
+
+    private static String entry(long index, long term) {
+        return index + "@" + term;
     }
 }

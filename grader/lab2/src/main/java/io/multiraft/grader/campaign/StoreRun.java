@@ -51,9 +51,9 @@ abstract class StoreRun extends ReplicatedRun {
     private RandomClient finalClient;
 
     /** Clients under test with the usual deadline and with a short one; null until faults last, and in step 2A. */
-    private RandomClient patientClient;
+    private RandomClient usualClient;
 
-    private RandomClient hastyClient;
+    private RandomClient shortDeadlineClient;
 
     private long completedByClientsUnderTest;
 
@@ -192,8 +192,8 @@ abstract class StoreRun extends ReplicatedRun {
         // a fault affects only the clients that exist when it begins
         finalClient = new RandomClient(clients().size() + 1, /* isGraderClient= */ true);
         if (hasRetries()) {
-            patientClient = new RandomClient(finalClient.number + 1, /* isGraderClient= */ false);
-            hastyClient = new RandomClient(
+            usualClient = new RandomClient(finalClient.number + 1, /* isGraderClient= */ false);
+            shortDeadlineClient = new RandomClient(
                     finalClient.number + 2,
                     /* isGraderClient= */ false,
                     KvClientOptions.DEFAULT.withDeadline(SHORT_DEADLINE));
@@ -210,7 +210,7 @@ abstract class StoreRun extends ReplicatedRun {
         }
         // a client that hints trap in a minority fails a test of its own, and must not lose these points as well
         if (hasRetries() && !faults.canMisleadClients()) {
-            repeatUntilExecuted(patientClient, get);
+            repeatUntilExecuted(usualClient, get);
         }
         awaitClients();
     }
@@ -234,20 +234,19 @@ abstract class StoreRun extends ReplicatedRun {
     @Override
     void checkResultWithoutMajority() {
         long start = simulation.nowMicros();
-        hastyClient.execute(hastyClient.newAppend(keys.get(0)), () -> {});
+        shortDeadlineClient.execute(shortDeadlineClient.newAppend(keys.get(0)), () -> {});
         simulation.runUntil(
                 start + SHORT_DEADLINE.plus(DEADLINE_TOLERANCE).toNanos() / 1_000,
-                () -> hastyClient.lastResult.isPresent());
+                () -> shortDeadlineClient.lastResult.isPresent());
         long millis = (simulation.nowMicros() - start) / 1_000;
-        Text result = hastyClient.lastResult.map(ResultText::of).orElse(Text.of("kv.nothing-returned"));
+        Text result = shortDeadlineClient.lastResult.map(ResultText::of).orElse(Text.of("kv.nothing-returned"));
+        boolean isTooEarly = millis < SHORT_DEADLINE.minus(DEADLINE_TOLERANCE).toMillis();
+        boolean claimsResult = shortDeadlineClient.lastResult.isPresent() && !shortDeadlineClient.hasGivenUp();
         Violation.require(
-                hastyClient.hasGivenUp()
-                        && millis >= SHORT_DEADLINE.minus(DEADLINE_TOLERANCE).toMillis(),
-                hastyClient.hasGivenUp() || hastyClient.lastResult.isEmpty()
-                        ? Property.LIVENESS
-                        : Property.LINEARIZABILITY,
-                () -> despiteRecovery(
-                        Text.of("kv.not-given-up", hastyClient.address, result, millis, SHORT_DEADLINE.toMillis())));
+                shortDeadlineClient.hasGivenUp() && !isTooEarly,
+                claimsResult ? Property.LINEARIZABILITY : Property.LIVENESS,
+                () -> despiteRecovery(Text.of(
+                        "kv.not-given-up", shortDeadlineClient.address, result, millis, SHORT_DEADLINE.toMillis())));
     }
 
     // ---- after the faults -----------------------------------------------------------------------------------------

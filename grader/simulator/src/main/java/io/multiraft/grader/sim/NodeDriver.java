@@ -21,6 +21,9 @@ import java.util.Optional;
  * crash discards the messages that are still waiting for the sync.
  */
 final class NodeDriver {
+    /** Id of the random stream of sync times, see {@link SimRandom#of}. */
+    private static final long RANDOM_STREAM = 0x4449534B;
+
     /** Relaxed writes reach the disk after this time, even without a sync. */
     private static final long RELAXED_FLUSH_MICROS = 10_000;
 
@@ -246,10 +249,11 @@ final class NodeDriver {
 
     private long syncTime(SimNode node) {
         long fixed = fixedSyncMicros.getOrDefault(node.address(), 0L);
-        return fixed != 0
-                ? fixed
-                : SimRandom.of(SimRandom.mix(simulation.seed(), 0x4449534B), node.number, node.syncCount())
-                        .nextLong(disk.syncMinMicros(), disk.syncMaxMicros() + 1);
+        if (fixed != 0) {
+            return fixed;
+        }
+        SimRandom random = SimRandom.of(SimRandom.mix(simulation.seed(), RANDOM_STREAM), node.number, node.syncCount());
+        return random.nextLong(disk.syncMinMicros(), disk.syncMaxMicros() + 1);
     }
 
     /**

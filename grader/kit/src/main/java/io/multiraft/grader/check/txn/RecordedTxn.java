@@ -81,11 +81,14 @@ final class RecordedTxn {
         if (shown.size() < all.size()) {
             shown.add(Text.verbatim("…"));
         }
-        return describe(
-                Text.list(shown),
-                result instanceof TxnResult.Committed
-                        ? Text.of(isPlain ? "result.done" : "txn-history.committed")
-                        : hasReturned || isPlain ? TxnText.of(result) : Text.of("txn-history.pending"));
+        return describe(Text.list(shown), describeOutcome());
+    }
+
+    private Text describeOutcome() {
+        if (result instanceof TxnResult.Committed) {
+            return Text.of(isPlain ? "result.done" : "txn-history.committed");
+        }
+        return hasReturned || isPlain ? TxnText.of(result) : Text.of("txn-history.pending");
     }
 
     private Text describe(Text operations, Text outcome) {

@@ -105,6 +105,7 @@ final class AcknowledgementOracle extends RaftOracle {
         // cause is that it did not remove them.
         boolean conflicting = request.getLastLogIndex() >= acknowledged.index()
                 && !crashedSinceAcknowledgement.contains(message.from());
+        boolean hasOtherEntry = request.getLastLogIndex() >= acknowledged.index() && request.getLastLogTerm() > 0;
         Violation.require(
                 isUpToDate,
                 conflicting ? Property.LOG_MATCHING : Property.DURABILITY,
@@ -118,16 +119,15 @@ final class AcknowledgementOracle extends RaftOracle {
                                 acknowledged.leader(),
                                 entry(acknowledged.index(), acknowledged.entryTerm()),
                                 acknowledged.reply().sentEvent()),
-                        restartOf(
-                                message.from(),
-                                request.getLastLogIndex() >= acknowledged.index() && request.getLastLogTerm() > 0)));
+                        restartOf(message.from(), hasOtherEntry)));
     }
 
     /** Empty unless {@code server} has restarted since its acknowledgement. */
     private Text restartOf(Address server, boolean hasConflictingEntry) {
-        return crashedSinceAcknowledgement.contains(server)
-                ? Text.of(hasConflictingEntry ? "raft.removed-entry-is-back" : "raft.restarted-since", server)
-                : Text.EMPTY;
+        if (!crashedSinceAcknowledgement.contains(server)) {
+            return Text.EMPTY;
+        }
+        return Text.of(hasConflictingEntry ? "raft.removed-entry-is-back" : "raft.restarted-since", server);
     }
 
     @Override
