@@ -36,7 +36,7 @@ record BrokenRule(Rule rule, List<String> alternatives) {
         List<String> alternatives = new ArrayList<>();
         // a hint can tell more from the arguments of the finding
         List<String> cited = Hints.forFinding(finding, step.name(), "").cites();
-        for (String rule : finding.rules().isEmpty() ? cited : finding.rules()) {
+        for (String rule : possibleFor(finding, step)) {
             if (!step.rules().containsKey(rule)) {
                 alternatives.add(rule);
             } else if (cited.isEmpty() || cited.contains(rule)) {
@@ -61,6 +61,13 @@ record BrokenRule(Rule rule, List<String> alternatives) {
             return Optional.empty();
         }
         return Optional.of(new BrokenRule(new Rule(ofStep.get(0)), alternatives));
+    }
+
+    /** The rules of which {@code finding} may mean one. Its hint speaks for a finding without rules; empty if neither has any. */
+    static List<String> possibleFor(Finding finding, LabStep step) {
+        return finding.rules().isEmpty()
+                ? Hints.forFinding(finding, step.name(), "").cites()
+                : finding.rules();
     }
 
     /** The rule, now that it is known where the change first shows. */

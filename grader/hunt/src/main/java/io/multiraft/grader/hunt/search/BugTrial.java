@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.Listing;
@@ -117,9 +118,11 @@ final class BugTrial {
     /** The clear failures that name one of the primary failure's rules, the primary one first; none if they disagree. */
     private List<Failure> explainingFailures() {
         Failure primary = primaryFailure();
-        List<String> possible = ruleOf(primary)
-                .map(broken -> List.of(broken.rule().id()))
-                .orElse(primary.outcome().finding().rules());
+        Finding finding = primary.outcome().finding();
+        Optional<BrokenRule> certain = ruleOf(primary);
+        List<String> possible = certain.isPresent()
+                ? List.of(certain.get().rule().id())
+                : BrokenRule.possibleFor(finding, context.step());
         List<Failure> explaining = new ArrayList<>();
         Set<Rule> named = new HashSet<>();
         for (Failure failure : failures) {
@@ -129,7 +132,7 @@ final class BugTrial {
                 named.add(rule);
             }
         }
-        return named.size() == 1 || possible.isEmpty() ? explaining : List.of();
+        return named.size() == 1 || finding.rules().isEmpty() ? explaining : List.of();
     }
 
     /** Empty unless the story of {@code failure} shows the change. */

@@ -37,6 +37,15 @@ class BrokenRuleTest {
     }
 
     @Test
+    void aRefusedValidCommandIsNotExplainedByTheRuleAboutRetries() {
+        Finding refused = new Finding(Property.CONFIG_HISTORY, Text.of("config.no-new-version", "Move", 2, "REFUSED"));
+
+        assertThat(BrokenRule.possibleFor(refused, LabStep.named("3B")))
+                .contains("3B.10")
+                .doesNotContain("3B.12");
+    }
+
+    @Test
     void aFindingWithSeveralRulesOfTheStepExplainsNothing() {
         assertThat(ruleOf(Text.of("raft-tests.must-count-majority"), "1A")).isEmpty();
     }
