@@ -10,6 +10,7 @@ import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -77,19 +78,22 @@ public record Skeletons(Path home) {
                 .collect(Collectors.joining(" ", " ", " "));
         Set<String> declared =
                 DECLARED.matcher(tokens).results().map(type -> type.group(1)).collect(Collectors.toSet());
-        return filesOf(lab).entrySet().stream()
-                .filter(file -> !files.containsKey(StudentCode.folderOf(lab) + file.getKey()))
-                .filter(file -> {
-                    String type = file.getKey().replace(".java", "");
-                    return !declared.contains(type)
-                            && (tokens.contains(" " + type + " ")
-                                    || (!errors.contains(".java:")
-                                            && FACTORY.matcher(file.getValue())
-                                                    .results()
-                                                    .anyMatch(factory -> errors.contains(factory.group(1)))));
-                })
-                .map(Map.Entry::getKey)
-                .toList();
+        List<String> missing = new ArrayList<>();
+        for (Map.Entry<String, String> file : filesOf(lab).entrySet()) {
+            String type = file.getKey().replace(".java", "");
+            boolean isPresent = files.containsKey(StudentCode.folderOf(lab) + file.getKey()) || declared.contains(type);
+            boolean isNeeded = tokens.contains(" " + type + " ") || isMissingFactory(file.getValue(), errors);
+            if (isNeeded && !isPresent) {
+                missing.add(file.getKey());
+            }
+        }
+        return missing;
+    }
+
+    /** Whether the {@code errors} name no line of a file, but a factory that {@code source} implements. */
+    private static boolean isMissingFactory(String source, String errors) {
+        return !errors.contains(".java:")
+                && FACTORY.matcher(source).results().anyMatch(factory -> errors.contains(factory.group(1)));
     }
 
     /** The packages of the labs in {@code home} cannot serve, because a student's hold the solution. */
