@@ -27,7 +27,10 @@ try {
   }
   writeExamples();
   copyExamples();
-  fs.copyFileSync(path.join(SITE, "node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js"), path.join(PAGES, "public/mermaid.js"));
+  fs.copyFileSync(
+    path.join(SITE, "node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js"),
+    path.join(PAGES, "public/mermaid.js"),
+  );
   await build(SITE);
   console.log(`The site is in ${OUTPUT}.`);
 } catch (error) {

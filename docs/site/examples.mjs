@@ -14,7 +14,10 @@ const MUTANT = "lab1/rp-01-votedfor-not-persisted";
 export function lab(parameters) {
   console.log(`./lab ${parameters.join(" ")}`);
   const launcher = process.platform === "win32" ? ["cmd", "/c", ".\\lab.cmd"] : ["./lab"];
-  const { status, error } = spawnSync(launcher[0], [...launcher.slice(1), ...parameters], { cwd: HOME, stdio: "inherit" });
+  const { status, error } = spawnSync(launcher[0], [...launcher.slice(1), ...parameters], {
+    cwd: HOME,
+    stdio: "inherit",
+  });
   if (status !== 0) {
     throw new Error(`./lab ${parameters[0]} has failed: ${error?.message ?? "see its message above"}`);
   }

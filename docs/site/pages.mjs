@@ -101,11 +101,14 @@ function writePage(file, chinese, stages) {
       return `![${text}](${relative(target)})`;
     }
     // With a target, the link is left to the browser: VitePress would look for a page of its own.
-    const place = target.startsWith(REFERENCE) && locate(stages, target.slice(REFERENCE.length), text.match(/\.(\w+)`$/)?.[1]);
+    const place =
+      target.startsWith(REFERENCE) && locate(stages, target.slice(REFERENCE.length), text.match(/\.(\w+)`$/)?.[1]);
     if (place) {
       return `[${text}](${relative(`${chinese ? "zh/" : ""}steps`)}/${place}){target=_self}`;
     }
-    return SOURCE_URL ? `[${text}](${SOURCE_URL}${target})` : `[${text}](${relative(writeSource(target))}){target=_self}`;
+    return SOURCE_URL
+      ? `[${text}](${SOURCE_URL}${target})`
+      : `[${text}](${relative(writeSource(target))}){target=_self}`;
   };
 
   const convert = (/** @type {string} */ prose) =>

@@ -14,8 +14,12 @@ let server, browser, page, root;
 
 function findChromium() {
   const names = ["chromium", "chromium-browser", "google-chrome"];
-  const onPath = process.env.PATH.split(path.delimiter).flatMap((folder) => names.map((name) => path.join(folder, name)));
-  return process.env.CHROMIUM ?? onPath.find(fs.existsSync) ?? assert.fail("install Chromium, or set CHROMIUM to its path");
+  const onPath = process.env.PATH.split(path.delimiter).flatMap((folder) =>
+    names.map((name) => path.join(folder, name)),
+  );
+  return (
+    process.env.CHROMIUM ?? onPath.find(fs.existsSync) ?? assert.fail("install Chromium, or set CHROMIUM to its path")
+  );
 }
 
 /** The file that a static host would send for a path, if there is one. */
@@ -28,7 +32,9 @@ before(async () => {
   assert.ok(fs.existsSync(OUTPUT), "build the site first");
   server = http.createServer((request, response) => {
     const file = fileOf(new URL(request.url, root).pathname);
-    response.writeHead(file ? 200 : 404, { "content-type": TYPES[path.extname(file ?? "")] ?? "application/octet-stream" });
+    response.writeHead(file ? 200 : 404, {
+      "content-type": TYPES[path.extname(file ?? "")] ?? "application/octet-stream",
+    });
     response.end(file && fs.readFileSync(file));
   });
   await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -58,7 +64,9 @@ after(async () => {
 
 async function open(name) {
   await page.goto(root + name);
-  await page.waitForFunction(() => !document.querySelector("#app > .Layout") || document.querySelector("#app").__vue_app__);
+  await page.waitForFunction(
+    () => !document.querySelector("#app > .Layout") || document.querySelector("#app").__vue_app__,
+  );
 }
 
 /** With SITE_SCREENSHOTS=FOLDER, the tests leave pictures of what they see. */
@@ -80,14 +88,18 @@ test("every page loads from this host alone, draws its diagrams, and has no brok
   let diagrams = 0;
   for (const name of allPages()) {
     await open(name);
-    await page.waitForFunction(() => [...document.querySelectorAll("div.diagram")].every((each) => each.querySelector("svg")));
+    await page.waitForFunction(() =>
+      [...document.querySelectorAll("div.diagram")].every((each) => each.querySelector("svg")),
+    );
     const found = await page.evaluate(() => ({
       ids: [...document.querySelectorAll("[id]")].map((element) => element.id),
       links: [...document.querySelectorAll("a[href], img")].map((element) => element.href ?? element.src),
       diagrams: document.querySelectorAll("div.diagram").length,
     }));
     anchors.set(path.join(OUTPUT, name), found.ids);
-    links.push(...found.links.filter((link) => link.startsWith?.(new URL(root).origin)).map((link) => [name, new URL(link)]));
+    links.push(
+      ...found.links.filter((link) => link.startsWith?.(new URL(root).origin)).map((link) => [name, new URL(link)]),
+    );
     diagrams += found.diagrams;
   }
   const broken = links.filter(([, { pathname, hash }]) => {
@@ -95,7 +107,10 @@ test("every page loads from this host alone, draws its diagrams, and has no brok
     return !file || (hash && !anchors.get(file)?.includes(decodeURIComponent(hash.slice(1))));
   });
   context.diagnostic(`${anchors.size} pages, ${links.length} links, ${diagrams} diagrams`);
-  assert.deepEqual(broken.map(([name, link]) => `${name}: ${link}`), []);
+  assert.deepEqual(
+    broken.map(([name, link]) => `${name}: ${link}`),
+    [],
+  );
   assert.deepEqual(problems.splice(0), []);
   assert.ok(links.length > 0 && diagrams > 0);
 });
@@ -107,7 +122,10 @@ for (const folder of ["", "zh/"]) {
     assert.match(visible, /1A\.11/);
     assert.doesNotMatch(visible, /resetElectionTimer|<\/|:::|\{\.rule/);
     assert.match(await page.locator(".vp-doc details").first().textContent(), /resetElectionTimer/);
-    assert.equal(await page.locator(".vp-doc img").evaluateAll((all) => all.filter((image) => image.naturalWidth).length), 4);
+    assert.equal(
+      await page.locator(".vp-doc img").evaluateAll((all) => all.filter((image) => image.naturalWidth).length),
+      4,
+    );
   });
 
   for (const words of ["选举", "snapshot", ...(folder ? ["选举定时器"] : [])]) {
@@ -135,7 +153,10 @@ test("the example of a failure shows code only if the site contains the referenc
 
 if (SOURCE_URL) {
   test("the site has no copy of the reference", () => {
-    assert.deepEqual(["source", "steps", "zh/steps"].filter((folder) => fs.existsSync(path.join(OUTPUT, folder))), []);
+    assert.deepEqual(
+      ["source", "steps", "zh/steps"].filter((folder) => fs.existsSync(path.join(OUTPUT, folder))),
+      [],
+    );
   });
 } else {
   for (const [step, added, earlier, absent] of [
@@ -179,7 +200,10 @@ test("the language switch leads to the same page, which has the anchors of the E
 });
 
 test("the navigation leads to a failure page and to the charts, in the reader's language", async () => {
-  for (const [folder, language] of [["", "en"], ["zh/", "zh"]]) {
+  for (const [folder, language] of [
+    ["", "en"],
+    ["zh/", "zh"],
+  ]) {
     for (const example of ["failure", "scale"]) {
       await open(folder);
       await screenshot(`home-${language}`);

@@ -88,7 +88,9 @@ function changedSources(before, after) {
 export function readStages() {
   const steps = readSteps();
   return steps.map((step, index) => {
-    const earlier = steps.slice(0, index).filter((each, at) => !each.optional || steps.slice(at, index + 1).every((next) => next.optional));
+    const earlier = steps
+      .slice(0, index)
+      .filter((each, at) => !each.optional || steps.slice(at, index + 1).every((next) => next.optional));
     return { ...step, sources: changedSources(writeCode(earlier), writeCode([...earlier, step])) };
   });
 }

@@ -34,7 +34,8 @@ const CHINESE = {
   translation: "English",
   title: "参考实现：完成步骤 ",
   optional: "（选做）",
-  introduction: "下面是这个步骤改动的文件，省略了 import。它新增或修改的行已高亮显示。带有 TODO 注释或 TodoException 的方法属于其他步骤。",
+  introduction:
+    "下面是这个步骤改动的文件，省略了 import。它新增或修改的行已高亮显示。带有 TODO 注释或 TodoException 的方法属于其他步骤。",
   handout: "阅读这个步骤的实验指导。",
   added: "高亮的行数：",
   next: "下一处改动",
@@ -67,13 +68,18 @@ function section({ id, added }, coloured, words) {
  */
 function page(stage, stages, coloured, words) {
   const chinese = words === CHINESE;
-  const messages = read(`grader/${stage.lab}/src/main/resources/io/multiraft/grader/text/${stage.lab}${chinese ? "_zh" : ""}.properties`);
+  const messages = read(
+    `grader/${stage.lab}/src/main/resources/io/multiraft/grader/text/${stage.lab}${chinese ? "_zh" : ""}.properties`,
+  );
   const topic = messages.match(`\\.step\\.${stage.name} *= *(.*)`)?.[1] ?? "";
   const title = escape(`${words.title}${stage.name} · ${topic}${stage.optional ? words.optional : ""}`);
   const handout = pageOf((chinese && translationOf(stage.handout)) || stage.handout, chinese).replace(/md$/, "html");
-  const steps = stages.map(({ name }) => `<a href="${name}.html"${name === stage.name ? ' aria-current="page"' : ""}>${name}</a>`);
+  const steps = stages.map(
+    ({ name }) => `<a href="${name}.html"${name === stage.name ? ' aria-current="page"' : ""}>${name}</a>`,
+  );
   const files = stage.sources.map(
-    ({ id, added }) => `<li><a href="#${id}-${Math.min(...added)}">${path.posix.basename(id)}</a> (${words.added}${added.size})</li>`,
+    ({ id, added }) =>
+      `<li><a href="#${id}-${Math.min(...added)}">${path.posix.basename(id)}</a> (${words.added}${added.size})</li>`,
   );
   return `<!doctype html><html lang="${words.language}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
 <title>${title}</title><link rel="icon" href="data:,"><link rel="stylesheet" href="${BASE}steps/steps.css">
@@ -91,7 +97,10 @@ export async function writeSteps(stages) {
       .codeToTokensWithThemes(lines.join("\n"), { lang: "java", themes: THEMES })
       .map((tokens) =>
         tokens
-          .map(({ content, variants: { light, dark } }) => `<span style="color:light-dark(${light.color},${dark.color})">${escape(content)}</span>`)
+          .map(
+            ({ content, variants: { light, dark } }) =>
+              `<span style="color:light-dark(${light.color},${dark.color})">${escape(content)}</span>`,
+          )
           .join(""),
       );
   write("public/steps/steps.css", read("docs/site/steps.css"));

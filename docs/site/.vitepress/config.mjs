@@ -34,7 +34,10 @@ function renderForSearch(source, environment, markdown) {
   }
   const headings = chineseHeadings(environment.relativePath);
   const chinese = environment.relativePath.startsWith("zh/");
-  return html.replace(/<h\d id="([^"]+)".*?<\/h\d>/g, (heading, anchor) => `${heading} ${chinese ? anchor : (headings.get(anchor) ?? "")} `);
+  return html.replace(
+    /<h\d id="([^"]+)".*?<\/h\d>/g,
+    (heading, anchor) => `${heading} ${chinese ? anchor : (headings.get(anchor) ?? "")} `,
+  );
 }
 
 /** @param {Markdown} markdown */
@@ -135,7 +138,12 @@ export default {
         darkModeSwitchLabel: "外观",
         lightModeSwitchTitle: "切换到浅色模式",
         darkModeSwitchTitle: "切换到深色模式",
-        notFound: { title: "页面不存在", quote: "请使用搜索，或者回到首页。", linkText: "回到首页", linkLabel: "回到首页" },
+        notFound: {
+          title: "页面不存在",
+          quote: "请使用搜索，或者回到首页。",
+          linkText: "回到首页",
+          linkLabel: "回到首页",
+        },
       },
     },
   },

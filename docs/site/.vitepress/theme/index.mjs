@@ -12,7 +12,9 @@ let diagramCount = 0;
 /** Mermaid is large, so only a page with a diagram loads it. */
 function loadMermaid() {
   mermaidLoaded ??= new Promise((onload, onerror) =>
-    document.head.append(Object.assign(document.createElement("script"), { src: withBase("/mermaid.js"), onload, onerror })),
+    document.head.append(
+      Object.assign(document.createElement("script"), { src: withBase("/mermaid.js"), onload, onerror }),
+    ),
   );
   return mermaidLoaded;
 }

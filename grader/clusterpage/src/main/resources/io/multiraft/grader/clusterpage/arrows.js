@@ -28,7 +28,12 @@ function pointOf(selector, right, down) {
 function routeArrow(address) {
   const [from, to] = [pointOf('#client', 0.5, 1), pointOf(`[data-address="${CSS.escape(address)}"]`, 0, 0.5)];
   if (!from || !to) return undefined;
-  return svg('g', { class: 'route' }, svg('path', { d: `M${from} v6 H${to[0] - 11} V${to[1]} h6` }), svg('path', { class: 'head', d: `M${to} l-7,-5 v10 z` }));
+  return svg(
+    'g',
+    { class: 'route' },
+    svg('path', { d: `M${from} v6 H${to[0] - 11} V${to[1]} h6` }),
+    svg('path', { class: 'head', d: `M${to} l-7,-5 v10 z` }),
+  );
 }
 
 /**
@@ -38,9 +43,15 @@ function routeArrow(address) {
  * @param {number} position of the arrow among all handovers
  */
 function handoverArrow(fromGid, toGid, buckets, position) {
-  const [from, to] = [pointOf(`[data-gid="${fromGid}"]`, 0.5, 1), pointOf(`[data-gid="${toGid}"]`, 0.3 + (position % 4) * 0.15, 1)];
+  const [from, to] = [
+    pointOf(`[data-gid="${fromGid}"]`, 0.5, 1),
+    pointOf(`[data-gid="${toGid}"]`, 0.3 + (position % 4) * 0.15, 1),
+  ];
   if (!from || !to) return undefined;
-  const label = say('handover', { buckets: buckets.slice(0, 4).join(', ') + (buckets.length > 4 ? ' …' : ''), count: buckets.length });
+  const label = say('handover', {
+    buckets: buckets.slice(0, 4).join(', ') + (buckets.length > 4 ? ' …' : ''),
+    count: buckets.length,
+  });
   return svg(
     'g',
     { class: 'handover' },
@@ -59,7 +70,13 @@ function handovers(groups) {
   const withStatus = (/** @type {import('./api.js').Group} */ group, /** @type {string} */ status) =>
     group.buckets.filter((each) => each.status === status).map((each) => each.bucket);
   return groups
-    .flatMap((to) => groups.map((from) => ({ from, to, buckets: withStatus(to, 'pulling').filter((bucket) => withStatus(from, 'frozen').includes(bucket)) })))
+    .flatMap((to) =>
+      groups.map((from) => ({
+        from,
+        to,
+        buckets: withStatus(to, 'pulling').filter((bucket) => withStatus(from, 'frozen').includes(bucket)),
+      })),
+    )
     .filter(({ buckets }) => buckets.length);
 }
 
@@ -71,6 +88,8 @@ export function drawArrows(view, route) {
   redraw(
     'arrows',
     route?.server ? routeArrow(route.server) : undefined,
-    ...handovers(view.groups).map(({ from, to, buckets }, position) => handoverArrow(from.gid, to.gid, buckets, position)),
+    ...handovers(view.groups).map(({ from, to, buckets }, position) =>
+      handoverArrow(from.gid, to.gid, buckets, position),
+    ),
   );
 }

@@ -21,12 +21,22 @@ function roundUp(value) {
  * @param {string} unit
  */
 function chart(lines, unit) {
-  const top = roundUp(Math.max(0, ...Object.values(lines).flat().map((value) => value ?? 0)));
+  const top = roundUp(
+    Math.max(
+      0,
+      ...Object.values(lines)
+        .flat()
+        .map((value) => value ?? 0),
+    ),
+  );
   const path = (/** @type {(number | undefined)[]} */ values) =>
     values
       .map((value, at) => {
         if (value === undefined) return '';
-        const point = [(((SAMPLES - values.length + at) / (SAMPLES - 1)) * WIDTH).toFixed(1), (HEIGHT * (1 - value / top)).toFixed(1)];
+        const point = [
+          (((SAMPLES - values.length + at) / (SAMPLES - 1)) * WIDTH).toFixed(1),
+          (HEIGHT * (1 - value / top)).toFixed(1),
+        ];
         return values[at - 1] === undefined ? `M${point}h0` : `L${point}`;
       })
       .join('');
@@ -34,7 +44,11 @@ function chart(lines, unit) {
     'div',
     { class: 'chart' },
     html('small', {}, `${top} ${unit}`),
-    svg('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none' }, Object.entries(lines).map(([name, values]) => svg('path', { class: name, d: path(values) }))),
+    svg(
+      'svg',
+      { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none' },
+      Object.entries(lines).map(([name, values]) => svg('path', { class: name, d: path(values) })),
+    ),
   );
 }
 
@@ -42,12 +56,24 @@ function chart(lines, unit) {
 export function drawCharts(samples) {
   const last = samples.at(-1);
   const millis = (/** @type {number} */ micros) => (micros / 1000).toFixed(micros < 10_000 ? 1 : 0);
-  const latencies = (/** @type {'medianMicros' | 'p99Micros'} */ name) => samples.map((sample) => (sample.perSecond ? sample[name] / 1000 : undefined));
-  redraw('throughput', html('h2', {}, say('throughput')), html('p', {}, (last?.perSecond ?? 0).toFixed(0)), chart({ main: samples.map((sample) => sample.perSecond) }, '/s'));
+  const latencies = (/** @type {'medianMicros' | 'p99Micros'} */ name) =>
+    samples.map((sample) => (sample.perSecond ? sample[name] / 1000 : undefined));
+  redraw(
+    'throughput',
+    html('h2', {}, say('throughput')),
+    html('p', {}, (last?.perSecond ?? 0).toFixed(0)),
+    chart({ main: samples.map((sample) => sample.perSecond) }, '/s'),
+  );
   redraw(
     'latency',
     html('h2', {}, say('latency')),
-    html('p', {}, last?.perSecond ? say('latency-now', { median: millis(last.medianMicros), slowest: millis(last.p99Micros) }) : say('no-commands')),
+    html(
+      'p',
+      {},
+      last?.perSecond
+        ? say('latency-now', { median: millis(last.medianMicros), slowest: millis(last.p99Micros) })
+        : say('no-commands'),
+    ),
     chart({ tail: latencies('p99Micros'), main: latencies('medianMicros') }, 'ms'),
   );
 }

@@ -26,9 +26,19 @@ function logView(state, commands, other) {
   const entries = lastEntries(state.log ?? '', MAX_LOG_CELLS).slice(-MAX_LOG_CELLS);
   const cells = entries.map(({ index, term }) => {
     const command = commands[`${index}@${term}`];
-    return html('span', { class: 'slot', 'data-part': `entry:${index}`, title: command }, logCell(index, term, [progressOf(index, state)]), html('b', {}, command));
+    return html(
+      'span',
+      { class: 'slot', 'data-part': `entry:${index}`, title: command },
+      logCell(index, term, [progressOf(index, state)]),
+      html('b', {}, command),
+    );
   });
-  return html('div', { class: differs ? 'log changed' : 'log', title: state.log }, entries[0]?.index > 1 ? '…' : '', cells.length ? cells : html('span', { class: 'faint' }, state.log || say('empty-log')));
+  return html(
+    'div',
+    { class: differs ? 'log changed' : 'log', title: state.log },
+    entries[0]?.index > 1 ? '…' : '',
+    cells.length ? cells : html('span', { class: 'faint' }, state.log || say('empty-log')),
+  );
 }
 
 /**
@@ -41,8 +51,12 @@ function serviceView(state, other) {
   const count = (lastEntries(state.log ?? '', 1).at(-1)?.index ?? 0) - (state.lastApplied ?? 0);
   const data = dataView(state, other, MAX_FACTS);
   return [
-    state.configuration === undefined ? undefined : html('p', { class: 'faint' }, say('configuration', { version: state.configuration })),
-    ...(data.length || !state.facts ? data : [html('p', { class: 'faint' }, say(state.buckets ? 'no-buckets' : 'no-data'))]),
+    state.configuration === undefined
+      ? undefined
+      : html('p', { class: 'faint' }, say('configuration', { version: state.configuration })),
+    ...(data.length || !state.facts
+      ? data
+      : [html('p', { class: 'faint' }, say(state.buckets ? 'no-buckets' : 'no-data'))]),
     count > 0 ? html('p', { class: 'waiting' }, say('not-applied', { count })) : undefined,
   ];
 }
@@ -59,10 +73,20 @@ function shownFacts({ group, state: { facts, buckets, role } }, harmed, other) {
   if (!facts || group === 'cfg') return facts?.filter(({ kind }) => kind !== 'session');
   const missing = harmed
     .flatMap((name) => [...name.matchAll(/^leaders key:(\d+):(.*)/g)])
-    .map(([, bucket, key]) => ({ kind: 'value', id: `value:${key}`, bucket: Number(bucket), text: say('missing', { key }) }))
+    .map(([, bucket, key]) => ({
+      kind: 'value',
+      id: `value:${key}`,
+      bucket: Number(bucket),
+      text: say('missing', { key }),
+    }))
     .filter(() => role === 'leader');
-  const gone = (other.facts ?? []).filter(({ kind, id }) => kind !== 'version' && missing.every((fact) => fact.id !== id)).map((fact) => ({ ...fact, kind: 'gone' }));
-  const absent = [...missing, ...gone].filter((fact) => facts.every(({ id }) => id !== fact.id) && (buckets?.some(({ bucket }) => bucket === fact.bucket) ?? true));
+  const gone = (other.facts ?? [])
+    .filter(({ kind, id }) => kind !== 'version' && missing.every((fact) => fact.id !== id))
+    .map((fact) => ({ ...fact, kind: 'gone' }));
+  const absent = [...missing, ...gone].filter(
+    (fact) =>
+      facts.every(({ id }) => id !== fact.id) && (buckets?.some(({ bucket }) => bucket === fact.bucket) ?? true),
+  );
   return [...facts, ...absent];
 }
 
@@ -84,7 +108,9 @@ function controlsOf(node, scene, isCompact) {
   const restart = { label: say(up ? 'crash-and-restart' : 'restart'), line: `restart ${name}` };
   const buttons = [
     ...timers.map((timer) => lineButton(timer, { class: 'timer' })),
-    ...(shown.length > MAX_BUTTONS ? [menuButton([...shown, ...own], say('send'))] : shown.map((command) => lineButton(command, { class: 'command' }))),
+    ...(shown.length > MAX_BUTTONS
+      ? [menuButton([...shown, ...own], say('send'))]
+      : shown.map((command) => lineButton(command, { class: 'command' }))),
     !up && server && !scene.view.position.end && !scene.view.task?.correct ? lineButton(restart) : undefined,
   ];
   const others = [
@@ -110,26 +136,59 @@ export function card(node, position, other, scene) {
   const isAlone = peers.length === 1 && !isRaft && state.role === 'leader';
   // the servers of several groups do not all have room for their data, and a follower usually has that of its leader
   const dataOf = (/** @type {SimNode} */ each) => JSON.stringify([each.state.facts, each.state.buckets]);
-  const twin = [...peers.filter((each) => each.up && each.state.role === 'leader'), ...peers].find((each) => dataOf(each) === dataOf(node));
+  const twin = [...peers.filter((each) => each.up && each.state.role === 'leader'), ...peers].find(
+    (each) => dataOf(each) === dataOf(node),
+  );
   const isCompact = /^(g|cfg)/.test(node.group) && twin !== node;
   const role = node.scripted ? 'lane-test' : !node.up ? 'legend-crash' : node.server ? undefined : 'lane-client';
-  const status = role ? say(role) : isAlone || !state.role ? '' : say('role-and-term', { role: roleName(state.role), term: state.currentTerm ?? 0 });
-  const vote = state.votedFor && state.votedFor !== say('no-known-vote') ? say('vote', { name: state.votedFor }) : say('no-vote');
+  const status = role
+    ? say(role)
+    : isAlone || !state.role
+      ? ''
+      : say('role-and-term', { role: roleName(state.role), term: state.currentTerm ?? 0 });
+  const vote =
+    state.votedFor && state.votedFor !== say('no-known-vote') ? say('vote', { name: state.votedFor }) : say('no-vote');
   const { buttons, others } = node.scripted ? { buttons: [], others: [] } : controlsOf(node, scene, isCompact);
   const content = () => {
-    if (!node.server) return history.map((line, at) => html('p', { class: 'call', 'data-part': at === history.length - 1 && 'result' }, line));
-    const applied = html('p', { 'data-part': 'result' }, history.length ? say('applied', { commands: ((state.lastApplied ?? 0) > history.length ? ['…', ...history] : history).join(', ') }) : '');
-    if (isRaft) return [html('p', { class: old.votedFor === state.votedFor ? 'faint' : 'changed' }, vote), logView(state, position.entries, scene.view.task?.correct ? old : state), applied];
-    return isCompact ? [html('p', { class: 'faint' }, say('same-data', { name: twin?.name ?? '' }))] : serviceView({ ...state, facts: shownFacts(node, position.harmed, old) }, old);
+    if (!node.server)
+      return history.map((line, at) =>
+        html('p', { class: 'call', 'data-part': at === history.length - 1 && 'result' }, line),
+      );
+    const applied = html(
+      'p',
+      { 'data-part': 'result' },
+      history.length
+        ? say('applied', {
+            commands: ((state.lastApplied ?? 0) > history.length ? ['…', ...history] : history).join(', '),
+          })
+        : '',
+    );
+    if (isRaft)
+      return [
+        html('p', { class: old.votedFor === state.votedFor ? 'faint' : 'changed' }, vote),
+        logView(state, position.entries, scene.view.task?.correct ? old : state),
+        applied,
+      ];
+    return isCompact
+      ? [html('p', { class: 'faint' }, say('same-data', { name: twin?.name ?? '' }))]
+      : serviceView({ ...state, facts: shownFacts(node, position.harmed, old) }, old);
   };
   const looks = node.scripted ? 'scripted' : !node.up ? 'down' : node.server ? state.role : 'client';
   return html(
     'section',
-    { class: `node ${looks ?? ''}`, 'aria-label': node.unreachable.length ? say('cut-off', { name, names: node.unreachable.join(' ') }) : name, 'data-node': name },
+    {
+      class: `node ${looks ?? ''}`,
+      'aria-label': node.unreachable.length ? say('cut-off', { name, names: node.unreachable.join(' ') }) : name,
+      'data-node': name,
+    },
     html(
       'h2',
       { 'data-part': 'role' },
-      actionButton(name, { action: 'select', name }, { class: 'name', title: say('select-help'), 'aria-pressed': String(scene.selected.includes(name)) }),
+      actionButton(
+        name,
+        { action: 'select', name },
+        { class: 'name', title: say('select-help'), 'aria-pressed': String(scene.selected.includes(name)) },
+      ),
       html('span', {}, status),
       menuButton(others),
     ),

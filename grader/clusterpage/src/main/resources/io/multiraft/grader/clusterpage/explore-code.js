@@ -61,7 +61,10 @@ export class ExploreCode {
     await this.#load(end ? events + EVENTS_OF_UNFINISHED_ACTION : events);
     const last = this.#handlers(() => true).at(-1) ?? -1;
     this.#lastEvent = this.#recorded.events[last]?.number ?? events;
-    const told = steps.at(-1)?.effects.filter(({ node }) => node).at(-1);
+    const told = steps
+      .at(-1)
+      ?.effects.filter(({ node }) => node)
+      .at(-1);
     if (told && !end) await this.select(told.event, told.node);
     else this.#show(last);
   }

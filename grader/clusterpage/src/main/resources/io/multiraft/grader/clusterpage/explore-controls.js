@@ -23,13 +23,27 @@ const EXPLANATIONS = [
   [/^partition (.+)$/, (names) => say('partition', { names })],
   [/^(crash|restart) (\S+)$/, (verb, server) => `${say(verb)} ${server}`],
   [/^timeout (\S+)$/, (actor) => say('event-of', { actor, words: say('next-timer') })],
-  [new RegExp(`^timeout (\\S+) (?:\\S+/)?(${KNOWN_TIMERS.join('|')})$`), (actor, kind) => say('event-of', { actor, words: say(`timer.${kind}`) })],
+  [
+    new RegExp(`^timeout (\\S+) (?:\\S+/)?(${KNOWN_TIMERS.join('|')})$`),
+    (actor, kind) => say('event-of', { actor, words: say(`timer.${kind}`) }),
+  ],
   [/^move (\S+) (\d+) (\d+)$/, (actor, bucket, gid) => say('event-of', { actor, words: say('move', { bucket, gid }) })],
-  [/^(join|leave) (\w+)([ \d]+)$/, (verb, actor, gids) => say('event-of', { actor, words: verb + gids.replace(/\d+/g, 'g$&') })],
-  [/^(propose|get|put|append|delete|txn|query) (\w+)( .*|)$/, (verb, actor, rest) => say('event-of', { actor, words: verb + rest })],
+  [
+    /^(join|leave) (\w+)([ \d]+)$/,
+    (verb, actor, gids) => say('event-of', { actor, words: verb + gids.replace(/\d+/g, 'g$&') }),
+  ],
+  [
+    /^(propose|get|put|append|delete|txn|query) (\w+)( .*|)$/,
+    (verb, actor, rest) => say('event-of', { actor, words: verb + rest }),
+  ],
   [
     /^(deliver|drop|duplicate|hold) ([\w-]+) ([\w-]+)( [a-z]+)?(?: \d+)?$/i,
-    (verb, sender, receiver, kind) => say(`explained-${verb.toLowerCase()}`, { sender, receiver, kind: say(!kind ? 'kind-message' : /reply$/i.test(kind) ? 'kind-reply' : 'kind-request') }),
+    (verb, sender, receiver, kind) =>
+      say(`explained-${verb.toLowerCase()}`, {
+        sender,
+        receiver,
+        kind: say(!kind ? 'kind-message' : /reply$/i.test(kind) ? 'kind-reply' : 'kind-request'),
+      }),
   ],
 ];
 
@@ -72,7 +86,10 @@ export function disabledIf(isDisabled) {
  * @param {Record<string, string>} [attributes]
  */
 export function lineButton({ label, line, key, action = 'add', identity = '' }, attributes = {}) {
-  return withKey(key, actionButton(label, { action, line, identity }, { 'data-line': line, title: line, ...attributes }));
+  return withKey(
+    key,
+    actionButton(label, { action, line, identity }, { 'data-line': line, title: line, ...attributes }),
+  );
 }
 
 /**
@@ -82,14 +99,26 @@ export function lineButton({ label, line, key, action = 'add', identity = '' }, 
  * @param {string} [label]
  */
 export function menuButton(choices, label) {
-  const attributes = { type: 'button', class: label ? 'command' : 'more', 'aria-haspopup': 'menu', 'aria-label': label ?? say('more'), title: choices.map((choice) => choice.label).join(' · ') };
-  return choices.length ? html('button', { ...attributes, 'data-menu': JSON.stringify(choices) }, label ?? '⋯') : undefined;
+  const attributes = {
+    type: 'button',
+    class: label ? 'command' : 'more',
+    'aria-haspopup': 'menu',
+    'aria-label': label ?? say('more'),
+    title: choices.map((choice) => choice.label).join(' · '),
+  };
+  return choices.length
+    ? html('button', { ...attributes, 'data-menu': JSON.stringify(choices) }, label ?? '⋯')
+    : undefined;
 }
 
 /** @param {HTMLElement} button */
 export function openMenu(button) {
   const menu = part('menu');
-  menu.replaceChildren(...JSON.parse(button.dataset.menu ?? '[]').map((/** @type {Choice} */ choice) => lineButton(choice, { role: 'menuitem' })));
+  menu.replaceChildren(
+    ...JSON.parse(button.dataset.menu ?? '[]').map((/** @type {Choice} */ choice) =>
+      lineButton(choice, { role: 'menuitem' }),
+    ),
+  );
   button.focus();
   menu.showPopover();
   const { left, bottom } = button.getBoundingClientRect();
@@ -107,16 +136,28 @@ export function openMenu(button) {
 export function timersOf({ name: node, timers, server, commands, group, state }, { view, offers }) {
   const kindOf = (/** @type {string} */ name) => name.slice(name.lastIndexOf('/') + 1);
   const isAlone = view.position.nodes.filter((other) => other.group === group).length === 1;
-  const rare = ['deadline', 'request-timeout', ...(isAlone ? ['heartbeat'] : []), ...(state.role === 'leader' ? [] : ['poll', 'sweep'])];
+  const rare = [
+    'deadline',
+    'request-timeout',
+    ...(isAlone ? ['heartbeat'] : []),
+    ...(state.role === 'leader' ? [] : ['poll', 'sweep']),
+  ];
   return timers
     .filter(({ name }) => offers(kindOf(name)))
     .sort((one, other) => one.name.localeCompare(other.name))
     .map(({ name }) => {
       const kind = kindOf(name);
       const plain = KNOWN_TIMERS.includes(kind) ? say(`timer.${kind}`) : name;
-      const isOfQuery = name.includes('config-client/') && node !== 'admin' && timers.some((other) => !other.name.includes('config-client/'));
+      const isOfQuery =
+        name.includes('config-client/') &&
+        node !== 'admin' &&
+        timers.some((other) => !other.name.includes('config-client/'));
       const isRare = isOfQuery || rare.includes(kind) || (!server && commands.length > 0);
-      return { label: isOfQuery ? say('timer-of-query', { timer: plain }) : plain, line: `timeout ${node} ${name}`, isRare };
+      return {
+        label: isOfQuery ? say('timer-of-query', { timer: plain }) : plain,
+        line: `timeout ${node} ${name}`,
+        isRare,
+      };
     });
 }
 
@@ -126,7 +167,9 @@ export function timersOf({ name: node, timers, server, commands, group, state },
  * @param {View} view
  */
 function newValue(view) {
-  const words = new Set(view.actions.slice(0, view.position.steps.length).flatMap(({ text }) => text.toLowerCase().split(/\W/)));
+  const words = new Set(
+    view.actions.slice(0, view.position.steps.length).flatMap(({ text }) => text.toLowerCase().split(/\W/)),
+  );
   let number = 1;
   while (words.has(`v${number}`)) number++;
   return `v${number}`;
@@ -146,13 +189,21 @@ export function commandsOf({ name, commands }, { view, offers }) {
   const writes = keys.map((key) => `${key} ${value}`);
   /** @type {Record<string, string[]>} */
   const operands = {
-    propose: [value], put: writes, append: writes, get: keys, delete: keys, join: ['1', '2'], leave: ['1', '2'], query: [''],
+    propose: [value],
+    put: writes,
+    append: writes,
+    get: keys,
+    delete: keys,
+    join: ['1', '2'],
+    leave: ['1', '2'],
+    query: [''],
     txn: [allKeys.map((key) => `put ${key} ${value}`).join(' '), allKeys.map((key) => `get ${key}`).join(' ')],
     move: [...(offers('all') ? ['0 1', '0 2'] : []), '1 1', '1 2'],
   };
   return commands.filter(offers).flatMap((verb) =>
     operands[verb].map((words) => {
-      const label = verb === 'move' ? say('move', { bucket: words[0], gid: words[2] }) : `${verb} ${words.replace(/^\d$/, 'g$&')}`;
+      const label =
+        verb === 'move' ? say('move', { bucket: words[0], gid: words[2] }) : `${verb} ${words.replace(/^\d$/, 'g$&')}`;
       return { label, line: `${verb} ${name} ${words}`.trim() };
     }),
   );
@@ -177,12 +228,17 @@ function advice({ position: { nodes, messages } }) {
 export function drawTools({ view, offers, selected }) {
   const { nodes, messages, end } = view.position;
   const names = selected.join(' ');
-  const settle = selected.length > 1 ? { label: say('settle-among', { names }), line: `settle ${names}` } : { label: say('settle'), line: 'settle' };
+  const settle =
+    selected.length > 1
+      ? { label: say('settle-among', { names }), line: `settle ${names}` }
+      : { label: say('settle'), line: 'settle' };
   const tools = [
     lineButton({ ...settle, key: 'a' }, { title: say('settle-help'), ...disabledIf(!messages.length) }),
     offers('all') && lineButton({ label: say('until-change'), line: 'run', key: 'n' }, { title: say('run-help') }),
     offers('run') && lineButton({ label: say('one-second'), line: 'run 1000', key: 't' }, { title: say('run-help') }),
-    offers('partition') && names && lineButton({ label: say('partition', { names }), line: `partition ${names}`, key: 'p' }),
+    offers('partition') &&
+      names &&
+      lineButton({ label: say('partition', { names }), line: `partition ${names}`, key: 'p' }),
     nodes.some((node) => node.unreachable.length) && lineButton({ label: say('heal'), line: 'heal', key: 'l' }),
     html('span', { class: 'faint' }, advice(view)),
   ];

@@ -29,7 +29,15 @@ export function icon(isBucket) {
 
 /** @param {Message} message */
 export function looksOf({ label, reply, held, ineffective }) {
-  return [`about-${label.topic}`, reply && 'reply', label.refusal && 'refused', held && 'held', ineffective && 'ineffective'].filter(Boolean).join(' ');
+  return [
+    `about-${label.topic}`,
+    reply && 'reply',
+    label.refusal && 'refused',
+    held && 'held',
+    ineffective && 'ineffective',
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 /**
@@ -37,7 +45,12 @@ export function looksOf({ label, reply, held, ineffective }) {
  * @param {Message} other
  */
 export function looksAlike(one, other) {
-  return one.from === other.from && one.to === other.to && one.label.title === other.label.title && one.label.detail === other.label.detail;
+  return (
+    one.from === other.from &&
+    one.to === other.to &&
+    one.label.title === other.label.title &&
+    one.label.detail === other.label.detail
+  );
 }
 
 /**
@@ -49,13 +62,28 @@ export function envelope(message, offers) {
   const { from, to, label, text, selector, held, ineffective } = message;
   const identity = identityOf(message);
   const isBucket = label.topic === 'chunk';
-  const remarks = [`${from}→${to}`, !isBucket && label.detail, held && say('held'), ineffective && say('ineffective')].filter(Boolean).join(' · ');
-  const button = lineButton({ label: '', line: `deliver ${selector}`, identity }, { title: `${label.title}\n${remarks}\n${text}`, ...disabledIf(!offers('deliver')) });
-  button.append(icon(isBucket), html('b', {}, label.title), isBucket ? html('small', { class: 'load' }, label.detail) : '', html('small', {}, remarks));
+  const remarks = [`${from}→${to}`, !isBucket && label.detail, held && say('held'), ineffective && say('ineffective')]
+    .filter(Boolean)
+    .join(' · ');
+  const button = lineButton(
+    { label: '', line: `deliver ${selector}`, identity },
+    { title: `${label.title}\n${remarks}\n${text}`, ...disabledIf(!offers('deliver')) },
+  );
+  button.append(
+    icon(isBucket),
+    html('b', {}, label.title),
+    isBucket ? html('small', { class: 'load' }, label.detail) : '',
+    html('small', {}, remarks),
+  );
   const others = Object.entries(KEYS)
     .filter(([verb]) => offers(verb) && !(held && verb === 'hold'))
     .map(([verb, key]) => ({ label: say(verb), line: `${verb} ${selector}`, key, identity }));
-  return html('div', { class: `envelope ${looksOf(message)}`, 'data-selector': selector, 'data-identity': identity }, button, menuButton(others));
+  return html(
+    'div',
+    { class: `envelope ${looksOf(message)}`, 'data-selector': selector, 'data-identity': identity },
+    button,
+    menuButton(others),
+  );
 }
 
 /**
@@ -70,8 +98,12 @@ export function envelope(message, offers) {
  */
 export function freePlace({ width, height }, [from, to], stage, previous) {
   const avoids = (/** @type {Point} */ { x, y }, /** @type {Box[]} */ boxes, /** @type {number} */ gap) =>
-    boxes.every((box) => Math.abs(box.x - x) >= (box.width + width) / 2 + gap || Math.abs(box.y - y) >= (box.height + height) / 2 + gap);
-  const isFree = (/** @type {Point} */ point) => avoids(point, stage.cards, MARGIN) && avoids(point, stage.envelopes, 5);
+    boxes.every(
+      (box) =>
+        Math.abs(box.x - x) >= (box.width + width) / 2 + gap || Math.abs(box.y - y) >= (box.height + height) / 2 + gap,
+    );
+  const isFree = (/** @type {Point} */ point) =>
+    avoids(point, stage.cards, MARGIN) && avoids(point, stage.envelopes, 5);
   if (previous && isFree(previous)) return { ...previous, width, height };
   const [start, end] = [edgeOf(from, to), edgeOf(to, from)];
   const length = Math.hypot(end.x - start.x, end.y - start.y) || 1;
@@ -80,7 +112,8 @@ export function freePlace({ width, height }, [from, to], stage, previous) {
   for (let x = width / 2 + 2; x < stage.width - width / 2; x += GRID) {
     for (let y = height / 2 + 2; y < stage.height - height / 2; y += GRID) {
       const [along, aside] = [(x - start.x) * dx + (y - start.y) * dy, (y - start.y) * dx - (x - start.x) * dy];
-      const cost = Math.abs(along - 0.42 * length) + 2.5 * Math.abs(aside - 2) + 12 * Math.max(0, -along, along - length);
+      const cost =
+        Math.abs(along - 0.42 * length) + 2.5 * Math.abs(aside - 2) + 12 * Math.max(0, -along, along - length);
       if (cost < lowestCost && isFree({ x, y })) [best, lowestCost] = [{ x, y, width, height }, cost];
     }
   }
@@ -96,7 +129,9 @@ export function freePlace({ width, height }, [from, to], stage, previous) {
  */
 export async function move(element, frames, options = {}) {
   if (matchMedia('(prefers-reduced-motion)').matches || document.hidden) return;
-  await Promise.allSettled([element.animate(frames, { duration: FLIGHT_MILLIS, easing: 'ease-in-out', ...options }).finished]);
+  await Promise.allSettled([
+    element.animate(frames, { duration: FLIGHT_MILLIS, easing: 'ease-in-out', ...options }).finished,
+  ]);
 }
 
 /**

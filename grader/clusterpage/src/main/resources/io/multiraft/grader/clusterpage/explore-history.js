@@ -51,7 +51,9 @@ class ToldRun extends Run {
 function wrapped(text, fits) {
   if (fits(text)) return [text];
   const lines = [''];
-  const pieces = text.split(/(?<= )/).flatMap((word) => (/\p{sc=Han}/u.test(word) ? [...words.segment(word)].map(({ segment }) => segment) : [word]));
+  const pieces = text
+    .split(/(?<= )/)
+    .flatMap((word) => (/\p{sc=Han}/u.test(word) ? [...words.segment(word)].map(({ segment }) => segment) : [word]));
   for (const piece of pieces) {
     if (lines.at(-1) && !fits(lines.at(-1) + piece.trimEnd())) lines.push('');
     lines[lines.length - 1] += piece;
@@ -74,32 +76,59 @@ function timelineOf({ actions, position: { steps, origin }, task }, nodes, fits)
   const messages = [];
   /** @type {{lane?: number, kind: string, text: string, from: number, to?: number}[]} */
   const bands = [];
-  const add = (/** @type {Effect} */ { node, kind, text, event: number, arrival }, /** @type {number} */ count, /** @type {string | undefined} */ shade) => {
+  const add = (
+    /** @type {Effect} */ { node, kind, text, event: number, arrival },
+    /** @type {number} */ count,
+    /** @type {string | undefined} */ shade,
+  ) => {
     const [lane, row] = [laneOf.get(node), events.length];
     if (arrival && laneOf.has(arrival.from) && events.at(-1)?.number !== number) {
       let sent = Math.max(0, row - 1);
       while (sent > 0 && (events[sent].number > arrival.sent || events[sent].marks[0].kind === 'remark')) sent--;
-      messages.push({ event: sent, from: laneOf.get(arrival.from), to: lane, method: arrival.method, fields: { entries: true }, handlingEvents: [row] });
+      messages.push({
+        event: sent,
+        from: laneOf.get(arrival.from),
+        to: lane,
+        method: arrival.method,
+        fields: { entries: true },
+        handlingEvents: [row],
+      });
     }
     if (kind === 'crash') bands.push({ lane, kind, text, from: row });
     if (kind === 'restart') bands.filter((band) => band.lane === lane).forEach((band) => (band.to ??= row));
     wrapped(text, (line) => fits(`${node}    ${line}`, kind)).forEach((line, at) => {
-      const dot = at === 0 && lane !== undefined ? { kind: 'message', lane, state: kind in ROLES ? { role: ROLES[kind] } : undefined } : { kind: 'step' };
+      const dot =
+        at === 0 && lane !== undefined
+          ? { kind: 'message', lane, state: kind in ROLES ? { role: ROLES[kind] } : undefined }
+          : { kind: 'step' };
       events.push({ ...dot, name: at ? `    ${line}` : line, number, node, count, shade, marks: [{ kind }] });
     });
   };
   const heading = (/** @type {string} */ text, /** @type {number} */ count, /** @type {number} */ event) =>
-    add({ node: '', kind: count > steps.length ? 'undone' : 'action', text, event: event + 0.5, arrival: null }, count, count === steps.length ? 'selected' : 'folded');
+    add(
+      { node: '', kind: count > steps.length ? 'undone' : 'action', text, event: event + 0.5, arrival: null },
+      count,
+      count === steps.length ? 'selected' : 'folded',
+    );
   origin?.before.forEach((effect) => add(effect, 0, undefined));
   const start = events.length;
   heading(say(origin ? 'taken-over' : 'start'), 0, events.at(-1)?.number ?? 0);
   actions.forEach(({ text }, index) => {
     heading(`${index + 1}. ${explained(text)}`, index + 1, steps[index]?.event ?? Infinity);
     const rows = task?.difference?.step === index ? task.difference.faulty : [];
-    if (index >= steps.length - ACTIONS_WITH_EFFECTS) steps[index]?.effects.forEach((effect, at) => add(effect, index + 1, rows[at]?.differs ? 'end' : undefined));
+    if (index >= steps.length - ACTIONS_WITH_EFFECTS)
+      steps[index]?.effects.forEach((effect, at) => add(effect, index + 1, rows[at]?.differs ? 'end' : undefined));
   });
-  const run = new ToldRun({ lanes: nodes.map(({ name, server }) => ({ name, role: server ? 'server' : 'client' })), events, messages, bands });
-  nodes.forEach(({ firstRole }, lane) => (run.roles[lane] = [...run.roles[lane], { event: start, role: firstRole }].sort((a, b) => a.event - b.event)));
+  const run = new ToldRun({
+    lanes: nodes.map(({ name, server }) => ({ name, role: server ? 'server' : 'client' })),
+    events,
+    messages,
+    bands,
+  });
+  nodes.forEach(
+    ({ firstRole }, lane) =>
+      (run.roles[lane] = [...run.roles[lane], { event: start, role: firstRole }].sort((a, b) => a.event - b.event)),
+  );
   return run;
 }
 
@@ -115,10 +144,19 @@ export function drawHistory(view, goTo, showCode) {
   const scroller = part('diagram');
   const font = `11.5px ${getComputedStyle(scroller).fontFamily}`;
   const { nodes: all, steps, origin } = view.position;
-  const active = new Set([...(origin?.before ?? []), ...steps.flatMap(({ effects }) => effects)].flatMap(({ node, arrival }) => [node, arrival?.from]));
+  const active = new Set(
+    [...(origin?.before ?? []), ...steps.flatMap(({ effects }) => effects)].flatMap(({ node, arrival }) => [
+      node,
+      arrival?.from,
+    ]),
+  );
   const nodes = all.filter(({ name }) => all.length <= MAX_IDLE_LANES || active.has(name));
   const share = Math.min(0.45, (Math.max(nodes.length, MAX_IDLE_LANES) * LANE_WIDTH) / scroller.clientWidth);
-  const run = timelineOf(view, nodes, (line, kind) => widthOf(line, BOLD.includes(kind) ? `600 ${font}` : font) < scroller.clientWidth * (1 - share) - 24);
+  const run = timelineOf(
+    view,
+    nodes,
+    (line, kind) => widthOf(line, BOLD.includes(kind) ? `600 ${font}` : font) < scroller.clientWidth * (1 - share) - 24,
+  );
   const rows = new Rows(run, new Set());
   const toggle = (/** @type {number} */ lane) => {
     if (!lanes.rows.hiddenLanes.delete(lane)) lanes.rows.hiddenLanes.add(lane);
@@ -135,7 +173,10 @@ export function drawHistory(view, goTo, showCode) {
   Object.assign(lanes, { run, rows, share, selected: undefined }).layout();
   const shown = run.events.filter((/** @type {Row} */ row) => row.count <= view.position.steps.length).length;
   const difference = run.events.findIndex((/** @type {Row} */ row) => row.shade === 'end');
-  scroller.scrollTop = Math.min((shown + 1) * SIZES.rowHeight - scroller.clientHeight, difference < 0 ? Infinity : difference * SIZES.rowHeight - scroller.clientHeight / 3);
+  scroller.scrollTop = Math.min(
+    (shown + 1) * SIZES.rowHeight - scroller.clientHeight,
+    difference < 0 ? Infinity : difference * SIZES.rowHeight - scroller.clientHeight / 3,
+  );
   lanes.draw();
 }
 

@@ -64,11 +64,23 @@ function fence(nodes, boxes) {
   const inside = nodes.filter((node) => isCutOff(node, nodes));
   const shapes = inside.flatMap(({ name, unreachable }, at) => {
     const { x, y, width, height } = boxes[name];
-    const corridors = inside.slice(at + 1).filter((other) => !unreachable.includes(other.name)).map((other) => {
-      const [dx, dy] = [boxes[other.name].x - x, boxes[other.name].y - y];
-      return { x, y: y - 26, width: Math.hypot(dx, dy), height: 52, transform: `rotate(${(Math.atan2(dy, dx) * 180) / Math.PI} ${x} ${y})` };
-    });
-    return [{ x: x - width / 2 - 8, y: y - height / 2 - 8, width: width + 16, height: height + 16, rx: 14 }, ...corridors];
+    const corridors = inside
+      .slice(at + 1)
+      .filter((other) => !unreachable.includes(other.name))
+      .map((other) => {
+        const [dx, dy] = [boxes[other.name].x - x, boxes[other.name].y - y];
+        return {
+          x,
+          y: y - 26,
+          width: Math.hypot(dx, dy),
+          height: 52,
+          transform: `rotate(${(Math.atan2(dy, dx) * 180) / Math.PI} ${x} ${y})`,
+        };
+      });
+    return [
+      { x: x - width / 2 - 8, y: y - height / 2 - 8, width: width + 16, height: height + 16, rx: 14 },
+      ...corridors,
+    ];
   });
   // the areas cover the inner parts of the outlines
   return ['partition', 'island'].flatMap((looks) => shapes.map((shape) => svg('rect', { ...shape, class: looks })));
@@ -80,7 +92,8 @@ function fence(nodes, boxes) {
  */
 function talkTo(one, other) {
   if ([one, other].some(({ name }) => name === 'admin')) return [one, other].some(({ group }) => group === 'cfg');
-  const speaksForGroup = (/** @type {SimNode} */ node) => !/^(g|cfg)/.test(node.group) || node.scripted || node.state.role === 'leader';
+  const speaksForGroup = (/** @type {SimNode} */ node) =>
+    !/^(g|cfg)/.test(node.group) || node.scripted || node.state.role === 'leader';
   return (one.server || other.server) && (one.group === other.group || [one, other].every(speaksForGroup));
 }
 
@@ -92,13 +105,27 @@ function talkTo(one, other) {
  */
 export function links(nodes, boxes) {
   const pairs = nodes.flatMap((one, at) => nodes.slice(at + 1).map((other) => [one, other]));
-  const isCut = (/** @type {SimNode[]} */ [one, other]) => one.unreachable.includes(other.name) || other.unreachable.includes(one.name);
-  const lines = pairs.filter(([one, other]) => talkTo(one, other)).flatMap((pair) => {
-    const [one, other] = (isCutOff(pair[0], nodes) ? pair : pair.reverse()).map(({ name }) => boxes[name]);
-    const [start, end] = [edgeOf(one, other), edgeOf(other, one)];
-    const line = svg('path', { class: isCut(pair) ? 'link broken' : 'link', d: `M${start.x},${start.y}L${end.x},${end.y}` });
-    return isCut(pair) ? [line, svg('path', { class: 'cross', d: `M${0.7 * start.x + 0.3 * end.x},${0.7 * start.y + 0.3 * end.y}m-5,-5l10,10m0,-10l-10,10` })] : [line];
-  });
+  const isCut = (/** @type {SimNode[]} */ [one, other]) =>
+    one.unreachable.includes(other.name) || other.unreachable.includes(one.name);
+  const lines = pairs
+    .filter(([one, other]) => talkTo(one, other))
+    .flatMap((pair) => {
+      const [one, other] = (isCutOff(pair[0], nodes) ? pair : pair.reverse()).map(({ name }) => boxes[name]);
+      const [start, end] = [edgeOf(one, other), edgeOf(other, one)];
+      const line = svg('path', {
+        class: isCut(pair) ? 'link broken' : 'link',
+        d: `M${start.x},${start.y}L${end.x},${end.y}`,
+      });
+      return isCut(pair)
+        ? [
+            line,
+            svg('path', {
+              class: 'cross',
+              d: `M${0.7 * start.x + 0.3 * end.x},${0.7 * start.y + 0.3 * end.y}m-5,-5l10,10m0,-10l-10,10`,
+            }),
+          ]
+        : [line];
+    });
   return [...fence(nodes, boxes), ...lines];
 }
 
@@ -109,15 +136,27 @@ export function links(nodes, boxes) {
  * @param {Boxes} boxes
  */
 export function handovers(nodes, boxes) {
-  const speakers = [...new Map([...nodes, ...nodes.filter(({ state }) => state.role === 'leader')].map((node) => [node.group, node])).values()];
+  const speakers = [
+    ...new Map(
+      [...nodes, ...nodes.filter(({ state }) => state.role === 'leader')].map((node) => [node.group, node]),
+    ).values(),
+  ];
   return speakers.flatMap((receiver) =>
     speakers.flatMap((sender) => {
-      const awaited = (receiver.state.buckets ?? []).filter(({ status, from }) => status === 'pulling' && `g${from}` === sender.group);
+      const awaited = (receiver.state.buckets ?? []).filter(
+        ({ status, from }) => status === 'pulling' && `g${from}` === sender.group,
+      );
       if (!awaited.length || sender === receiver) return [];
       const [from, to] = [boxes[sender.name], boxes[receiver.name]];
       const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
-      const words = say('on-its-way', { bucket: awaited.map(({ bucket }) => bucket).join(', '), gid: receiver.group.slice(1) });
-      return [route(from, middle, to, 'moving'), svg('text', { x: middle.x, y: middle.y + (from.x > to.x ? -48 : 56) }, words)];
+      const words = say('on-its-way', {
+        bucket: awaited.map(({ bucket }) => bucket).join(', '),
+        gid: receiver.group.slice(1),
+      });
+      return [
+        route(from, middle, to, 'moving'),
+        svg('text', { x: middle.x, y: middle.y + (from.x > to.x ? -48 : 56) }, words),
+      ];
     }),
   );
 }

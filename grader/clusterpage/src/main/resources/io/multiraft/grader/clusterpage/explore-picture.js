@@ -48,17 +48,46 @@ function ring(cards) {
  */
 function arrangement(nodes, cardOf) {
   const cards = (/** @type {(node: SimNode) => boolean} */ isChosen) => nodes.filter(isChosen).map(cardOf);
-  const frame = (/** @type {string} */ title, /** @type {HTMLElement[]} */ content) => (content.length ? html('div', { class: 'group' }, html('h3', {}, title), content) : undefined);
+  const frame = (/** @type {string} */ title, /** @type {HTMLElement[]} */ content) =>
+    content.length ? html('div', { class: 'group' }, html('h3', {}, title), content) : undefined;
   const clients = cards(({ server, name }) => !server && name !== 'admin');
   const groups = [...new Set(nodes.map(({ group }) => group))].filter((group) => group.startsWith('g'));
   if (!groups.length) {
     const servers = ring(cards(({ server }) => server));
-    return clients.length ? html('div', { class: 'served' }, html('div', { class: 'clients' }, clients), frame(say('servers'), servers)) : html('div', { class: 'ring' }, servers);
+    return clients.length
+      ? html('div', { class: 'served' }, html('div', { class: 'clients' }, clients), frame(say('servers'), servers))
+      : html('div', { class: 'ring' }, servers);
   }
   const side = (/** @type {number} */ half) =>
-    html('div', { class: 'side' }, groups.filter((name, number) => Math.floor((2 * number) / groups.length) === half).map((name) => frame(say('group', { gid: name.slice(1) }), cards(({ group }) => group === name))));
-  const top = html('div', { class: 'top' }, cards(({ name }) => name === 'admin'), frame(say('config-servers'), cards(({ group }) => group === 'cfg')));
-  return html('div', { class: nodes.length > CROWD ? 'sharded crowded' : 'sharded' }, top, side(0), side(1), html('div', { class: 'clients' }, clients));
+    html(
+      'div',
+      { class: 'side' },
+      groups
+        .filter((name, number) => Math.floor((2 * number) / groups.length) === half)
+        .map((name) =>
+          frame(
+            say('group', { gid: name.slice(1) }),
+            cards(({ group }) => group === name),
+          ),
+        ),
+    );
+  const top = html(
+    'div',
+    { class: 'top' },
+    cards(({ name }) => name === 'admin'),
+    frame(
+      say('config-servers'),
+      cards(({ group }) => group === 'cfg'),
+    ),
+  );
+  return html(
+    'div',
+    { class: nodes.length > CROWD ? 'sharded crowded' : 'sharded' },
+    top,
+    side(0),
+    side(1),
+    html('div', { class: 'clients' }, clients),
+  );
 }
 
 export class Picture {
@@ -73,7 +102,9 @@ export class Picture {
     this.id = id;
     this.wires = /** @type {SVGElement} */ (svg('svg', { class: 'wires', 'aria-hidden': 'true' }));
     this.mail = /** @type {HTMLElement} */ (html('div', { role: 'group', 'aria-label': say('in-flight') }));
-    this.stage = /** @type {HTMLElement} */ (html('div', { class: 'stage' }, this.mail, html('div', { id: `${id}-nodes`, class: 'nodes' }), this.wires));
+    this.stage = /** @type {HTMLElement} */ (
+      html('div', { class: 'stage' }, this.mail, html('div', { id: `${id}-nodes`, class: 'nodes' }), this.wires)
+    );
     part(id).append(this.stage);
   }
 
@@ -83,8 +114,13 @@ export class Picture {
    * @param {Scene} scene
    */
   draw(position, other, scene) {
-    const nodes = position.nodes.filter(scene.shows).sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-    redraw(`${this.id}-nodes`, arrangement(nodes, (node) => card(node, position, other, scene)));
+    const nodes = position.nodes
+      .filter(scene.shows)
+      .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+    redraw(
+      `${this.id}-nodes`,
+      arrangement(nodes, (node) => card(node, position, other, scene)),
+    );
     this.#markHarm(position.harmed);
     this.#fit();
     this.wires.replaceChildren(...links(nodes, this.#boxes), ...handovers(nodes, this.#boxes));
@@ -95,7 +131,10 @@ export class Picture {
   #markHarm(harmed) {
     for (const element of this.stage.querySelectorAll('[data-part]')) {
       const owners = [element.closest('.leader') && 'leaders', element.closest('.node')?.getAttribute('data-node')];
-      element.classList.toggle('harmed', owners.some((owner) => harmed.includes(`${owner} ${element.getAttribute('data-part')}`)));
+      element.classList.toggle(
+        'harmed',
+        owners.some((owner) => harmed.includes(`${owner} ${element.getAttribute('data-part')}`)),
+      );
     }
   }
 
@@ -103,12 +142,24 @@ export class Picture {
   #fit() {
     const { offsetWidth: width, offsetHeight: height } = part(this.id);
     const cards = /** @type {HTMLElement[]} */ ([...this.stage.querySelectorAll('.node')]);
-    const fits = SCALES.filter((scale) => scale <= 1 || cards.length * AREA_PER_NODE * scale ** 2 <= width * height).some((scale) => {
+    const fits = SCALES.filter(
+      (scale) => scale <= 1 || cards.length * AREA_PER_NODE * scale ** 2 <= width * height,
+    ).some((scale) => {
       this.stage.style.cssText = `min-width:${(width - 1) / scale}px;min-height:${(height - 1) / scale}px;scale:${scale}`;
       return this.stage.offsetWidth * scale <= width && this.stage.offsetHeight * scale <= height;
     });
     part(this.id).style.overflow = fits ? 'clip' : 'auto';
-    this.#boxes = Object.fromEntries(cards.map((each) => [each.dataset.node, { x: each.offsetLeft + each.offsetWidth / 2, y: each.offsetTop + each.offsetHeight / 2, width: each.offsetWidth, height: each.offsetHeight }]));
+    this.#boxes = Object.fromEntries(
+      cards.map((each) => [
+        each.dataset.node,
+        {
+          x: each.offsetLeft + each.offsetWidth / 2,
+          y: each.offsetTop + each.offsetHeight / 2,
+          width: each.offsetWidth,
+          height: each.offsetHeight,
+        },
+      ]),
+    );
   }
 
   /**
@@ -128,12 +179,19 @@ export class Picture {
       const element = this.mail.appendChild(envelope(message, offers));
       if (other?.messages.every((each) => !looksAlike(each, message))) element.classList.add('changed');
       const size = { width: element.offsetWidth, height: element.offsetHeight };
-      const place = freePlace(size, [from, to], { ...area, envelopes: [...this.#places.values()] }, hasSameSize ? before.get(key) : undefined);
+      const place = freePlace(
+        size,
+        [from, to],
+        { ...area, envelopes: [...this.#places.values()] },
+        hasSameSize ? before.get(key) : undefined,
+      );
       if (!place) return this.mail.removeChild(element);
       this.#places.set(key, place);
       Object.assign(element.style, at(place));
       const path = this.wires.appendChild(route(from, place, to, looksOf(message)));
-      ['pointerenter', 'pointerleave', 'focusin', 'focusout'].forEach((type, order) => element.addEventListener(type, () => path.classList.toggle('pointed', order % 2 === 0)));
+      ['pointerenter', 'pointerleave', 'focusin', 'focusout'].forEach((type, order) =>
+        element.addEventListener(type, () => path.classList.toggle('pointed', order % 2 === 0)),
+      );
       if (!before.has(key)) move(element, [{ ...at(edgeOf(from, place)), scale: 0.3, opacity: 0 }, {}]);
       return false;
     });
@@ -155,10 +213,14 @@ export class Picture {
     const flights = [...this.mail.querySelectorAll('.envelope')].map((element) => {
       const selector = element.getAttribute('data-selector') ?? '';
       const [from, to] = selector.split(' ');
-      const isAmong = verb === 'run' || (verb === 'settle' && (!words.length || (words.includes(from) && words.includes(to))));
+      const isAmong =
+        verb === 'run' || (verb === 'settle' && (!words.length || (words.includes(from) && words.includes(to))));
       const isNamed = ['deliver', 'drop'].includes(verb) && selector === words.join(' ');
       if (!isNamed && !(isAmong && !element.matches('.held'))) return undefined;
-      const end = verb === 'drop' || element.matches('.ineffective') ? { marginTop: '50px', rotate: '20deg' } : { ...at(this.#boxes[to]), scale: 0.4 };
+      const end =
+        verb === 'drop' || element.matches('.ineffective')
+          ? { marginTop: '50px', rotate: '20deg' }
+          : { ...at(this.#boxes[to]), scale: 0.4 };
       return move(element, [{}, { opacity: 1, offset: 0.8 }, { ...end, opacity: 0 }], { fill: 'forwards' });
     });
     await Promise.all(flights);
@@ -171,13 +233,20 @@ export class Picture {
    */
   replay({ steps }) {
     const { effects, event: start } = steps[steps.length - 1];
-    const arrivals = effects.filter(({ arrival, event }, number) => arrival && arrival.sent > start && event !== effects[number - 1]?.event);
-    arrivals.filter(({ kind }, number) => number < MAX_REPLAYED || kind === 'chunk').forEach(({ node, kind, arrival }, number) => {
-      const [from, to] = [this.#boxes[arrival?.from ?? ''], this.#boxes[node]];
-      if (!from || !to) return;
-      const element = this.mail.appendChild(html('div', { class: `passing about-${kind}` }, icon(kind === 'chunk')));
-      const frames = [edgeOf(from, to), edgeOf(to, from)].map((point) => ({ ...at(point), opacity: 1 }));
-      move(element, frames, { delay: (number * FLIGHT_MILLIS) / 2, duration: FLIGHT_MILLIS * (kind === 'chunk' ? 3 : 1) }).then(() => element.remove());
-    });
+    const arrivals = effects.filter(
+      ({ arrival, event }, number) => arrival && arrival.sent > start && event !== effects[number - 1]?.event,
+    );
+    arrivals
+      .filter(({ kind }, number) => number < MAX_REPLAYED || kind === 'chunk')
+      .forEach(({ node, kind, arrival }, number) => {
+        const [from, to] = [this.#boxes[arrival?.from ?? ''], this.#boxes[node]];
+        if (!from || !to) return;
+        const element = this.mail.appendChild(html('div', { class: `passing about-${kind}` }, icon(kind === 'chunk')));
+        const frames = [edgeOf(from, to), edgeOf(to, from)].map((point) => ({ ...at(point), opacity: 1 }));
+        move(element, frames, {
+          delay: (number * FLIGHT_MILLIS) / 2,
+          duration: FLIGHT_MILLIS * (kind === 'chunk' ? 3 : 1),
+        }).then(() => element.remove());
+      });
   }
 }

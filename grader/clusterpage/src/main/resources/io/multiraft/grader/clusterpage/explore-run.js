@@ -19,7 +19,13 @@ import { html, legend, say, variableSection } from './shared.js';
 const MAX_COMPARED_ROWS = 6;
 
 /** @type {Record<string, string[]>} what the legend explains in each system, besides the roles */
-const LEGENDS = { raft: ['log'], kv: ['sessions'], config: ['sessions', 'versions'], sharded: ['buckets', 'sessions', 'versions'], transactions: ['transactions', 'versions'] };
+const LEGENDS = {
+  raft: ['log'],
+  kv: ['sessions'],
+  config: ['sessions', 'versions'],
+  sharded: ['buckets', 'sessions', 'versions'],
+  transactions: ['transactions', 'versions'],
+};
 
 /**
  * @param {View} view
@@ -27,20 +33,40 @@ const LEGENDS = { raft: ['log'], kv: ['sessions'], config: ['sessions', 'version
  */
 export function drawHeader({ system, code, actions, position, task, fork }, settings) {
   const count = position.steps.length;
-  const toggle = (/** @type {'code' | 'fields' | 'all'} */ name) => actionButton(say(name), { action: 'toggle', name }, { 'aria-pressed': String(settings[name]) });
-  const puzzles = task?.others.map(({ name, label, solved }) => html('option', { value: name }, solved ? `✓ ${label}` : label));
+  const toggle = (/** @type {'code' | 'fields' | 'all'} */ name) =>
+    actionButton(say(name), { action: 'toggle', name }, { 'aria-pressed': String(settings[name]) });
+  const puzzles = task?.others.map(({ name, label, solved }) =>
+    html('option', { value: name }, solved ? `✓ ${label}` : label),
+  );
   redraw(
     'controls',
     html('h1', {}, say('title')),
-    task ? html('select', { id: 'puzzle', 'aria-label': say('puzzle') }, puzzles) : html('span', { class: 'code', title: code }, `${system} (${code})`),
-    task ? html('span', { class: 'faint' }, say('solved-count', { count: task.others.filter(({ solved }) => solved).length, total: task.others.length })) : undefined,
-    fork ? html('label', {}, say('after-event'), html('input', { id: 'fork', type: 'number', min: 0, value: fork.event })) : undefined,
+    task
+      ? html('select', { id: 'puzzle', 'aria-label': say('puzzle') }, puzzles)
+      : html('span', { class: 'code', title: code }, `${system} (${code})`),
+    task
+      ? html(
+          'span',
+          { class: 'faint' },
+          say('solved-count', { count: task.others.filter(({ solved }) => solved).length, total: task.others.length }),
+        )
+      : undefined,
+    fork
+      ? html('label', {}, say('after-event'), html('input', { id: 'fork', type: 'number', min: 0, value: fork.event }))
+      : undefined,
     html('span', { class: 'last faint' }, `${Math.round(position.micros / 1000)} ms`),
     task?.controls.length ? toggle('all') : undefined,
     task ? undefined : withKey('c', toggle('code')),
     withKey('f', toggle('fields')),
     withKey('u', actionButton(say('undo'), { action: 'go-to', by: -1 }, disabledIf(!count))),
-    withKey('r', actionButton(say('redo'), { action: 'go-to', by: 1 }, disabledIf(count === actions.length || Boolean(position.end)))),
+    withKey(
+      'r',
+      actionButton(
+        say('redo'),
+        { action: 'go-to', by: 1 },
+        disabledIf(count === actions.length || Boolean(position.end)),
+      ),
+    ),
     withKey('s', actionButton(say('save'), { action: 'save' })),
   );
 }
@@ -51,7 +77,12 @@ export function drawHeader({ system, code, actions, position, task, fork }, sett
  * @param {(Node | undefined)[]} buttons
  */
 function banner(looks, paragraphs, buttons) {
-  return html('div', { class: `banner ${looks}` }, html('div', {}, paragraphs), html('div', { class: 'buttons' }, buttons));
+  return html(
+    'div',
+    { class: `banner ${looks}` },
+    html('div', {}, paragraphs),
+    html('div', { class: 'buttons' }, buttons),
+  );
 }
 
 /**
@@ -63,25 +94,64 @@ function puzzleBanner(task, hints) {
   if (task.lesson) {
     const place = task.others.findIndex(({ name }) => name === task.name);
     const next = [...task.others.slice(place + 1), ...task.others.slice(0, place)].find(({ solved }) => !solved);
-    const compare = actionButton(say(task.correct ? 'show-faulty' : 'show-both'), { action: 'compare', both: !task.correct }, { class: 'main' });
-    return banner('solved', [fault, html('b', { id: 'verdict' }, task.verdict)], [withKey('b', compare), next && actionButton(say('next-puzzle'), { action: 'open', puzzle: next.name })]);
+    const compare = actionButton(
+      say(task.correct ? 'show-faulty' : 'show-both'),
+      { action: 'compare', both: !task.correct },
+      { class: 'main' },
+    );
+    return banner(
+      'solved',
+      [fault, html('b', { id: 'verdict' }, task.verdict)],
+      [withKey('b', compare), next && actionButton(say('next-puzzle'), { action: 'open', puzzle: next.name })],
+    );
   }
   const count = task.hints.length;
-  const hint = withKey('h', actionButton(say('hint', { number: Math.min(hints + 1, count), count }), { action: 'hint' }, disabledIf(hints >= count)));
-  return banner('', [fault, html('b', {}, say('goal'), ' ', task.goal), html('ol', {}, task.hints.slice(0, hints).map((text) => html('li', {}, text)))], count ? [hint] : []);
+  const hint = withKey(
+    'h',
+    actionButton(
+      say('hint', { number: Math.min(hints + 1, count), count }),
+      { action: 'hint' },
+      disabledIf(hints >= count),
+    ),
+  );
+  return banner(
+    '',
+    [
+      fault,
+      html('b', {}, say('goal'), ' ', task.goal),
+      html(
+        'ol',
+        {},
+        task.hints.slice(0, hints).map((text) => html('li', {}, text)),
+      ),
+    ],
+    count ? [hint] : [],
+  );
 }
 
 /** @param {View} view */
 function testBanner({ fork, position: { origin, steps } }) {
   if (!fork) return undefined;
   const next = steps.length ? undefined : origin?.next;
-  const step = next ? say('next-step', { step: next.node ? say('event-of', { actor: next.node, words: next.text }) : next.text }) : '';
+  const step = next
+    ? say('next-step', { step: next.node ? say('event-of', { actor: next.node, words: next.text }) : next.text })
+    : '';
   return banner(
     fork.failure ? 'failed' : '',
-    [html('p', {}, say(fork.failure ? 'test-fails' : 'test-passes', { test: fork.title })), html('b', {}, fork.failure), html('p', {}, steps.length ? say('left-test') : step)],
     [
-      withKey(',', actionButton(say('step-back'), { action: 'fork', by: -1 }, disabledIf(!fork.event || steps.length > 0))),
-      withKey('.', actionButton(say('step-forward'), { action: 'fork', by: 1 }, { class: 'main', ...disabledIf(!next) })),
+      html('p', {}, say(fork.failure ? 'test-fails' : 'test-passes', { test: fork.title })),
+      html('b', {}, fork.failure),
+      html('p', {}, steps.length ? say('left-test') : step),
+    ],
+    [
+      withKey(
+        ',',
+        actionButton(say('step-back'), { action: 'fork', by: -1 }, disabledIf(!fork.event || steps.length > 0)),
+      ),
+      withKey(
+        '.',
+        actionButton(say('step-forward'), { action: 'fork', by: 1 }, { class: 'main', ...disabledIf(!next) }),
+      ),
     ],
   );
 }
@@ -95,19 +165,37 @@ function testBanner({ fork, position: { origin, steps } }) {
  */
 function comparison({ actions, position }, { correct, lesson }, difference) {
   const step = correct ? position.steps.length - 1 : difference.step;
-  const told = [position, correct].map((each) => (each?.steps[step]?.effects ?? []).map(({ node, text }) => (node ? `${node}: ${text}` : text)));
-  const sides = step === difference.step ? [difference.faulty, difference.correct] : told.map((own, side) => own.map((words) => ({ words, differs: !told[1 - side].includes(words) })));
-  const firstDifference = Math.min(...sides.map((rows) => [...rows, { differs: true }].findIndex(({ differs }) => differs)));
+  const told = [position, correct].map((each) =>
+    (each?.steps[step]?.effects ?? []).map(({ node, text }) => (node ? `${node}: ${text}` : text)),
+  );
+  const sides =
+    step === difference.step
+      ? [difference.faulty, difference.correct]
+      : told.map((own, side) => own.map((words) => ({ words, differs: !told[1 - side].includes(words) })));
+  const firstDifference = Math.min(
+    ...sides.map((rows) => [...rows, { differs: true }].findIndex(({ differs }) => differs)),
+  );
   const isLong = sides.some((rows) => rows.length > MAX_COMPARED_ROWS);
-  const excerpt = (/** @type {Row[]} */ rows) => rows.filter(({ differs }, at) => !isLong || differs || rows[at + 1]?.differs || [at, at + 1].includes(firstDifference));
+  const excerpt = (/** @type {Row[]} */ rows) =>
+    rows.filter(
+      ({ differs }, at) => !isLong || differs || rows[at + 1]?.differs || [at, at + 1].includes(firstDifference),
+    );
   const column = (/** @type {string} */ name, /** @type {Row[]} */ rows) =>
     html(
       'div',
       { class: name },
       html('h3', {}, say(name)),
-      html('div', { class: 'rows', tabindex: 0 }, excerpt(rows).map(({ words, differs }) => html('p', { class: differs ? 'differs' : '' }, words)), rows.length > firstDifference ? undefined : html('p', { class: 'faint' }, say('nothing-more'))),
+      html(
+        'div',
+        { class: 'rows', tabindex: 0 },
+        excerpt(rows).map(({ words, differs }) => html('p', { class: differs ? 'differs' : '' }, words)),
+        rows.length > firstDifference ? undefined : html('p', { class: 'faint' }, say('nothing-more')),
+      ),
     );
-  const title = step < 0 ? say('start') : say(step === difference.step ? 'differs' : 'step', { number: step + 1, action: explained(actions[step].text) });
+  const title =
+    step < 0
+      ? say('start')
+      : say(step === difference.step ? 'differs' : 'step', { number: step + 1, action: explained(actions[step].text) });
   return html(
     'div',
     { class: 'comparison' },
@@ -121,10 +209,18 @@ function comparison({ actions, position }, { correct, lesson }, difference) {
 /** @param {View} view */
 function legendOf({ task, position, system, keys }) {
   const hasData = system !== 'raft';
-  if (task?.correct) return [html('span', { class: 'fact changed' }, say('legend-differs')), hasData ? html('span', { class: 'fact gone' }, say('legend-lacks')) : undefined];
+  if (task?.correct)
+    return [
+      html('span', { class: 'fact changed' }, say('legend-differs')),
+      hasData ? html('span', { class: 'fact gone' }, say('legend-lacks')) : undefined,
+    ];
   const groups = position.nodes.filter(({ server }) => server).map(({ group }) => group);
   const hasFollowers = new Set(groups).size < groups.length;
-  const parts = [hasFollowers || !hasData ? 'roles' : 'outages', ...(hasData ? ['changes', 'removals'] : []), ...LEGENDS[system]];
+  const parts = [
+    hasFollowers || !hasData ? 'roles' : 'outages',
+    ...(hasData ? ['changes', 'removals'] : []),
+    ...LEGENDS[system],
+  ];
   return [...legend(parts), keys.map((key, bucket) => say('key-in-bucket', { key, bucket })).join(' ')];
 }
 
@@ -132,8 +228,16 @@ function legendOf({ task, position, system, keys }) {
 function outcome(view) {
   const { problem, task, position } = view;
   if (problem) {
-    const paragraphs = Object.entries(problem.paragraphs).flatMap(([label, text]) => [html('dt', {}, label), html('dd', {}, text)]);
-    return html('div', { class: 'problem' }, html('b', {}, position.steps.length ? say('undo-advice') : view.fork ? say('fails-here') : problem.heading), html('dl', {}, paragraphs));
+    const paragraphs = Object.entries(problem.paragraphs).flatMap(([label, text]) => [
+      html('dt', {}, label),
+      html('dd', {}, text),
+    ]);
+    return html(
+      'div',
+      { class: 'problem' },
+      html('b', {}, position.steps.length ? say('undo-advice') : view.fork ? say('fails-here') : problem.heading),
+      html('dl', {}, paragraphs),
+    );
   }
   if (task?.difference) return comparison(view, task, task.difference);
   return task && position.end ? html('div', { class: 'problem' }, task.verdict) : undefined;
@@ -147,8 +251,16 @@ export function drawTexts(view, { hints }) {
   const { task, position, actions, fork } = view;
   redraw('task', task ? puzzleBanner(task, hints) : testBanner(view));
   redraw('outcome', outcome(view));
-  redraw('remark', ...(task?.brokenRule && !position.end ? [html('b', {}, say('broken-rule')), ' ', task.brokenRule] : []));
-  redraw('introduction', ...(actions.length || fork ? [] : ['introduction', 'select-help', 'keys-help'].map((key) => html('p', {}, say(key)))));
+  redraw(
+    'remark',
+    ...(task?.brokenRule && !position.end ? [html('b', {}, say('broken-rule')), ' ', task.brokenRule] : []),
+  );
+  redraw(
+    'introduction',
+    ...(actions.length || fork
+      ? []
+      : ['introduction', 'select-help', 'keys-help'].map((key) => html('p', {}, say(key)))),
+  );
   redraw('legend', ...legendOf(view));
   redraw('spoken', ...(position.steps.at(-1)?.effects ?? []).map(({ node, text }) => html('p', {}, `${node} ${text}`)));
 }
@@ -164,7 +276,10 @@ export function drawFields(nodes, before, hasCode) {
   const tables = nodes.flatMap(({ name, fields }) => {
     const old = before.find((node) => node.name === name)?.fields ?? fields;
     const removed = Object.fromEntries(Object.keys(old).map((field) => [field, null]));
-    const events = [{ kind: 'start', variables: old }, { kind: 'start', variables: { ...removed, ...fields } }];
+    const events = [
+      { kind: 'start', variables: old },
+      { kind: 'start', variables: { ...removed, ...fields } },
+    ];
     return variableSection({ events }, 1, name, hasCode) ?? [];
   });
   const isChanged = (/** @type {HTMLElement} */ table) => Number(Boolean(table.querySelector('.changed')));

@@ -40,9 +40,16 @@ function draw() {
   if (!view) return;
   const { task, position } = view;
   const needed = settings.all || !task?.controls.length ? undefined : ['deliver', ...task.controls];
-  const hasAdmin = (needed?.some((verb) => ['move', 'join', 'leave', 'query'].includes(verb)) ?? true) || view.actions.some(({ text }) => /admin/i.test(text));
+  const hasAdmin =
+    (needed?.some((verb) => ['move', 'join', 'leave', 'query'].includes(verb)) ?? true) ||
+    view.actions.some(({ text }) => /admin/i.test(text));
   const shows = (/** @type {{name: string}} */ { name }) => name !== 'admin' || hasAdmin;
-  const scene = { view, selected, shows, offers: (/** @type {string} */ control) => !position.end && !task?.correct && (needed?.includes(control) ?? true) };
+  const scene = {
+    view,
+    selected,
+    shows,
+    offers: (/** @type {string} */ control) => !position.end && !task?.correct && (needed?.includes(control) ?? true),
+  };
   const focused = envelopes().findIndex((each) => each.parentElement?.contains(document.activeElement));
   const { identity = '', selector = '' } = envelopes()[focused]?.parentElement?.dataset ?? {};
   document.body.className = task?.correct ? 'both' : task?.lesson ? 'is-solved' : '';
@@ -52,7 +59,12 @@ function draw() {
   if (task) /** @type {HTMLSelectElement} */ (part('puzzle')).value = task.name;
   drawTexts(view, settings);
   drawTools(scene);
-  if (settings.fields) drawFields(position.nodes.filter(({ name }) => !selected.length || selected.includes(name)), before?.nodes ?? [], !task);
+  if (settings.fields)
+    drawFields(
+      position.nodes.filter(({ name }) => !selected.length || selected.includes(name)),
+      before?.nodes ?? [],
+      !task,
+    );
   picture.draw(position, task?.correct ?? (task?.lesson ? undefined : before), scene);
   if (task?.correct) correctPicture.draw(task.correct, position, scene);
   else drawHistory(view, (count) => send({ action: 'go-to', count }), showCodeOf);
@@ -87,7 +99,10 @@ async function exchange(requested, onReply) {
   const after = view?.position.steps.length ?? 0;
   const line = String(action?.line ?? '');
   const body = JSON.stringify({ after, count: after + Number(action?.by ?? 0), ...action });
-  const [reply] = await Promise.all([action ? request('/api/action', { method: 'POST', body }) : request('/api/view', {}), picture.depart(line)]);
+  const [reply] = await Promise.all([
+    action ? request('/api/action', { method: 'POST', body }) : request('/api/view', {}),
+    picture.depart(line),
+  ]);
   await endOfClick();
   onReply?.(reply);
   showNotice(String(reply.message), reply.ok);
@@ -96,7 +111,11 @@ async function exchange(requested, onReply) {
     const isOtherPuzzle = reply.view.task?.name !== view?.task?.name;
     if (isOtherPuzzle) settings.hints = 0;
     if (isOtherPuzzle || line.startsWith('partition')) selected = [];
-    if (action) before = isOtherPuzzle || action.action === 'compare' || reply.view.position.events < (view?.position.events ?? 0) ? undefined : view?.position;
+    if (action)
+      before =
+        isOtherPuzzle || action.action === 'compare' || reply.view.position.events < (view?.position.events ?? 0)
+          ? undefined
+          : view?.position;
     view = reply.view;
   }
   draw();
@@ -160,7 +179,10 @@ const OWN_ACTIONS = {
     settings[setting] = !settings[setting];
   },
   'step-code': ({ by }) => openCode(() => code.step(Number(by))),
-  select: ({ name }) => (selected = selected.includes(String(name)) ? selected.filter((each) => each !== name) : [...selected, String(name)]),
+  select: ({ name }) =>
+    (selected = selected.includes(String(name))
+      ? selected.filter((each) => each !== name)
+      : [...selected, String(name)]),
   type: ({ line }) => Object.assign(input, { value: line }).focus(),
 };
 
@@ -217,11 +239,14 @@ document.addEventListener('keydown', (event) => {
   const target = /** @type {HTMLElement} */ (event.target);
   const isArrow = event.key.startsWith('Arrow');
   if (event.key === 'Escape' && !target.closest('#menu')) target.blur();
-  if (event.ctrlKey || event.metaKey || event.altKey || target.matches(isArrow ? 'input, select, [tabindex]' : 'input')) return;
+  if (event.ctrlKey || event.metaKey || event.altKey || target.matches(isArrow ? 'input, select, [tabindex]' : 'input'))
+    return;
   /** @type {import('./explore-controls.js').Choice[]} */
   const choices = JSON.parse(target.closest('.envelope')?.querySelector('.more')?.getAttribute('data-menu') ?? '[]');
   const choice = choices.find(({ key }) => key === event.key);
-  const button = [...document.querySelectorAll('button')].find((each) => each.getAttribute('aria-keyshortcuts') === event.key && each.offsetWidth);
+  const button = [...document.querySelectorAll('button')].find(
+    (each) => each.getAttribute('aria-keyshortcuts') === event.key && each.offsetWidth,
+  );
   if (choice) send({ action: 'add', line: choice.line, identity: choice.identity ?? '' });
   else if (button) button.click();
   else if (isArrow) focusNext(['ArrowRight', 'ArrowDown'].includes(event.key) ? 1 : -1);

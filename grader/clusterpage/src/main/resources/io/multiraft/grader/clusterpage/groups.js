@@ -21,16 +21,24 @@ function log(raft, followedIndex) {
     const progress = progressOf(index, raft);
     return logCell(index, term, index === followedIndex ? [progress, 'followed'] : [progress]);
   });
-  const title = say('indices', { lastIndex: raft.lastIndex, commitIndex: raft.commitIndex, appliedIndex: raft.lastApplied });
+  const title = say('indices', {
+    lastIndex: raft.lastIndex,
+    commitIndex: raft.commitIndex,
+    appliedIndex: raft.lastApplied,
+  });
   return html('div', { class: 'log', title }, cells.length ? cells.reverse() : say('empty-log'));
 }
 
 /** @param {Member} server */
 function serverButtons({ address: server, local, down, cutOff, raft }) {
   if (!local) return [say('other-process')];
-  const buttons = [down ? 'restart' : 'crash', cutOff ? 'reconnect' : 'cut-off'].map((action) => actionButton(say(action), { action, server }));
+  const buttons = [down ? 'restart' : 'crash', cutOff ? 'reconnect' : 'cut-off'].map((action) =>
+    actionButton(say(action), { action, server }),
+  );
   const canLead = raft && raft.role !== 'leader' && !cutOff;
-  return canLead ? [...buttons, actionButton(say('transfer'), { action: 'transfer', server }, { title: say('transfer-details') })] : buttons;
+  return canLead
+    ? [...buttons, actionButton(say('transfer'), { action: 'transfer', server }, { title: say('transfer-details') })]
+    : buttons;
 }
 
 /**
@@ -42,8 +50,17 @@ function serverCard(server, followedIndex) {
   const role = server.down ? say('legend-crash') : raft ? roleName(raft.role) : say('starting');
   return html(
     'div',
-    { class: `server ${server.down ? 'down' : (raft?.role ?? '')}${server.cutOff ? ' cut-off' : ''}`, 'data-address': server.address },
-    html('div', { class: 'state' }, html('b', { title: server.address }, server.name), html('span', { class: 'role' }, role), html('span', { class: 'term' }, raft ? say('term', { term: raft.term }) : '')),
+    {
+      class: `server ${server.down ? 'down' : (raft?.role ?? '')}${server.cutOff ? ' cut-off' : ''}`,
+      'data-address': server.address,
+    },
+    html(
+      'div',
+      { class: 'state' },
+      html('b', { title: server.address }, server.name),
+      html('span', { class: 'role' }, role),
+      html('span', { class: 'term' }, raft ? say('term', { term: raft.term }) : ''),
+    ),
     raft ? log(raft, followedIndex) : html('div', { class: 'log failure' }, server.failure ?? ''),
     html('div', { class: 'buttons' }, serverButtons(server)),
   );
@@ -75,7 +92,10 @@ function tile({ bucket, status, records, note }, marks) {
 function buckets(group, marks) {
   const { bucket } = marks;
   const version = group.configVersion === null ? '' : say('at-version', { version: group.configVersion });
-  const canReceive = bucket !== undefined && group.joined && !group.buckets.some((each) => each.bucket === bucket && each.status !== 'frozen');
+  const canReceive =
+    bucket !== undefined &&
+    group.joined &&
+    !group.buckets.some((each) => each.bucket === bucket && each.status !== 'frozen');
   return html(
     'div',
     { class: 'buckets' },
@@ -92,7 +112,11 @@ function buckets(group, marks) {
  */
 function servers(group, { route }) {
   const followedIndex = group.servers.some(({ address }) => address === route?.server) ? route?.index : undefined;
-  return html('div', { class: 'servers' }, group.servers.map((server) => serverCard(server, followedIndex)));
+  return html(
+    'div',
+    { class: 'servers' },
+    group.servers.map((server) => serverCard(server, followedIndex)),
+  );
 }
 
 /**
@@ -114,7 +138,9 @@ function shardGroup(group, marks) {
 /** The tiles in the groups that own their buckets, by bucket. */
 function ownedTiles() {
   const tiles = /** @type {HTMLElement[]} */ ([...part('groups').querySelectorAll('.tile:not(.frozen)')]);
-  return new Map(tiles.map((element) => [element.dataset.bucket, { element, gid: element.closest('section')?.dataset.gid }]));
+  return new Map(
+    tiles.map((element) => [element.dataset.bucket, { element, gid: element.closest('section')?.dataset.gid }]),
+  );
 }
 
 /** @type {Map<string | undefined, string | undefined>} the group in which each bucket was last seen */
@@ -128,7 +154,10 @@ function animateMoves() {
     const source = previous !== gid && part('groups').querySelector(`[data-gid="${previous}"] .buckets`);
     if (source && !matchMedia('(prefers-reduced-motion)').matches) {
       const [from, to] = [source.getBoundingClientRect(), element.getBoundingClientRect()];
-      element.animate({ translate: [`${from.x + from.width / 2 - to.x}px ${from.y - to.y}px`, '0 0'] }, { duration: MOVE_MILLIS, easing: 'ease-in-out' });
+      element.animate(
+        { translate: [`${from.x + from.width / 2 - to.x}px ${from.y - to.y}px`, '0 0'] },
+        { duration: MOVE_MILLIS, easing: 'ease-in-out' },
+      );
     }
   }
 }
@@ -141,7 +170,10 @@ export function drawGroups({ configGroup, groups }, marks) {
   const plainGroup = (/** @type {Group} */ group, /** @type {string} */ title) =>
     html('section', { class: 'group wide', 'data-gid': group.gid }, html('h2', {}, title), servers(group, marks));
   redraw('config-group', configGroup ? plainGroup(configGroup, say('config-group')) : undefined);
-  redraw('groups', ...groups.map((group) => (configGroup ? shardGroup(group, marks) : plainGroup(group, say('single-group')))));
+  redraw(
+    'groups',
+    ...groups.map((group) => (configGroup ? shardGroup(group, marks) : plainGroup(group, say('single-group')))),
+  );
   animateMoves();
 }
 

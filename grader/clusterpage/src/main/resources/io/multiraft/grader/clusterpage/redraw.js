@@ -55,5 +55,9 @@ export function redraw(id, ...content) {
  * @returns {HTMLElement}
  */
 export function actionButton(label, action, attributes = {}) {
-  return html('button', { type: 'button', 'data-action': action.action, 'data-request': JSON.stringify(action), ...attributes }, label);
+  return html(
+    'button',
+    { type: 'button', 'data-action': action.action, 'data-request': JSON.stringify(action), ...attributes },
+    label,
+  );
 }

@@ -3,10 +3,21 @@
 // looks for them. A browser ignores each `..` above the root, and `Assets` serves them at the path that remains.
 
 export { html, svg } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/elements.js';
-export { lastEntries, logCell, progressOf } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/log-cell.js';
-export { roleName, say } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/messages.js';
+export {
+  lastEntries,
+  logCell,
+  progressOf,
+} from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/log-cell.js';
+export {
+  roleName,
+  say,
+} from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/messages.js';
 export { variableSection } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/variables.js';
-export { dataView, legend, statusName } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/notation.js';
+export {
+  dataView,
+  legend,
+  statusName,
+} from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/notation.js';
 export { widthOf } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/labels.js';
 export { Lanes } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/lanes.js';
 export { Rows } from '../../../../../../../../page/src/main/resources/io/multiraft/grader/timeline/rows.js';

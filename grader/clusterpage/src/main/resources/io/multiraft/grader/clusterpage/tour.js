@@ -14,8 +14,13 @@ export function drawTour(position, isSharded) {
   const steps = STEPS.filter((step) => isSharded || step !== 'handover');
   const step = steps[position];
   const link = (/** @type {string} */ name, /** @type {number} */ target) =>
-    html('button', { type: 'button', id: name, 'data-step': target, disabled: steps[target] ? undefined : '' }, say(name));
-  const paragraph = (/** @type {string} */ name) => html('p', {}, html('b', {}, say(`tour-${name}`)), ' ', say(`tour.${step}.${name}`));
+    html(
+      'button',
+      { type: 'button', id: name, 'data-step': target, disabled: steps[target] ? undefined : '' },
+      say(name),
+    );
+  const paragraph = (/** @type {string} */ name) =>
+    html('p', {}, html('b', {}, say(`tour-${name}`)), ' ', say(`tour.${step}.${name}`));
   if (document.body.dataset.tour !== step) document.body.dataset.tour = step;
   redraw(
     'tour',

@@ -61,7 +61,10 @@ function lineView(call, method, number, margin) {
   const state = stateOfLine(call, method, number);
   // `html` would replace tabs in a string. The style sheet indents the line, so that a wrapped one stays indented.
   const indentation = html('span', { class: 'code-indentation' }, new Text(indentationOf(text)));
-  const pieces = text.trimStart().split(/(?<=\))(?=\.)/).flatMap((piece) => [new Text(piece), html('wbr')]);
+  const pieces = text
+    .trimStart()
+    .split(/(?<=\))(?=\.)/)
+    .flatMap((piece) => [new Text(piece), html('wbr')]);
   const source = html('code', {}, indentation, pieces);
   const notes = call.notes.filter(({ line }) => line === number).map(noteView);
   return html(
@@ -87,7 +90,9 @@ function shortenedLines(skipped) {
  * @returns {HTMLElement[]}
  */
 export function lineViews(call, method) {
-  const numbers = Object.keys(method.source).map(Number).filter((number) => method.source[number].trim());
+  const numbers = Object.keys(method.source)
+    .map(Number)
+    .filter((number) => method.source[number].trim());
   const last = numbers[numbers.length - 1];
   if (/^\s*}[);]*\s*$/.test(method.source[last]) && call.notes.every(({ line }) => line !== last)) {
     numbers.pop(); // the next heading shows where the method ends

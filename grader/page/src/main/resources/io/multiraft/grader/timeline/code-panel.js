@@ -60,7 +60,12 @@ function foldedCalls(calls, listing) {
   const words = [namesOf('MINOR'), lower && say('code-lower-layer', { methods: lower })].filter(Boolean).join(' · ');
   const style = `--depth: ${Math.min(calls[0].depth, MAX_INDENTED_CALLS)}`;
   const summary = html('summary', { style, title: words }, words);
-  return html('details', { class: 'code-fold' }, summary, calls.map((call) => callView(call, listing)));
+  return html(
+    'details',
+    { class: 'code-fold' },
+    summary,
+    calls.map((call) => callView(call, listing)),
+  );
 }
 
 /**

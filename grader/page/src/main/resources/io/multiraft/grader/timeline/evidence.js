@@ -37,7 +37,9 @@ const MAX_VERSIONS = 8;
  * @param {string} type
  */
 export function valuesOfType(heading, type) {
-  return [...new Set((heading.evidence?.arguments ?? []).filter((each) => each.type === type).map((each) => each.value))];
+  return [
+    ...new Set((heading.evidence?.arguments ?? []).filter((each) => each.type === type).map((each) => each.value)),
+  ];
 }
 
 /**
@@ -50,10 +52,15 @@ export function valuesOfType(heading, type) {
  */
 function logsAfter(run, heading, index) {
   const servers = valuesOfType(heading, 'server');
-  const group = (run.lanes.find((lane) => servers.includes(lane.name)) ?? run.lanes[run.events[index].lane ?? 0])?.group;
+  const group = (run.lanes.find((lane) => servers.includes(lane.name)) ?? run.lanes[run.events[index].lane ?? 0])
+    ?.group;
   return run.orderedLanes().flatMap((lane) => {
     const last = run.eventsOfLane[lane].filter((event) => event <= index).at(-1);
-    const { log, commitIndex = 0, lastApplied } = last === undefined || run.lanes[lane].group !== group ? {} : run.stateAfter(last);
+    const {
+      log,
+      commitIndex = 0,
+      lastApplied,
+    } = last === undefined || run.lanes[lane].group !== group ? {} : run.stateAfter(last);
     return typeof log === 'string' ? [{ lane, segments: parseLog(log), commitIndex, lastApplied }] : [];
   });
 }
@@ -80,11 +87,15 @@ function lastIndex(log) {
  * @param {number} index the selected event
  */
 export function logComparison(run, heading, index) {
-  const named = valuesOfType(heading, 'index').map(Number).filter((each) => each > 0);
-  const logs = named.length || PROPERTIES_OF_LOGS.includes(heading.property ?? '') ? logsAfter(run, heading, index) : [];
+  const named = valuesOfType(heading, 'index')
+    .map(Number)
+    .filter((each) => each > 0);
+  const logs =
+    named.length || PROPERTIES_OF_LOGS.includes(heading.property ?? '') ? logsAfter(run, heading, index) : [];
   const segments = logs.flatMap((log) => log.segments);
   if (!segments.length) return undefined;
-  const differs = (/** @type {number} */ at) => new Set(logs.map((log) => termAt(log, at) ?? '?').filter((term) => term !== '?')).size > 1;
+  const differs = (/** @type {number} */ at) =>
+    new Set(logs.map((log) => termAt(log, at) ?? '?').filter((term) => term !== '?')).size > 1;
   const firstDifference = Math.min(...segments.map(({ from }) => from).filter(differs));
   if (firstDifference === Infinity && valuesOfType(heading, 'bucket').length) return undefined; // equal logs say nothing about a bucket
   const end = Math.max(...segments.map(({ to }) => to));
@@ -94,13 +105,43 @@ export function logComparison(run, heading, index) {
   const isScripted = (/** @type {Log} */ log) => run.lanes[log.lane].role === 'test';
   const cell = (/** @type {Log} */ log, /** @type {number} */ at) => {
     const term = termAt(log, at);
-    if (term === undefined) return html('td', { class: !isScripted(log) && at > lastIndex(log) && logs.some((other) => at <= other.commitIndex) ? 'missing' : '' });
-    const classes = ['entry', term === '?' ? 'unknown' : differs(at) ? 'differs' : '', isScripted(log) ? '' : progressOf(at, log)];
+    if (term === undefined)
+      return html('td', {
+        class:
+          !isScripted(log) && at > lastIndex(log) && logs.some((other) => at <= other.commitIndex) ? 'missing' : '',
+      });
+    const classes = [
+      'entry',
+      term === '?' ? 'unknown' : differs(at) ? 'differs' : '',
+      isScripted(log) ? '' : progressOf(at, log),
+    ];
     return html('td', { class: classes.join(' '), style: `--term:${Number(term) % 8 || 0}` }, term);
   };
-  const head = html('tr', {}, html('th', {}, say('index')), ...indices.map((at) => html('th', { class: named.includes(at) ? 'named' : '' }, String(at))), html('th', {}, say('last-index')));
-  const rows = logs.map((log) => html('tr', {}, html('th', {}, run.lanes[log.lane].name + (isScripted(log) ? '*' : '')), ...indices.map((at) => cell(log, at)), html('th', {}, isScripted(log) ? '' : String(lastIndex(log)))));
-  return html('section', { class: 'evidence logs' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', { class: 'legend' }, legend(['log']).slice(1)), html('p', {}, say('logs-legend')), logs.some(isScripted) ? html('p', {}, say('scripted-logs')) : undefined);
+  const head = html(
+    'tr',
+    {},
+    html('th', {}, say('index')),
+    ...indices.map((at) => html('th', { class: named.includes(at) ? 'named' : '' }, String(at))),
+    html('th', {}, say('last-index')),
+  );
+  const rows = logs.map((log) =>
+    html(
+      'tr',
+      {},
+      html('th', {}, run.lanes[log.lane].name + (isScripted(log) ? '*' : '')),
+      ...indices.map((at) => cell(log, at)),
+      html('th', {}, isScripted(log) ? '' : String(lastIndex(log))),
+    ),
+  );
+  return html(
+    'section',
+    { class: 'evidence logs' },
+    html('h3', {}, say('logs')),
+    html('table', {}, head, ...rows),
+    html('p', { class: 'legend' }, legend(['log']).slice(1)),
+    html('p', {}, say('logs-legend')),
+    logs.some(isScripted) ? html('p', {}, say('scripted-logs')) : undefined,
+  );
 }
 
 /**
@@ -123,25 +164,50 @@ export function bucketsOfFinding(run, heading) {
  * @param {number} index the selected event
  */
 export function bucketOwners(run, heading, index) {
-  const tables = bucketsOfFinding(run, heading).slice(0, MAX_BUCKET_TABLES).flatMap((bucket) => {
-    const changes = run.bucketChanges.filter((change) => change.bucket === bucket && change.event <= index);
-    const owners = run.owners.filter((owner) => owner.bucket === bucket);
-    const ascending = (/** @type {number[]} */ numbers) => [...new Set(numbers)].sort((a, b) => a - b);
-    const versions = ascending([...changes, ...owners].map(({ version }) => version));
-    const ownerIn = (/** @type {number} */ version) => owners.find((owner) => owner.version === version)?.gid;
-    const groups = ascending(changes.map(({ gid }) => gid));
-    const named = valuesOfType(heading, 'version').map(Number);
-    const isShown = (/** @type {number} */ version) => named.includes(version) || ownerIn(version) !== ownerIn(version - 1) || changes.some((change) => change.version === version);
-    const cell = (/** @type {number} */ version, /** @type {number} */ gid) =>
-      html('td', {}, ...changes.filter((change) => change.version === version && change.gid === gid).map(({ status }) => html('span', { class: `chip ${status}` }, status.toUpperCase())));
-    const rows = versions.filter(isShown).slice(-MAX_VERSIONS).map((version) => {
-      const owner = ownerIn(version);
-      const name = owner === undefined ? '?' : owner === 0 ? say('no-owner') : String(owner);
-      return html('tr', {}, html('th', { class: named.includes(version) ? 'named' : '' }, String(version)), html('td', {}, name), ...groups.map((gid) => cell(version, gid)));
+  const tables = bucketsOfFinding(run, heading)
+    .slice(0, MAX_BUCKET_TABLES)
+    .flatMap((bucket) => {
+      const changes = run.bucketChanges.filter((change) => change.bucket === bucket && change.event <= index);
+      const owners = run.owners.filter((owner) => owner.bucket === bucket);
+      const ascending = (/** @type {number[]} */ numbers) => [...new Set(numbers)].sort((a, b) => a - b);
+      const versions = ascending([...changes, ...owners].map(({ version }) => version));
+      const ownerIn = (/** @type {number} */ version) => owners.find((owner) => owner.version === version)?.gid;
+      const groups = ascending(changes.map(({ gid }) => gid));
+      const named = valuesOfType(heading, 'version').map(Number);
+      const isShown = (/** @type {number} */ version) =>
+        named.includes(version) ||
+        ownerIn(version) !== ownerIn(version - 1) ||
+        changes.some((change) => change.version === version);
+      const cell = (/** @type {number} */ version, /** @type {number} */ gid) =>
+        html(
+          'td',
+          {},
+          ...changes
+            .filter((change) => change.version === version && change.gid === gid)
+            .map(({ status }) => html('span', { class: `chip ${status}` }, status.toUpperCase())),
+        );
+      const rows = versions
+        .filter(isShown)
+        .slice(-MAX_VERSIONS)
+        .map((version) => {
+          const owner = ownerIn(version);
+          const name = owner === undefined ? '?' : owner === 0 ? say('no-owner') : String(owner);
+          return html(
+            'tr',
+            {},
+            html('th', { class: named.includes(version) ? 'named' : '' }, String(version)),
+            html('td', {}, name),
+            ...groups.map((gid) => cell(version, gid)),
+          );
+        });
+      const head = [say('version'), say('owner'), ...groups.map((gid) => say('group', { gid }))];
+      return rows.length
+        ? [
+            html('h3', {}, say('owners', { bucket })),
+            html('table', {}, html('tr', {}, ...head.map((name) => html('th', {}, name))), ...rows),
+          ]
+        : [];
     });
-    const head = [say('version'), say('owner'), ...groups.map((gid) => say('group', { gid }))];
-    return rows.length ? [html('h3', {}, say('owners', { bucket })), html('table', {}, html('tr', {}, ...head.map((name) => html('th', {}, name))), ...rows)] : [];
-  });
   return tables.length ? html('section', { class: 'evidence owners' }, ...tables) : undefined;
 }
 
@@ -158,21 +224,56 @@ export function scriptedLogs(run, heading, index) {
     const last = run.eventsOfLane[lane].filter((event) => event <= index).at(-1);
     const state = last === undefined ? {} : run.stateAfter(last);
     const { entries = [], lastIndex: end = 0 } = state;
-    const earlier = run.eventsOfLane[lane].filter((event) => event < index).flatMap((event) => run.events[event].state?.entries ?? []);
-    const replaced = earlier.filter((old) => old.index > end || entries.some((entry) => entry.index === old.index && entry.term !== old.term));
+    const earlier = run.eventsOfLane[lane]
+      .filter((event) => event < index)
+      .flatMap((event) => run.events[event].state?.entries ?? []);
+    const replaced = earlier.filter(
+      (old) => old.index > end || entries.some((entry) => entry.index === old.index && entry.term !== old.term),
+    );
     return entries.length ? [{ name: run.lanes[lane].name, entries, replaced, state }] : [];
   });
   if (!states.length) return undefined;
   const keyOf = (/** @type {Entry} */ entry) => `${entry.index}@${entry.term}`;
-  const entries = [...new Map(states.flatMap((state) => [...state.replaced, ...state.entries]).map((entry) => [keyOf(entry), entry])).values()].sort((a, b) => a.index - b.index);
+  const entries = [
+    ...new Map(
+      states.flatMap((state) => [...state.replaced, ...state.entries]).map((entry) => [keyOf(entry), entry]),
+    ).values(),
+  ].sort((a, b) => a.index - b.index);
   const rows = entries.map((entry) => {
     const cells = states.map(({ entries: own, replaced, state }) => {
-      if (replaced.some((each) => keyOf(each) === keyOf(entry))) return html('td', { class: 'named' }, `${entry.term}✗`);
+      if (replaced.some((each) => keyOf(each) === keyOf(entry)))
+        return html('td', { class: 'named' }, `${entry.term}✗`);
       const has = entry.index < own[0].index || own.some((each) => keyOf(each) === keyOf(entry));
-      return html('td', {}, has ? html('div', { class: `entry ${progressOf(entry.index, state)}`, style: `--term:${Number(entry.term) % 8}` }, entry.term) : '');
+      return html(
+        'td',
+        {},
+        has
+          ? html(
+              'div',
+              { class: `entry ${progressOf(entry.index, state)}`, style: `--term:${Number(entry.term) % 8}` },
+              entry.term,
+            )
+          : '',
+      );
     });
-    return html('tr', {}, html('th', { class: named.includes(entry.index) ? 'named' : '' }, String(entry.index)), html('td', { class: 'command', title: entry.command }, html('div', {}, entry.command)), ...cells);
+    return html(
+      'tr',
+      {},
+      html('th', { class: named.includes(entry.index) ? 'named' : '' }, String(entry.index)),
+      html('td', { class: 'command', title: entry.command }, html('div', {}, entry.command)),
+      ...cells,
+    );
   });
-  const head = html('tr', {}, ...[say('index'), '', ...states.map(({ name }) => name)].map((name) => html('th', {}, name)));
-  return html('section', { class: 'evidence entries' }, html('h3', {}, say('logs')), html('table', {}, head, ...rows), html('p', { class: 'legend' }, legend(['log']).slice(1), say('entries-legend')));
+  const head = html(
+    'tr',
+    {},
+    ...[say('index'), '', ...states.map(({ name }) => name)].map((name) => html('th', {}, name)),
+  );
+  return html(
+    'section',
+    { class: 'evidence entries' },
+    html('h3', {}, say('logs')),
+    html('table', {}, head, ...rows),
+    html('p', { class: 'legend' }, legend(['log']).slice(1), say('entries-legend')),
+  );
 }

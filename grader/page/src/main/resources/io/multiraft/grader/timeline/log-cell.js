@@ -39,7 +39,12 @@ export function lastEntries(text, limit) {
  */
 export function logCell(index, term, marks) {
   const classes = ['cell', ...(term === '?' ? ['unknown'] : []), ...marks];
-  return html('span', { class: classes.join(' '), style: `--term:${Number(term) % 8 || 0}` }, html('small', {}, String(index)), term);
+  return html(
+    'span',
+    { class: classes.join(' '), style: `--term:${Number(term) % 8 || 0}` },
+    html('small', {}, String(index)),
+    term,
+  );
 }
 
 /**

@@ -17,7 +17,8 @@ function withDifferences(words, other) {
   const [own, others] = [words, other].map((text) => text.split(/([\p{L}\p{N}_]+)/u));
   const first = own.findIndex((token, at) => token !== others[at]);
   const last = own.map((token, at) => token === others[at + others.length - own.length]).lastIndexOf(false);
-  const differs = (/** @type {number} */ at) => (own.length === others.length ? own[at] !== others[at] : first >= 0 && first <= at && at <= last);
+  const differs = (/** @type {number} */ at) =>
+    own.length === others.length ? own[at] !== others[at] : first >= 0 && first <= at && at <= last;
   return own.map((token, at) => (token && differs(at) ? html('mark', {}, token) : token));
 }
 
@@ -41,7 +42,8 @@ function placeOf({ name }) {
 function counterpart(value, values) {
   const { row } = placeOf(value);
   const prefixes = !value.name.startsWith(row) ? [] : row === 'actual' ? ['expected', 'old', 'previous'] : ['actual'];
-  return prefixes.map((prefix) => values.find(({ name }) => name === value.name.replace(row, prefix))).find(Boolean)?.words;
+  return prefixes.map((prefix) => values.find(({ name }) => name === value.name.replace(row, prefix))).find(Boolean)
+    ?.words;
 }
 
 /**
@@ -58,9 +60,16 @@ export function valueTable(heading) {
   const words = { input: [heading.title], expected: rules.length ? rules : [heading.meaning], actual: [heading.facts] };
   const rows = Object.keys(words).map((row) => {
     const steps = row === 'input' ? (heading.story ?? []).map((line) => html('div', {}, line)) : [];
-    const own = values.filter((value) => placeOf(value).row === row).map((value) =>
-      html('div', {}, placeOf(value).label && html('var', {}, `${placeOf(value).label} = `), html('code', {}, ...withDifferences(value.words, counterpart(value, values)))),
-    );
+    const own = values
+      .filter((value) => placeOf(value).row === row)
+      .map((value) =>
+        html(
+          'div',
+          {},
+          placeOf(value).label && html('var', {}, `${placeOf(value).label} = `),
+          html('code', {}, ...withDifferences(value.words, counterpart(value, values))),
+        ),
+      );
     const lines = steps.length + own.length ? [...steps, ...own] : words[row].map((line) => html('div', {}, line));
     return html('tr', { class: row }, html('th', {}, say(`row-${row}`)), html('td', {}, ...lines));
   });

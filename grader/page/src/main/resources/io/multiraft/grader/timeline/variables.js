@@ -40,17 +40,31 @@ export function variableSection(run, index, node, hasOrigins = true) {
   const { lane, kind } = run.events[index];
   const after = variablesBefore(run, lane, index + 1);
   if (kind === 'fault') return undefined;
-  if (!after.size) return kind !== 'direct' && run.events.some((event) => event.lane === lane && event.variables) ? html('p', { class: 'when' }, say('no-fields-yet')) : undefined;
+  if (!after.size)
+    return kind !== 'direct' && run.events.some((event) => event.lane === lane && event.variables)
+      ? html('p', { class: 'when' }, say('no-fields-yet'))
+      : undefined;
   const before = variablesBefore(run, lane, index);
   const isChanged = (/** @type {string} */ name) => before.size > 0 && before.get(name) !== after.get(name);
-  const changesLater = new Set(run.events.filter((event) => event.lane === lane && event.variables).slice(1).flatMap((event) => Object.keys(event.variables ?? {})));
-  const rank = (/** @type {string} */ name) => (isChanged(name) ? 0 : changesLater.has(name) ? 1 : 2 + (after.get(name) ?? '').length);
+  const changesLater = new Set(
+    run.events
+      .filter((event) => event.lane === lane && event.variables)
+      .slice(1)
+      .flatMap((event) => Object.keys(event.variables ?? {})),
+  );
+  const rank = (/** @type {string} */ name) =>
+    isChanged(name) ? 0 : changesLater.has(name) ? 1 : 2 + (after.get(name) ?? '').length;
   const names = [...new Set([...after.keys(), ...before.keys()])].sort((a, b) => rank(a) - rank(b) || byName(a, b));
   const objectOf = (/** @type {string} */ name) => name.split('.')[0];
   const row = (/** @type {string} */ name) => {
     const [old, value] = [before.get(name), after.get(name)];
-    const content = isChanged(name) ? [old && html('del', {}, old), old && value && ' → ', value && html('ins', {}, value)] : [value];
-    const parts = name.slice(objectOf(name).length + 1).split(/(?=[.[])/).flatMap((part) => [part, html('wbr')]);
+    const content = isChanged(name)
+      ? [old && html('del', {}, old), old && value && ' → ', value && html('ins', {}, value)]
+      : [value];
+    const parts = name
+      .slice(objectOf(name).length + 1)
+      .split(/(?=[.[])/)
+      .flatMap((part) => [part, html('wbr')]);
     const label = hasOrigins ? originButton({ table: 'variables', name, node, index }, parts) : parts;
     return html('tr', { class: isChanged(name) ? 'changed' : '' }, html('th', {}, label), html('td', {}, ...content));
   };
