@@ -140,7 +140,8 @@ class RecordedRunsTest {
                 .as("the search works")
                 .isNotEmpty();
         assertThat(linesOfRaftOnPage(test, standIn, ShownSource.of(MINE))).isEmpty();
-        for (ImplementationChoice choice : List.of(MINE, REFERENCE.with(Layer.KV, "mine"))) {
+        ImplementationChoice afterFallback = MINE.withReferenceFor(List.of(Layer.RAFT));
+        for (ImplementationChoice choice : List.of(MINE, afterFallback, REFERENCE.with(Layer.KV, "mine"))) {
             assertThat(linesOfRaftOnPage(test, mixed, ShownSource.of(choice))).isEmpty();
             assertThat(listing().methods())
                     .isNotEmpty()

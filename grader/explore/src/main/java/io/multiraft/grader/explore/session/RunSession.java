@@ -62,6 +62,9 @@ public final class RunSession {
     /** The actions after this many are undone. */
     private int count;
 
+    /** The classes of the last view, so that its code can be shown even if the sources have changed since. */
+    private Start shownStart;
+
     /** Whether the last view has ended in a handler that does not return. */
     private boolean hasEndlessLoop;
     /** The answer that is being shown on both systems. */
@@ -120,8 +123,8 @@ public final class RunSession {
         }
         CodeRequest.Attempt attempt =
                 hasEndlessLoop ? CodeRequest.Attempt.AFTER_ENDLESS_LOOP : CodeRequest.Attempt.FIRST;
-        return player.record(
-                start(open.run()), open.run().first(count), new CodeRequest(ShownSource.of(choice), event, attempt));
+        Start start = shownStart == null ? start(open.run()) : shownStart;
+        return player.record(start, open.run().first(count), new CodeRequest(ShownSource.of(choice), event, attempt));
     }
 
     private RunView view(RunFile run, int actions) {
@@ -131,6 +134,7 @@ public final class RunSession {
         Start start = start(run);
         SystemKind system = start.setup().system();
         Position position = player.play(start, run.first(actions));
+        shownStart = start;
         hasEndlessLoop = position.end() != null && position.end().facts().has("run.handler-loops");
         LabStep step = start.fork() == null
                 ? Iterables.getLast(requiredSteps(system.lab()))

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore.session;
 
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.SourceTree;
+import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.code.Listing;
@@ -51,5 +54,21 @@ class CodeOfRunsTest {
                     .contains("is not shown")
                     .doesNotContain("RaftNode");
         }
+    }
+
+    @Test
+    void theCodeIsThatOfTheLastViewEvenIfItWasEditedSince(@TempDir Path home) {
+        Path folder = SourceTree.ofStudent(home, Layer.RAFT).folder();
+        SourceTree.of(LabHome.path(), "reference", Layer.RAFT)
+                .texts()
+                .forEach((file, text) -> FileAccess.write(
+                        folder.resolve(file.getFileName()), text.replace("multiraft.solutions.", "multiraft.")));
+        OpenRun run = new OpenRun(home.resolve("unused.run"), new RunFile("timeout n1"), Optional.empty());
+        RunSession session = new RunSession(home, ImplementationChoice.all("mine"), PLAYER, run);
+        long events = session.view().position().events();
+
+        FileAccess.write(folder.resolve("RaftNode.java"), "class RaftNode {");
+
+        assertThat(session.code(events).timeline().toString()).contains("currentTerm++");
     }
 }
