@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.clusterpage.ExplorePage;
 import io.multiraft.grader.explore.PlayerProcess;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunSession;
+import io.multiraft.grader.explorepage.ExplorePage;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;

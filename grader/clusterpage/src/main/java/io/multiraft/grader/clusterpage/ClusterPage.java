@@ -4,6 +4,8 @@ package io.multiraft.grader.clusterpage;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.pageserver.Assets;
+import io.multiraft.grader.pageserver.PageServer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.ServerDefinition;
 import java.io.IOException;
@@ -18,6 +20,20 @@ import java.util.function.Function;
  * #instrument}, and {@link #serve} it when the servers run.
  */
 public final class ClusterPage {
+    static final Assets ASSETS = new Assets(
+            ClusterPage.class,
+            "clusterpage.ui.",
+            List.of(
+                    "api.js",
+                    "arrows.js",
+                    "charts.js",
+                    "client.js",
+                    "cluster.css",
+                    "groups.js",
+                    "history.js",
+                    "main.js",
+                    "tour.js"));
+
     private final Conditions conditions = new Conditions();
     private final Observations observations = new Observations();
     private final PageServer server;
@@ -57,7 +73,7 @@ public final class ClusterPage {
         Clients clients = new Clients(
                 cluster, () -> clientCode.apply(cluster.destination().layers()), conditions);
         PageBackend backend = new PageBackend(cluster, conditions, observations, clients, new CommandLines(data));
-        server.start(backend::view, backend::perform);
+        server.start(ASSETS, backend::view, new ActionRequests(backend::perform)::respond);
         return server.address();
     }
 }

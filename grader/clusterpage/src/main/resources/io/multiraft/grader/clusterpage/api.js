@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two requests of the page, and their data. `ClusterView`, `Action` and `ActionResult` define it in Java.
 
-import { say } from './shared.js';
+import { request } from '../pageserver/request.js';
 
 /**
  * @typedef {{index: number, term: string}} Entry
@@ -14,24 +14,10 @@ import { say } from './shared.js';
  * @typedef {{timeMillis: number, kind: string, text: string}} ClusterEvent
  * @typedef {{running: boolean, acknowledged: number, checked: number, lost: number, failure: ?string}} Load
  * @typedef {{configGroup: ?Group, groups: Group[], configs: Configuration[], samples: Sample[], events: ClusterEvent[], load: Load, slowdown: number}} View
- * @typedef {{action: string} & Record<string, string | number | boolean>} Action
+ * @typedef {import('../pageserver/request.js').Action} Action
  * @typedef {{bucket: ?number, server: ?string, index: ?number, steps: string[]}} Route
  * @typedef {{ok: boolean, message: string, command?: ?string, route?: ?Route}} Result
  */
-
-/**
- * @param {string} path
- * @param {RequestInit} options
- * @returns {Promise<any>} the reply; a failed {@link Result} if the request was refused or got no reply
- */
-export async function request(path, options) {
-  try {
-    const response = await fetch(path, { ...options, headers: { Authorization: `Bearer ${location.hash.slice(1)}` } });
-    return await response.json();
-  } catch {
-    return { ok: false, message: say('no-connection') };
-  }
-}
 
 /** @returns {Promise<View | Result>} */
 export function fetchView() {

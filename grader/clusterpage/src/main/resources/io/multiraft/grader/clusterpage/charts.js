@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The charts of throughput and latency. Each sample is about one second; the newest is on the right.
 
-import { redraw } from './redraw.js';
-import { html, say, svg } from './shared.js';
+import { redraw } from '../pageserver/redraw.js';
+import { html, svg } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
 
 const [WIDTH, HEIGHT, SAMPLES] = [200, 60, 60];
 

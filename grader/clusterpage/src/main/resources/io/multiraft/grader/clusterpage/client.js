@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The controls of the whole cluster, the client, and the result of the last action.
 
-import { actionButton, redraw } from './redraw.js';
-import { html, say } from './shared.js';
+import { actionButton, redraw } from '../pageserver/redraw.js';
+import { html } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
 
 const SLOWDOWNS = [1, 5, 20];
 

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The groups: their servers with the ends of their logs, and their buckets.
 
-import { actionButton, part, redraw } from './redraw.js';
-import { html, legend, logCell, progressOf, roleName, say, statusName } from './shared.js';
+import { actionButton, part, redraw } from '../pageserver/redraw.js';
+import { html } from '../timeline/elements.js';
+import { logCell, progressOf } from '../timeline/log-cell.js';
+import { roleName, say } from '../timeline/messages.js';
+import { legend, statusName } from '../timeline/notation.js';
 
 /**
  * @typedef {import('./api.js').Group} Group

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // What has happened: the versions of the configuration, and the events.
 
-import { redraw } from './redraw.js';
-import { html, say } from './shared.js';
+import { redraw } from '../pageserver/redraw.js';
+import { html } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
 
 const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 

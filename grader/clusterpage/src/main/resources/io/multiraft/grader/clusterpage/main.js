@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Asks for the view of the cluster while the page is visible, draws it, and sends the user's actions.
 
+import { part, redraw } from '../pageserver/redraw.js';
+import { say } from '../timeline/messages.js';
 import { fetchView, perform } from './api.js';
 import { drawArrows } from './arrows.js';
 import { drawCharts } from './charts.js';
 import { drawClient, drawControls, drawResult } from './client.js';
 import { drawGroups, drawLegend } from './groups.js';
 import { drawEvents, drawVersions } from './history.js';
-import { part, redraw } from './redraw.js';
-import { say } from './shared.js';
 import { drawTour } from './tour.js';
 
 const REFRESH_MILLIS = 250;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The tour: what to try, and what to look for. The style sheet marks the controls of the current step.
 
-import { redraw } from './redraw.js';
-import { html, say } from './shared.js';
+import { redraw } from '../pageserver/redraw.js';
+import { html } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
 
 const STEPS = ['groups', 'key', 'load', 'election', 'partition', 'handover', 'end'];
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.clusterpage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Strings;
+import io.multiraft.grader.pageserver.PageServer;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.net.Socket;
@@ -36,7 +37,7 @@ class PageServerTest {
     @BeforeEach
     void startTheServer() throws IOException {
         server = new PageServer(0);
-        server.start(() -> VIEW, action -> {
+        ActionRequests requests = new ActionRequests(action -> {
             performed.add(action);
             if (action instanceof Action.Put) {
                 putsStarted.release();
@@ -44,6 +45,7 @@ class PageServerTest {
             }
             return ActionResult.done(Text.EMPTY);
         });
+        server.start(ClusterPage.ASSETS, () -> VIEW, requests::respond);
         port = server.address().getPort();
         headers.put("Host", "127.0.0.1:" + port);
         headers.put("Origin", "http://127.0.0.1:" + port);
@@ -117,7 +119,7 @@ class PageServerTest {
     @Test
     void theTokenOfAnotherStartIsRefused() throws IOException {
         try (PageServer other = new PageServer(0)) {
-            other.start(() -> VIEW, action -> ActionResult.done(Text.EMPTY));
+            other.start(ClusterPage.ASSETS, () -> VIEW, body -> PageServer.Response.json(200, ""));
             headers.put("Authorization", "Bearer " + other.address().getFragment());
         }
         assertRefused();
@@ -153,9 +155,9 @@ class PageServerTest {
             strings = {
                 "/../text/clusterpage.properties",
                 "/%2e%2e/text/page.properties",
-                "/Assets.class",
-                "/index.html",
-                "/page/src/main/resources/io/multiraft/grader/timeline/page.js",
+                "/pageserver/Assets.class",
+                "/clusterpage/index.html",
+                "/timeline/page.js",
                 "/api/other"
             })
     void onlyTheFilesOfThePageAreServed(String path) throws IOException {
@@ -198,7 +200,7 @@ class PageServerTest {
     void aServerCanBeRestartedWhileCommandsWaitForIt() throws IOException, InterruptedException {
         String put = "{\"action\":\"put\",\"key\":\"k\",\"value\":\"v\"}";
         List<Socket> waiting = new ArrayList<>();
-        while (waiting.size() < PageServer.MAX_WAITING_ACTIONS) {
+        while (waiting.size() < ActionRequests.MAX_WAITING_ACTIONS) {
             waiting.add(open("POST", "/api/action", put));
         }
         putsStarted.acquire(waiting.size());

@@ -218,7 +218,8 @@ public final class TimelinePage {
     private static String script() {
         StringBuilder script = new StringBuilder();
         for (String module : MODULES) {
-            script.append(resource(module).replaceAll("(?m)^import [^;]*;\\n", "").replaceAll("(?m)^export ", ""));
+            script.append(
+                    resource(module).replaceAll("(?m)^import [^;]*;\\n", "").replaceAll("(?m)^export ", ""));
         }
         return script.toString();
     }

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore.session;
 
-import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.load.SourceTree;
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.code.Listing;
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceTree;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Who gets to see the code of a run by hand. */
 @Tag("ci")

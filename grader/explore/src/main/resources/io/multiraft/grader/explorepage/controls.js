@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The buttons and menus that add an action to the run. A puzzle offers only those that it needs.
 
-import { actionButton, part, redraw } from './redraw.js';
-import { html, say } from './shared.js';
+import { actionButton, part, redraw } from '../pageserver/redraw.js';
+import { html } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
 
 /**
- * @typedef {import('./explore-run.js').View} View
- * @typedef {import('./explore-cards.js').SimNode} SimNode
+ * @typedef {import('./texts.js').View} View
+ * @typedef {import('./cards.js').SimNode} SimNode
  * @typedef {{label: string, line: string, key?: string, action?: string, identity?: string}} Choice
  * @typedef {{view: View, offers: (control: string) => boolean, shows: (node: SimNode) => boolean, selected: string[]}} Scene
  */

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the actions of the run and their effects with the diagram of the failure page.
 
-import { explained } from './explore-controls.js';
-import { part } from './redraw.js';
-import { Lanes, Rows, Run, say, widthOf } from './shared.js';
+import { part } from '../pageserver/redraw.js';
+import { widthOf } from '../timeline/labels.js';
+import { Lanes } from '../timeline/lanes.js';
+import { say } from '../timeline/messages.js';
+import { Rows } from '../timeline/rows.js';
+import { Run } from '../timeline/run.js';
+import { explained } from './controls.js';
 
 /**
  * @typedef {{node: string, kind: string, text: string, event: number, arrival: ?{from: string, method: string, sent: number}}} Effect
  * @typedef {{kind: string, name: string, number: number, count: number, node: string, marks: {kind: string}[], lane?: number, shade?: string, state?: {role: ?string}}} Row
- * @typedef {import('./explore-run.js').View} View
+ * @typedef {import('./texts.js').View} View
  */
 
 const SIZES = { rowHeight: 17, timeWidth: 0, networkWidth: 4 };
@@ -65,7 +69,7 @@ function wrapped(text, fits) {
  * The data of the diagram, in the format of the Java record `Timeline`.
  *
  * @param {View} view
- * @param {import('./explore-cards.js').SimNode[]} nodes those with a lane
+ * @param {import('./cards.js').SimNode[]} nodes those with a lane
  * @param {(line: string, kind: string) => boolean} fits
  */
 function timelineOf({ actions, position: { steps, origin }, task }, nodes, fits) {

@@ -1,23 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.clusterpage;
+package io.multiraft.grader.explorepage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.explore.InvalidRunException;
 import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.explore.session.RunView;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.pageserver.Assets;
+import io.multiraft.grader.pageserver.PageServer;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** The page of {@code ./lab explore} and {@code ./lab puzzle}. */
 public final class ExplorePage implements AutoCloseable {
+    private static final Assets ASSETS = new Assets(
+            ExplorePage.class,
+            "explore.ui.",
+            List.of(
+                    "cards.js",
+                    "code.js",
+                    "controls.js",
+                    "envelopes.js",
+                    "explore.css",
+                    "history.js",
+                    "input.js",
+                    "links.js",
+                    "main.js",
+                    "picture.js",
+                    "texts.js"));
+
     private final PageServer server;
     private final RunSession session;
 
@@ -31,16 +49,16 @@ public final class ExplorePage implements AutoCloseable {
     /**
      * Serves {@code session}; port 0 chooses a free one.
      *
-     * @throws CannotRunException if the port cannot be used
+     * @throws IllegalArgumentException if the port cannot be used
      */
     public ExplorePage(RunSession session, int port) {
         this.session = session;
         try {
             server = new PageServer(port);
         } catch (IOException e) {
-            throw new CannotRunException(Text.format("explore.cannot-listen", port, e.getMessage()), e);
+            throw new IllegalArgumentException(Text.format("explore.cannot-listen", port, e.getMessage()), e);
         }
-        server.start(Assets.EXPLORE, () -> reply(() -> showing(session.view())), this::respond);
+        server.start(ASSETS, () -> reply(() -> showing(session.view())), this::respond);
     }
 
     /** The address of the page, with its token. */
@@ -53,7 +71,7 @@ public final class ExplorePage implements AutoCloseable {
         try {
             request = Json.parse(new String(body, StandardCharsets.UTF_8), JsonNode.class);
         } catch (UncheckedIOException e) {
-            return PageServer.Response.refusal(HttpURLConnection.HTTP_BAD_REQUEST, Text.of("clusterpage.no-action"));
+            return PageServer.Response.refusal(HttpURLConnection.HTTP_BAD_REQUEST, Text.of("pageserver.no-action"));
         }
         return PageServer.Response.json(HttpURLConnection.HTTP_OK, reply(() -> perform(request)));
     }
@@ -75,7 +93,7 @@ public final class ExplorePage implements AutoCloseable {
                         null,
                         session.code(request.path("event").asLong()).timeline());
             case "save" -> new Reply(true, session.save().shown(), session.view());
-            default -> refusal(Text.of("clusterpage.no-action"));
+            default -> refusal(Text.of("pageserver.no-action"));
         };
     }
 

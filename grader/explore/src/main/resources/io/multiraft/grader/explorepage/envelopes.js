@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws each message in flight as an envelope, finds a free place for it near its link, and moves it.
 
-import { disabledIf, lineButton, menuButton } from './explore-controls.js';
-import { identityOf } from './explore-input.js';
-import { edgeOf } from './explore-links.js';
-import { html, say, svg } from './shared.js';
+import { html, svg } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
+import { disabledIf, lineButton, menuButton } from './controls.js';
+import { identityOf } from './input.js';
+import { edgeOf } from './links.js';
 
 /**
  * @typedef {{topic: string, title: string, detail: string, refusal: boolean}} Label
  * @typedef {{id: number, from: string, to: string, reply: boolean, label: Label, text: string, selector: string, held: boolean, ineffective: boolean}} Message
- * @typedef {import('./explore-links.js').Box} Box
- * @typedef {import('./explore-links.js').Point} Point
+ * @typedef {import('./links.js').Box} Box
+ * @typedef {import('./links.js').Point} Point
  */
 
 export const FLIGHT_MILLIS = 320;

@@ -2,7 +2,7 @@
 // Updates a part of the page. Elements stay in place where they can, so that a click or the focus survives an update.
 // For this reason, buttons have no listeners: `main.js` reads from their attributes what they do.
 
-import { html } from './shared.js';
+import { html } from '../timeline/elements.js';
 
 /**
  * @param {Element} old
@@ -50,7 +50,7 @@ export function redraw(id, ...content) {
  * A button that sends an action.
  *
  * @param {string} label
- * @param {import('./api.js').Action} action
+ * @param {import('./request.js').Action} action
  * @param {Record<string, string>} [attributes]
  * @returns {HTMLElement}
  */

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the task, the outcome of the run, and the fields of the nodes. The Java record `RunView` explains the data.
 
-import { disabledIf, explained, withKey } from './explore-controls.js';
-import { actionButton, redraw } from './redraw.js';
-import { html, legend, say, variableSection } from './shared.js';
+import { actionButton, redraw } from '../pageserver/redraw.js';
+import { html } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
+import { legend } from '../timeline/notation.js';
+import { variableSection } from '../timeline/variables.js';
+import { disabledIf, explained, withKey } from './controls.js';
 
 /**
- * @typedef {import('./explore-picture.js').Position} Position
- * @typedef {import('./explore-cards.js').SimNode} SimNode
+ * @typedef {import('./picture.js').Position} Position
+ * @typedef {import('./cards.js').SimNode} SimNode
  * @typedef {{words: string, differs: boolean}} Row
  * @typedef {{step: number, faulty: Row[], correct: Row[]}} Difference
  * @typedef {{name: string, fault: string, goal: string, hints: string[], controls: string[], brokenRule: ?string, verdict: string, lesson: ?string, difference: ?Difference, correct: ?Position, others: {name: string, label: string, solved: boolean}[]}} Task

@@ -2,9 +2,9 @@
 // on its link, and that position changes when an earlier message leaves.
 
 /**
- * @typedef {import('./api.js').Action} Action
- * @typedef {import('./explore-envelopes.js').Message} Message
- * @typedef {import('./explore-picture.js').Position} Position
+ * @typedef {import('../pageserver/request.js').Action} Action
+ * @typedef {import('./envelopes.js').Message} Message
+ * @typedef {import('./picture.js').Position} Position
  */
 
 /**

@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // The picture of a system: servers in their groups, the clients beside them, and the messages in between.
 
-import { card } from './explore-cards.js';
-import { menuButton } from './explore-controls.js';
-import { FLIGHT_MILLIS, at, envelope, freePlace, icon, looksAlike, looksOf, move } from './explore-envelopes.js';
-import { identityOf } from './explore-input.js';
-import { edgeOf, handovers, links, route } from './explore-links.js';
-import { part, redraw } from './redraw.js';
-import { html, say, svg } from './shared.js';
+import { part, redraw } from '../pageserver/redraw.js';
+import { html, svg } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
+import { card } from './cards.js';
+import { menuButton } from './controls.js';
+import { FLIGHT_MILLIS, at, envelope, freePlace, icon, looksAlike, looksOf, move } from './envelopes.js';
+import { identityOf } from './input.js';
+import { edgeOf, handovers, links, route } from './links.js';
 
 /**
- * @typedef {import('./explore-cards.js').SimNode} SimNode
- * @typedef {import('./explore-links.js').Box} Box
- * @typedef {import('./explore-history.js').Effect} Effect
- * @typedef {import('./explore-controls.js').Scene} Scene
+ * @typedef {import('./cards.js').SimNode} SimNode
+ * @typedef {import('./links.js').Box} Box
+ * @typedef {import('./history.js').Effect} Effect
+ * @typedef {import('./controls.js').Scene} Scene
  * @typedef {{before: Effect[], previousEvent: number, next: ?Effect}} Origin
- * @typedef {{steps: {effects: Effect[], skipped: boolean, event: number}[], nodes: SimNode[], entries: Record<string, string>, messages: import('./explore-envelopes.js').Message[], moreMessages: number, end: ?object, harmed: string[], origin: ?Origin, events: number, micros: number}} Position
+ * @typedef {{steps: {effects: Effect[], skipped: boolean, event: number}[], nodes: SimNode[], entries: Record<string, string>, messages: import('./envelopes.js').Message[], moreMessages: number, end: ?object, harmed: string[], origin: ?Origin, events: number, micros: number}} Position
  */
 
 const MAX_ENVELOPES = 24;

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws a server or a client. The Java record `Position` explains the data.
 
-import { commandsOf, lineButton, menuButton, timersOf } from './explore-controls.js';
-import { actionButton } from './redraw.js';
-import { dataView, html, lastEntries, logCell, progressOf, roleName, say } from './shared.js';
+import { actionButton } from '../pageserver/redraw.js';
+import { html } from '../timeline/elements.js';
+import { lastEntries, logCell, progressOf } from '../timeline/log-cell.js';
+import { roleName, say } from '../timeline/messages.js';
+import { dataView } from '../timeline/notation.js';
+import { commandsOf, lineButton, menuButton, timersOf } from './controls.js';
 
 /**
- * @typedef {{role?: string, currentTerm?: number, votedFor?: string, commitIndex?: number, lastApplied?: number, log?: string, configuration?: number} & import('./shared.js').Data} State
+ * @typedef {{role?: string, currentTerm?: number, votedFor?: string, commitIndex?: number, lastApplied?: number, log?: string, configuration?: number} & import('../timeline/notation.js').Data} State
  * @typedef {{name: string, group: string, server: boolean, scripted: boolean, up: boolean, commands: string[], unreachable: string[], firstRole: ?string, state: State, fields: Record<string, string>, timers: {name: string, millis: number}[], history: string[]}} SimNode
- * @typedef {import('./explore-picture.js').Position} Position
- * @typedef {import('./explore-controls.js').Scene} Scene
+ * @typedef {import('./picture.js').Position} Position
+ * @typedef {import('./controls.js').Scene} Scene
  */
 
 const MAX_LOG_CELLS = 5;

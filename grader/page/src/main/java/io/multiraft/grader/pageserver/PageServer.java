@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.clusterpage;
+package io.multiraft.grader.pageserver;
 
 import com.google.common.net.InetAddresses;
 import com.sun.net.httpserver.Headers;
@@ -17,9 +17,7 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -31,8 +29,8 @@ import java.util.regex.Pattern;
  * so the view and the actions need a token. Other sites in the user's browser can reach it, too, so it checks the
  * headers {@code Origin} and, against DNS rebinding, {@code Host}.
  */
-final class PageServer implements AutoCloseable {
-    static final int MAX_BODY_BYTES = 64 << 10;
+public final class PageServer implements AutoCloseable {
+    public static final int MAX_BODY_BYTES = 64 << 10;
 
     private static final int MAX_HEAD_BYTES = 64 << 10;
     private static final int HTTP_HEADERS_TOO_LARGE = 431;
@@ -40,9 +38,6 @@ final class PageServer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final Pattern LOOPBACK = Pattern.compile("(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d{1,5})?");
     private static final int TOKEN_BYTES = 16;
-
-    /** An action can wait long for a group without a leader. The other threads remain for the view. */
-    static final int MAX_WAITING_ACTIONS = 4;
 
     private static final int MAX_THREADS = 16;
 
@@ -60,15 +55,17 @@ final class PageServer implements AutoCloseable {
     private final String token;
     private final ThreadPoolExecutor threads =
             new ThreadPoolExecutor(MAX_THREADS, MAX_THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
-    private final Semaphore actionPermits = new Semaphore(MAX_WAITING_ACTIONS);
 
-    record Response(int status, String contentType, String body) {
-        static Response json(int status, Object value) {
+    private record Refusal(boolean ok, String message) {}
+
+    /** The reply to a request. */
+    public record Response(int status, String contentType, String body) {
+        public static Response json(int status, Object value) {
             return new Response(status, "application/json", Json.toSingleLine(value));
         }
 
-        static Response refusal(int status, Text reason) {
-            return json(status, ActionResult.failed(reason));
+        public static Response refusal(int status, Text reason) {
+            return json(status, new Refusal(false, reason.shown()));
         }
     }
 
@@ -77,7 +74,7 @@ final class PageServer implements AutoCloseable {
      *
      * @throws IOException if it cannot listen there
      */
-    PageServer(int port) throws IOException {
+    public PageServer(int port) throws IOException {
         System.setProperty("sun.net.httpserver.nodelay", "true"); // otherwise, each reply takes 40 ms
         System.setProperty("sun.net.httpserver.maxReqTime", "10"); // seconds; an unfinished request blocks a thread
         http = HttpServer.create(new InetSocketAddress(InetAddresses.forString(HOST), port), 0);
@@ -87,17 +84,12 @@ final class PageServer implements AutoCloseable {
     }
 
     /** The address of the page. The token is in the fragment, which a browser sends to no server. */
-    URI address() {
+    public URI address() {
         return URI.create("http://" + HOST + ":" + http.getAddress().getPort() + "/#" + token);
     }
 
-    /** Serves the page of a cluster. */
-    void start(Supplier<?> view, Function<Action, ActionResult> actions) {
-        start(Assets.CLUSTER, view, body -> perform(body, actions));
-    }
-
-    /** Serves any page. {@code actions} gets the body of a request that has passed all checks. */
-    void start(Assets assets, Supplier<?> view, Function<byte[], Response> actions) {
+    /** Serves the page. {@code actions} gets the body of a request that has passed all checks. */
+    public void start(Assets assets, Supplier<?> view, Function<byte[], Response> actions) {
         threads.allowCoreThreadTimeOut(true);
         http.setExecutor(threads);
         http.createContext("/", exchange -> {
@@ -115,7 +107,7 @@ final class PageServer implements AutoCloseable {
             return respond(exchange, assets, view, actions);
         } catch (RuntimeException e) {
             return Response.refusal(
-                    HttpURLConnection.HTTP_INTERNAL_ERROR, Text.of("clusterpage.request-failed", e.toString()));
+                    HttpURLConnection.HTTP_INTERNAL_ERROR, Text.of("pageserver.request-failed", e.toString()));
         }
     }
 
@@ -123,16 +115,16 @@ final class PageServer implements AutoCloseable {
             throws IOException {
         String path = String.valueOf(exchange.getRequestURI().getRawPath());
         if (!isFromOwnPage(exchange.getRequestHeaders())) {
-            return Response.refusal(HttpURLConnection.HTTP_FORBIDDEN, Text.of("clusterpage.foreign-request"));
+            return Response.refusal(HttpURLConnection.HTTP_FORBIDDEN, Text.of("pageserver.foreign-request"));
         } else if (path.startsWith("/api/") && !hasToken(exchange.getRequestHeaders())) {
-            return Response.refusal(HttpURLConnection.HTTP_FORBIDDEN, Text.of("clusterpage.wrong-token"));
+            return Response.refusal(HttpURLConnection.HTTP_FORBIDDEN, Text.of("pageserver.wrong-token"));
         } else if (headBytes(exchange) > MAX_HEAD_BYTES) {
-            return Response.refusal(HTTP_HEADERS_TOO_LARGE, Text.of("clusterpage.headers-too-large", MAX_HEAD_BYTES));
+            return Response.refusal(HTTP_HEADERS_TOO_LARGE, Text.of("pageserver.headers-too-large", MAX_HEAD_BYTES));
         }
         byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
         if (body.length > MAX_BODY_BYTES) {
             return Response.refusal(
-                    HttpURLConnection.HTTP_ENTITY_TOO_LARGE, Text.of("clusterpage.too-large", MAX_BODY_BYTES));
+                    HttpURLConnection.HTTP_ENTITY_TOO_LARGE, Text.of("pageserver.too-large", MAX_BODY_BYTES));
         } else if (path.equals("/api/view")) {
             return ifAllowed(exchange, READING_METHODS, () -> Response.json(HttpURLConnection.HTTP_OK, view.get()));
         } else if (path.equals("/api/action")) {
@@ -143,7 +135,7 @@ final class PageServer implements AutoCloseable {
                         exchange,
                         READING_METHODS,
                         () -> new Response(HttpURLConnection.HTTP_OK, asset.contentType(), asset.content())))
-                .orElseGet(() -> Response.refusal(HttpURLConnection.HTTP_NOT_FOUND, Text.of("clusterpage.not-found")));
+                .orElseGet(() -> Response.refusal(HttpURLConnection.HTTP_NOT_FOUND, Text.of("pageserver.not-found")));
     }
 
     /** The size of the address and the headers of a request. */
@@ -161,7 +153,7 @@ final class PageServer implements AutoCloseable {
         }
         String allowed = String.join(", ", methods);
         exchange.getResponseHeaders().set("Allow", allowed);
-        return Response.refusal(HttpURLConnection.HTTP_BAD_METHOD, Text.of("clusterpage.wrong-method", allowed));
+        return Response.refusal(HttpURLConnection.HTTP_BAD_METHOD, Text.of("pageserver.wrong-method", allowed));
     }
 
     /**
@@ -180,25 +172,6 @@ final class PageServer implements AutoCloseable {
         return MessageDigest.isEqual(
                 ("Bearer " + token).getBytes(StandardCharsets.UTF_8),
                 String.valueOf(headers.getFirst("Authorization")).getBytes(StandardCharsets.UTF_8));
-    }
-
-    private Response perform(byte[] body, Function<Action, ActionResult> actions) {
-        Optional<Action> action = Action.parse(body);
-        if (action.isEmpty()) {
-            return Response.refusal(HttpURLConnection.HTTP_BAD_REQUEST, Text.of("clusterpage.no-action"));
-        }
-        // an action that repairs the cluster must not wait for those that wait for the repair
-        if (!action.get().waitsForLeader()) {
-            return Response.json(HttpURLConnection.HTTP_OK, actions.apply(action.get()));
-        } else if (!actionPermits.tryAcquire()) {
-            return Response.refusal(
-                    HttpURLConnection.HTTP_UNAVAILABLE, Text.of("clusterpage.busy", MAX_WAITING_ACTIONS));
-        }
-        try {
-            return Response.json(HttpURLConnection.HTTP_OK, actions.apply(action.get()));
-        } finally {
-            actionPermits.release();
-        }
     }
 
     private static void send(HttpExchange exchange, Response response) throws IOException {

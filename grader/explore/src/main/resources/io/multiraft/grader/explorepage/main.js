@@ -1,24 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page of `./lab explore` and `./lab puzzle`. The server keeps the run, and answers each request with a whole view.
 
-import { request } from './api.js';
-import { ExploreCode } from './explore-code.js';
-import { drawTools, openMenu } from './explore-controls.js';
-import { drawHistory, markInHistory } from './explore-history.js';
-import { endOfClick, findMessage, resolveAction } from './explore-input.js';
-import { Picture } from './explore-picture.js';
-import { drawFields, drawHeader, drawTexts } from './explore-run.js';
-import { part, redraw } from './redraw.js';
-import { html, onFieldClick, say } from './shared.js';
+import { part, redraw } from '../pageserver/redraw.js';
+import { request } from '../pageserver/request.js';
+import { html } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
+import { onFieldClick } from '../timeline/origins.js';
+import { ExploreCode } from './code.js';
+import { drawTools, openMenu } from './controls.js';
+import { drawHistory, markInHistory } from './history.js';
+import { endOfClick, findMessage, resolveAction } from './input.js';
+import { Picture } from './picture.js';
+import { drawFields, drawHeader, drawTexts } from './texts.js';
 
 /**
- * @typedef {import('./api.js').Action} Action
+ * @typedef {import('../pageserver/request.js').Action} Action
  * @typedef {{ok: boolean, message: string}} Reply
  */
 
-/** @type {import('./explore-run.js').View | undefined} */
+/** @type {import('./texts.js').View | undefined} */
 let view;
-/** @type {import('./explore-picture.js').Position | undefined} the position before the last change */
+/** @type {import('./picture.js').Position | undefined} the position before the last change */
 let before;
 /** @type {string[]} the names of the selected nodes */
 let selected = [];
@@ -241,7 +243,7 @@ document.addEventListener('keydown', (event) => {
   if (event.key === 'Escape' && !target.closest('#menu')) target.blur();
   if (event.ctrlKey || event.metaKey || event.altKey || target.matches(isArrow ? 'input, select, [tabindex]' : 'input'))
     return;
-  /** @type {import('./explore-controls.js').Choice[]} */
+  /** @type {import('./controls.js').Choice[]} */
   const choices = JSON.parse(target.closest('.envelope')?.querySelector('.more')?.getAttribute('data-menu') ?? '[]');
   const choice = choices.find(({ key }) => key === event.key);
   const button = [...document.querySelectorAll('button')].find(

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws what lies between the nodes: links, the cut of a partition, and the paths of messages and buckets.
 
-import { say, svg } from './shared.js';
+import { svg } from '../timeline/elements.js';
+import { say } from '../timeline/messages.js';
 
 /**
  * @typedef {{x: number, y: number}} Point
  * @typedef {Point & {width: number, height: number}} Box its centre and its size
- * @typedef {import('./explore-cards.js').SimNode} SimNode
+ * @typedef {import('./cards.js').SimNode} SimNode
  * @typedef {Record<string, Box>} Boxes by the names of the nodes
  */
 

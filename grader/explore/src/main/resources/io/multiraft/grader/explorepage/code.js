@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the code panel to the page of `./lab explore`. The server repeats the run to record a range of events.
 
-import { request } from './api.js';
-import { disabledIf, withKey } from './explore-controls.js';
-import { actionButton, part } from './redraw.js';
-import { findOrigin, markOrigin, say, showCode } from './shared.js';
+import { actionButton, part } from '../pageserver/redraw.js';
+import { request } from '../pageserver/request.js';
+import { markOrigin, showCode } from '../timeline/code-panel.js';
+import { say } from '../timeline/messages.js';
+import { findOrigin } from '../timeline/origins.js';
+import { disabledIf, withKey } from './controls.js';
 
 /**
- * @typedef {import('./shared.js').CodeEvent} CodeEvent
- * @typedef {{lanes: {name: string}[], events: CodeEvent[], listing: import('./shared.js').Listing}} RecordedEvents
- * @typedef {import('./explore-run.js').View} View
+ * @typedef {import('../timeline/code-panel.js').CodeEvent} CodeEvent
+ * @typedef {{lanes: {name: string}[], events: CodeEvent[], listing: import('../timeline/code-panel.js').Listing}} RecordedEvents
+ * @typedef {import('./texts.js').View} View
  */
 
 /** The position of a run that hangs is that before its last action, so more events than it has are requested. */
@@ -94,7 +96,7 @@ export class ExploreCode {
     await this.#showWithCode(found ?? this.#index);
   }
 
-  /** @param {import('./shared.js').FieldQuestion} question about the fields after the last action */
+  /** @param {import('../timeline/origins.js').FieldQuestion} question about the fields after the last action */
   async showOrigin(question) {
     let end = this.#lastEvent;
     for (let range = 1; end >= 0; range++) {
