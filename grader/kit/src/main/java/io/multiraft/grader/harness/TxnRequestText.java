@@ -64,7 +64,7 @@ public final class TxnRequestText {
     }
 
     /** Describes the reply to a wrapped request. */
-    static String of(KvReply reply, Language language) {
+    public static String of(KvReply reply, Language language) {
         try {
             TxnReply inner = TxnReply.parseFrom(reply.getValue());
             String reads = inner.getReadsList().stream()

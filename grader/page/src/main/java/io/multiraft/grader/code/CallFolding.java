@@ -23,7 +23,11 @@ final class CallFolding {
                 positions.add(position);
             }
         }
-        positions.sort(Comparator.comparingInt(position -> -weightOf(calls, position)));
+        if (positions.isEmpty()) {
+            return calls;
+        }
+        // the first one is the handler, without which a reader cannot follow the others
+        positions.subList(1, positions.size()).sort(Comparator.comparingInt(position -> -weightOf(calls, position)));
         List<Call> result = new ArrayList<>(calls);
         int lines = 0;
         for (int position : positions) {

@@ -66,6 +66,7 @@ final class Excerpt {
 
     /** {@code lines}, and the further lines of their statements that have no instructions of their own. */
     List<Integer> withContinuations(BitSet lines) {
+        addBeginnings(lines);
         addContinuations(lines);
         List<Integer> numbers = new ArrayList<>();
         for (int number : listed.source().keySet()) {
@@ -74,6 +75,19 @@ final class Excerpt {
             }
         }
         return numbers;
+    }
+
+    /** The first lines of a statement can lack instructions, as in {@code Session session =}. */
+    private void addBeginnings(BitSet lines) {
+        for (int line : lines.stream().toArray()) {
+            int first = line;
+            while (outline.continuesStatement(first) && !linesWithInstructions.get(first - 1)) {
+                first--;
+            }
+            if (!outline.continuesStatement(first) && first > listed.line()) {
+                lines.set(first, line);
+            }
+        }
     }
 
     private void addContinuations(BitSet lines) {

@@ -4,13 +4,16 @@ package io.multiraft.grader.timeline;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.code.EventCode.Kind;
 import io.multiraft.grader.code.PendingNote;
+import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.ProtocolText;
+import io.multiraft.grader.harness.TxnRequestText;
 import io.multiraft.grader.probe.Recording;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
+import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
@@ -67,9 +70,7 @@ final class OutputNotes {
                             output,
                             Kind.MESSAGE,
                             () -> Text.format(
-                                    "code.replies",
-                                    request.from(),
-                                    content(request.method(), /* isReply= */ true, reply.payload())));
+                                    "code.replies", request.from(), contentOfReply(request, reply.payload())));
         } else if (effect instanceof NodeEffect.Write write
                 && !write.batch().operations().isEmpty()) {
             return note(output, Kind.WRITE, () -> describe(write));
@@ -109,6 +110,16 @@ final class OutputNotes {
 
     private static Optional<PendingNote> note(Recording.Output output, Kind kind, Supplier<String> words) {
         return Optional.of(new PendingNote(output.place(), kind, words, null));
+    }
+
+    private String contentOfReply(Message request, ByteString payload) {
+        if (protocol.transactionIn(request).isPresent()) {
+            Optional<KvReply> reply = CommandText.parse(KvReply.parser(), payload);
+            if (reply.isPresent()) {
+                return TxnRequestText.of(reply.get(), Language.current());
+            }
+        }
+        return content(request.method(), /* isReply= */ true, payload);
     }
 
     private String content(String method, boolean isReply, ByteString payload) {

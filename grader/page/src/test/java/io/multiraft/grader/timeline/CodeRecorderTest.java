@@ -158,4 +158,9 @@ class CodeRecorderTest {
         assertThat(run.listing().methods()).isEmpty();
         assertThat(run.listing().problem()).contains("idle in Counter.java is too long");
     }
+
+    @Test
+    void aStatementHasRunFromItsFirstLineOn() {
+        assertThat(codeOf("send").calls().get(1).ran()).contains(lineOf("var request ="));
+    }
 }
