@@ -180,16 +180,16 @@ final class PageClaims {
         BiPredicate<Matcher, Observation> isAtVersion = (said, seen) -> seen.is("configuration", said.group("version"));
         claim("page.adopts-configuration", isAtVersion.and((said, seen) -> seen.growthOf("configuration") > 0));
         claim("page.configuration-falls", isAtVersion.and((said, seen) -> seen.growthOf("configuration") < 0));
-        claim("subject.stores", (said, seen) -> factsIn(seen.after()).contains(said.group("fact")));
-        for (String key : List.of("subject.removes", "subject.lacks")) {
+        claim("describe.stores", (said, seen) -> factsIn(seen.after()).contains(said.group("fact")));
+        for (String key : List.of("describe.removes", "describe.lacks")) {
             claim(
                     key,
                     (said, seen) -> Collections.frequency(factsIn(seen.before()), said.group("fact"))
                             > Collections.frequency(factsIn(seen.after()), said.group("fact")));
         }
-        claim("subject.locks", (said, seen) -> hasLock(seen.after(), said.group("name")));
-        claim("subject.discards", (said, seen) -> hasLock(seen.before(), said.group("name")));
-        claim("subject.unlocks", (said, seen) -> hasLock(seen.before(), ""));
+        claim("describe.locks", (said, seen) -> hasLock(seen.after(), said.group("name")));
+        claim("describe.discards", (said, seen) -> hasLock(seen.before(), said.group("name")));
+        claim("describe.unlocks", (said, seen) -> hasLock(seen.before(), ""));
         claim("page.more-changes", (said, seen) -> seen.event().path("state").has("facts"));
     }
 

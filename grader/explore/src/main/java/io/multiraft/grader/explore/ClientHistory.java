@@ -14,9 +14,9 @@ import io.multiraft.grader.check.history.Verdict;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.check.txn.TxnHistoryChecker;
 import io.multiraft.grader.check.txn.TxnText;
+import io.multiraft.grader.describe.Fact;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.ResultText;
-import io.multiraft.grader.subject.Fact;
-import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Checks the results that clients get, and finds the harms that they show. */
 final class ClientHistory {
@@ -69,14 +68,14 @@ final class ClientHistory {
 
     /** The result of a client, and the values of its keys on the leaders. */
     private static List<String> partsOf(int client, List<ByteString> keys) {
-        return Stream.concat(
-                        Stream.of(Findings.part("c" + client, "result")),
-                        keys.stream()
-                                .flatMap(key -> Stream.of(
-                                        Fact.idOfValue(key),
-                                        "key:" + Key2BucketID.of(key, Nodes.BUCKETS) + ":" + RunNames.word(key)))
-                                .map(id -> Findings.part(Findings.LEADERS, id)))
-                .toList();
+        List<String> parts = new ArrayList<>();
+        parts.add(Findings.part("c" + client, "result"));
+        for (ByteString key : keys) {
+            int bucket = Key2BucketID.of(key, Nodes.BUCKETS);
+            parts.add(Findings.part(Findings.LEADERS, Fact.idOfValue(key)));
+            parts.add(Findings.part(Findings.LEADERS, "key:" + bucket + ":" + RunNames.word(key)));
+        }
+        return parts;
     }
 
     private void checkTransactions(int client, List<ByteString> keys) {

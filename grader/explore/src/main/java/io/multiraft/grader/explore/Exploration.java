@@ -2,6 +2,7 @@
 package io.multiraft.grader.explore;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.explore.Position.Cause;
 import io.multiraft.grader.explore.Position.End;
 import io.multiraft.grader.load.Implementations;
@@ -70,17 +71,17 @@ final class Exploration {
         attempt(start.fork() == null ? this::boot : () -> takeOver(whole));
         List<Position.Effect> before = journal.takeEffects();
         firstEvent = simulation.eventCount();
-        simulation
-                .nodes()
-                .forEach(node ->
-                        firstRoles.put(node, (String) journal.state().of(node).get("role")));
+        for (SimNode node : simulation.nodes()) {
+            firstRoles.put(node, (String) journal.state().of(node).get("role"));
+        }
         origin = start.fork() == null ? null : whole.around(firstEvent, before);
     }
 
     /** What the test has done, if this run began after all its events. */
     WholeRun asWholeRun() {
         stepsOfTest.putIfAbsent(
-                firstEvent, new Position.Effect("", "remark", Text.format("explore.test-ends"), firstEvent, null));
+                firstEvent,
+                new Position.Effect("", MarkKind.REMARK, Text.format("explore.test-ends"), firstEvent, null));
         return new WholeRun(simulationCount, stepsOfTest, end.cause() == Cause.FAILURE ? end : null);
     }
 
@@ -233,6 +234,10 @@ final class Exploration {
             return Position.of(end);
         }
         List<Position.Message> messages = traffic.messages();
+        Text brokenRule = null;
+        if (start.goal() != null && findings.violation().isPresent()) {
+            brokenRule = findings.violation().get().finding().facts();
+        }
         return new Position(
                 List.copyOf(steps),
                 Stream.concat(
@@ -245,10 +250,7 @@ final class Exploration {
                 end,
                 findings.partsOf(start.goal()),
                 origin,
-                findings.violation()
-                        .filter(any -> start.goal() != null)
-                        .map(first -> first.finding().facts())
-                        .orElse(null),
+                brokenRule,
                 firstEvent,
                 simulation.eventCount(),
                 simulation.nowMicros(),

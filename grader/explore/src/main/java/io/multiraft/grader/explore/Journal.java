@@ -5,6 +5,11 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.describe.Description;
+import io.multiraft.grader.describe.Label;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.MessageLabels;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.RunRecorder;
@@ -13,10 +18,6 @@ import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.grader.sim.UntrustedText;
-import io.multiraft.grader.subject.Label;
-import io.multiraft.grader.subject.MessageLabels;
-import io.multiraft.grader.subject.RunNames;
-import io.multiraft.grader.subject.ServerFacts.Change;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.LiveState;
 import io.multiraft.node.Address;
@@ -32,7 +33,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -43,6 +43,7 @@ final class Journal implements RunRecorder {
     private static final int MAX_EFFECTS = 100;
 
     private static final int MAX_APPLIED = 4;
+    private static final int MAX_STEP_LENGTH = 200;
 
     /** A request that is repeated more often without a change of any data is only waiting for something. */
     private static final int MAX_REPETITIONS = 2;
@@ -92,15 +93,15 @@ final class Journal implements RunRecorder {
     @Override
     public void record(TraceRecord line) {
         if (line.kind().equals("prints") && !isInspecting) {
-            note(line.node(), new Change("prints", Text.format("page.ui.prints", line.detail())), null);
+            note(line.node(), new Description(MarkKind.PRINTS, Text.format("page.ui.prints", line.detail())), null);
         } else if (line.kind().equals("crashes")) {
-            note(line.node(), new Change("crash", Text.format("page.crashes")), null);
+            note(line.node(), new Description(MarkKind.CRASH, Text.format("page.crashes")), null);
         }
     }
 
     @Override
     public void onTestStep(Text sentence) {
-        note(sentence.limitedTo(200));
+        note(sentence.limitedTo(MAX_STEP_LENGTH));
     }
 
     @Override
@@ -137,25 +138,24 @@ final class Journal implements RunRecorder {
         code.afterHandler(node, nodeEffects);
         isInspecting = true;
         LiveState.Changes changes = state.update(node, cause, nodeEffects, simulation.nowMicros());
-        List<Change> told = new ArrayList<>();
+        List<Description> descriptions = new ArrayList<>();
         if (cause instanceof NodeEvent.Start && node.incarnation() > 1) {
-            told.add(new Change("restart", Text.format("page.restarts")));
-            Optional.of(node)
-                    .filter(any -> system == SystemKind.RAFT)
-                    .flatMap(state::checkVote)
-                    .ifPresent(told::add);
+            descriptions.add(new Description(MarkKind.RESTART, Text.format("page.restarts")));
+            if (system == SystemKind.RAFT) {
+                state.checkVote(node).ifPresent(descriptions::add);
+            }
         }
         isInspecting = false;
         if (!changes.protocol().isEmpty()
-                || changes.buckets().stream().anyMatch(each -> !each.kind().equals("deletion"))) {
+                || changes.buckets().stream().anyMatch(each -> each.kind() != MarkKind.DELETION)) {
             changeCount++;
         }
         lastEvent = new Narrator.Handled(node, causingMessage, nodeEffects, changes);
-        told.addAll(narrator.essentials(lastEvent));
+        descriptions.addAll(narrator.mainEffects(lastEvent));
         if (!changes.data().isEmpty() || !changes.buckets().isEmpty()) {
             repetitions.clear();
         }
-        told.forEach(change -> note(node.toString(), change, causingMessage));
+        descriptions.forEach(change -> note(node.toString(), change, causingMessage));
         for (NodeEffect effect : nodeEffects) {
             if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent event) {
                 observe(node, event);
@@ -169,10 +169,9 @@ final class Journal implements RunRecorder {
         names.observe(client.address(), event);
         if (event instanceof ClientEvent.Returned returned) {
             changeCount++;
-            String words = Optional.ofNullable(resultListeners.remove(client))
-                    .map(each -> each.apply(returned.result()))
-                    .orElseGet(() -> names.describe(returned));
-            note(client.toString(), new Change("result", words), causingMessage);
+            Function<Object, String> onResult = resultListeners.remove(client);
+            String words = onResult == null ? names.describe(returned) : onResult.apply(returned.result());
+            note(client.toString(), new Description(MarkKind.RESULT, words), causingMessage);
         }
     }
 
@@ -210,12 +209,12 @@ final class Journal implements RunRecorder {
 
     /** Adds a remark that belongs to no node. */
     void note(Text remark) {
-        note("", new Change("remark", remark.shown()), null);
+        note("", new Description(MarkKind.REMARK, remark.shown()), null);
     }
 
-    private void note(String node, Change change, Message handled) {
-        if (Set.of("message", "refusal").contains(change.kind())
-                && repetitions.add(node + change.text(), 1) >= MAX_REPETITIONS) {
+    private void note(String node, Description change, Message handled) {
+        boolean isMessage = change.kind() == MarkKind.MESSAGE || change.kind() == MarkKind.REFUSAL;
+        if (isMessage && repetitions.add(node + change.text(), 1) >= MAX_REPETITIONS) {
             return;
         }
         Position.Arrival arrival = handled == null
@@ -230,10 +229,10 @@ final class Journal implements RunRecorder {
         }
     }
 
-    /** What was noted since the last call. A single event is told with its routine. */
+    /** What was noted since the last call. If there was only one event, this includes its minor effects. */
     List<Position.Effect> takeEffects() {
         if (eventsInAction == 1 && lastEvent != null) {
-            tellRoutine(lastEvent);
+            addMinorEffects(lastEvent);
         }
         if (omittedEffects > 0) {
             effects.addFirst(Position.Effect.remark(Text.of("explore.more-effects", omittedEffects)));
@@ -246,18 +245,18 @@ final class Journal implements RunRecorder {
         return taken;
     }
 
-    private void tellRoutine(Narrator.Handled event) {
+    private void addMinorEffects(Narrator.Handled event) {
         String node = event.node().toString();
-        List<Position.Effect> essentials = List.copyOf(effects);
+        List<Position.Effect> mainEffects = List.copyOf(effects);
         effects.clear();
-        Optional.ofNullable(event.message())
-                .map(narrator::arrival)
-                .filter(arrival -> essentials.stream()
-                        .noneMatch(told -> told.kind().equals("result")
-                                || (told.arrival() != null && told.kind().equals(arrival.kind()))))
-                .ifPresent(arrival -> note(node, arrival, event.message()));
-        effects.addAll(essentials);
-        if (essentials.isEmpty()) {
+        if (event.message() != null) {
+            Description arrival = narrator.arrival(event.message());
+            if (!showsArrival(mainEffects, arrival.kind())) {
+                note(node, arrival, event.message());
+            }
+        }
+        effects.addAll(mainEffects);
+        if (mainEffects.isEmpty()) {
             narrator.applications(event, /* isCommandNamed= */ false).forEach(change -> note(node, change, null));
             narrator.requests(sentInEvent).forEach(change -> note(node, change, null));
         }
@@ -269,6 +268,16 @@ final class Journal implements RunRecorder {
         if (!cutOff.isEmpty()) {
             note(Text.of("explore.lost-at-cut", Text.list(cutOff)));
         }
+    }
+
+    /** The result of a client stands for the reply that has brought it. */
+    private static boolean showsArrival(List<Position.Effect> noted, MarkKind kindOfArrival) {
+        for (Position.Effect effect : noted) {
+            if (effect.kind() == MarkKind.RESULT || (effect.arrival() != null && effect.kind() == kindOfArrival)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

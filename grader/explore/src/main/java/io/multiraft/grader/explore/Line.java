@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A line of a {@link RunFile} that is neither blank nor a comment.
@@ -41,15 +40,7 @@ public record Line(
         Verb verb = choose(number, words.get(0).meaning(), List.of(Verb.values()), Verb::word);
         // "put c1 k order#1" has a value with a #, but "put c1 k v# my first write" can only have a comment
         if (verb.hasValues()) {
-            words = Stream.iterate(
-                            line.length(),
-                            end -> end > 0,
-                            end -> line.replace('＃', '#').lastIndexOf('#', end - 1))
-                    .limit(MAX_HASHES)
-                    .map(end -> LineWords.of(line.substring(0, end), /* wordsMayHaveHash= */ true))
-                    .filter(longest -> isComplete(verb, longest) && !LineWords.hasOpenQuote(longest))
-                    .findFirst()
-                    .orElse(words);
+            words = longestCompleteAction(verb, line).orElse(words);
         }
         List<String> arguments = LineWords.arguments(verb, words);
         if (LineWords.hasOpenQuote(words)) {
@@ -61,14 +52,30 @@ public record Line(
         return Optional.of(new Line(number, UntrustedText.printable(text), verb, arguments));
     }
 
+    /** Tries the whole line, and then each # from the last one on as the beginning of a comment. */
+    private static Optional<List<LineWords.Word>> longestCompleteAction(Verb verb, String line) {
+        int end = line.length();
+        for (int tried = 0; end > 0 && tried < MAX_HASHES; tried++) {
+            List<LineWords.Word> words = LineWords.of(line.substring(0, end), /* wordsMayHaveHash= */ true);
+            if (isComplete(verb, words) && !LineWords.hasOpenQuote(words)) {
+                return Optional.of(words);
+            }
+            end = line.replace('＃', '#').lastIndexOf('#', end - 1);
+        }
+        return Optional.empty();
+    }
+
     private static boolean isComplete(Verb verb, List<LineWords.Word> words) {
         List<String> arguments = LineWords.arguments(verb, words);
+        if (!verb.accepts(arguments)) {
+            return false;
+        }
+        return verb != Verb.TXN || isTransaction(arguments.subList(1, arguments.size()));
+    }
+
+    private static boolean isTransaction(List<String> words) {
         try {
-            return verb.accepts(arguments)
-                    && (verb != Verb.TXN
-                            || !TxnWords.parse(arguments.subList(1, arguments.size()))
-                                    .operations()
-                                    .isEmpty());
+            return !TxnWords.parse(words).operations().isEmpty();
         } catch (IllegalArgumentException e) {
             return false;
         }

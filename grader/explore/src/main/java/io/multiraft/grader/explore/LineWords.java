@@ -7,6 +7,7 @@ import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,12 +17,23 @@ final class LineWords {
     private static final String SEPARATORS = "\\s\\p{Z},;，；、";
 
     private static final String QUOTES = "\"'“”‘’＂「」";
+    private static final String QUOTED = "[\"“＂][^\"”＂]*[\"”＂]|['‘][^'’]*['’]|「[^」]*」";
+
+    /** Only a comment, a closing bracket, a separator or the end of the line may follow a closing quote. */
+    private static final String END_OF_WORD = "(?![^#\\]})" + SEPARATORS + "])";
+
     private static final Pattern WORD =
-            Pattern.compile("(?<quoted>[\"“＂][^\"”＂]*[\"”＂]|['‘][^'’]*['’]|「[^」]*」)(?![^#\\]})" + SEPARATORS + "])|[^"
-                    + SEPARATORS + "]+");
+            Pattern.compile("(?<quoted>" + QUOTED + ")" + END_OF_WORD + "|[^" + SEPARATORS + "]+");
+
+    /** A list in one pair of brackets, as in {@code admin [1 2]}. */
+    private static final Pattern BRACKETED_LIST = Pattern.compile("^([^\\[{(]*)[\\[{(]([^\\[{(]*)[]})]$");
+
+    /** What remains of {@code 1,000 ms} when the comma has separated its words. */
+    private static final Pattern SPLIT_THOUSANDS = Pattern.compile("^([1-9]\\d?) (\\d{3})(?= ?ms$|$)");
+
     private static final Pattern ARROW = Pattern.compile("[-=–—]{1,3}>|[→⇒⟶➔➜]");
-    private static final Pattern DURATION = Pattern.compile(
-            "(?:for )?(\\d{1,12}(?:\\.\\d{1,6})?) ?(?:(ms|msec|milliseconds?|毫秒)|(s|secs?|seconds?|秒)|(min|minutes?|分钟))?");
+    private static final Pattern DURATION = Pattern.compile("(?:for )?(?<number>\\d{1,12}(?:\\.\\d{1,6})?) ?"
+            + "(?:ms|msec|milliseconds?|毫秒|(?<seconds>s|secs?|seconds?|秒)|(?<minutes>min|minutes?|分钟))?");
 
     /** A word as it was {@code written}, and its {@code meaning}: in lower case, unless it was in quotes. */
     record Word(String written, String meaning) {}
@@ -74,8 +86,8 @@ final class LineWords {
                         .replaceAll(" ")
                         .replaceAll("\\b(from|to)\\b|:(?= )", " ")
                         .replace(" reply", "reply");
-            case PARTITION, SETTLE, JOIN, LEAVE -> text.replaceFirst("^([^\\[{(]*)[\\[{(]([^\\[{(]*)[]})]$", "$1 $2");
-            case RUN -> millisOf(text.replaceFirst("^([1-9]\\d?) (\\d{3})(?= ?ms$|$)", "$1$2"));
+            case PARTITION, SETTLE, JOIN, LEAVE -> BRACKETED_LIST.matcher(text).replaceFirst("$1 $2");
+            case RUN -> millisOf(SPLIT_THOUSANDS.matcher(text).replaceFirst("$1$2"));
             default -> text;
         };
         return Splitter.on(' ').omitEmptyStrings().splitToList(plain);
@@ -88,9 +100,14 @@ final class LineWords {
         if (!duration.matches() || text.matches(".*\\.\\d+")) {
             return text;
         }
-        int factor = duration.group(4) != null ? 60_000 : duration.group(3) != null ? 1_000 : 1;
-        return new BigDecimal(duration.group(1))
-                .multiply(BigDecimal.valueOf(factor))
+        TimeUnit unit = TimeUnit.MILLISECONDS;
+        if (duration.group("seconds") != null) {
+            unit = TimeUnit.SECONDS;
+        } else if (duration.group("minutes") != null) {
+            unit = TimeUnit.MINUTES;
+        }
+        return new BigDecimal(duration.group("number"))
+                .multiply(BigDecimal.valueOf(unit.toMillis(1)))
                 .stripTrailingZeros()
                 .toPlainString();
     }

@@ -4,11 +4,13 @@ package io.multiraft.grader.explore;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.grader.describe.Description;
+import io.multiraft.grader.describe.Label;
+import io.multiraft.grader.describe.Label.Topic;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.MessageLabels;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.subject.Label;
-import io.multiraft.grader.subject.MessageLabels;
-import io.multiraft.grader.subject.ServerFacts.Change;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.LiveState;
 import io.multiraft.node.Address;
@@ -19,14 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * Says what an event has done, in the terms of the lab. From lab 2 on, the bookkeeping of Raft is <i>routine</i>, and so
- * are queries for the configuration and entries that another server of the group has applied already.
+ * Says what an event has done, in the terms of the lab. From lab 2 on, its <i>main effects</i> leave out the replication
+ * of the log, queries for the configuration, and entries that another server of the group has applied already.
  */
 final class Narrator {
-    private static final Set<String> MILESTONES = Set.of("candidate", "leader", "follower", "snapshot", "truncate");
+    private static final Set<MarkKind> MAIN_EFFECTS_OF_RAFT =
+            Set.of(MarkKind.CANDIDATE, MarkKind.LEADER, MarkKind.FOLLOWER, MarkKind.SNAPSHOT, MarkKind.TRUNCATE);
 
     /** An event that a node has handled. {@code message} is null unless it has caused the event. */
     record Handled(SimNode node, Message message, List<NodeEffect> effects, LiveState.Changes changes) {}
@@ -42,33 +44,48 @@ final class Narrator {
         this.labels = labels;
     }
 
-    /** What is not routine. Must be called once for each event. */
-    List<Change> essentials(Handled event) {
+    /** Must be called once for each event. */
+    List<Description> mainEffects(Handled event) {
         if (system == SystemKind.RAFT) {
-            // the words of a vote name its term
-            boolean hasVoted = event.changes.protocol().stream()
-                    .anyMatch(change -> change.kind().equals("vote"));
-            return event.changes.protocol().stream()
-                    .filter(change -> !(hasVoted && change.kind().equals("term")))
-                    .toList();
+            return effectsInLab1(event);
         }
-        List<Change> told = new ArrayList<>();
-        Optional<Label> request = Optional.ofNullable(event.message)
-                .filter(message -> !MessageLabels.isOfRaft(message) && !isPoll(message))
-                .map(labels::of)
-                .filter(label -> !event.message.isReply() || label.topic().equals("chunk"));
-        request.ifPresent(label -> told.add(arrival(event.message)));
-        event.changes.protocol().stream()
-                .filter(change -> MILESTONES.contains(change.kind()))
-                .forEach(told::add);
+        List<Description> effects = new ArrayList<>();
+        boolean namesMessage = event.message != null && isMainArrival(event.message);
+        if (namesMessage) {
+            effects.add(arrival(event.message));
+        }
+        for (Description change : event.changes.protocol()) {
+            if (MAIN_EFFECTS_OF_RAFT.contains(change.kind())) {
+                effects.add(change);
+            }
+        }
         if (!repeatsAnotherServer(event)) {
-            told.addAll(applications(event, request.isPresent()));
+            effects.addAll(applications(event, namesMessage));
         }
-        return told;
+        return effects;
+    }
+
+    private static List<Description> effectsInLab1(Handled event) {
+        List<Description> effects = new ArrayList<>(event.changes.protocol());
+        if (hasChange(event, MarkKind.VOTE)) {
+            effects.removeIf(change -> change.kind() == MarkKind.TERM); // the words of a vote name its term
+        }
+        return effects;
+    }
+
+    private static boolean hasChange(Handled event, MarkKind kind) {
+        return event.changes.protocol().stream().anyMatch(change -> change.kind() == kind);
+    }
+
+    private boolean isMainArrival(Message message) {
+        if (MessageLabels.isOfRaft(message) || isPoll(message)) {
+            return false;
+        }
+        return !message.isReply() || labels.of(message).topic() == Topic.CHUNK;
     }
 
     private boolean repeatsAnotherServer(Handled event) {
-        if (event.changes.protocol().stream().noneMatch(change -> change.kind().equals("apply"))) {
+        if (!hasChange(event, MarkKind.APPLY)) {
             return false;
         }
         String group = Nodes.groupOf(event.node.address());
@@ -77,43 +94,52 @@ final class Narrator {
     }
 
     /** The entries that an event has applied, and what they have changed. */
-    List<Change> applications(Handled event, boolean isCommandNamed) {
-        List<Change> told = new ArrayList<>();
-        event.changes.protocol().stream()
-                .filter(change -> change.kind().equals("config"))
-                .forEach(told::add);
-        List<String> commands = event.effects.stream()
-                .flatMap(effect -> effect instanceof NodeEffect.Applied entry
-                        ? Stream.of(state.nameOf(event.node, entry.command()))
-                        : Stream.empty())
-                .filter(name -> !name.equals("no-op"))
-                .toList();
-        if (told.isEmpty() && !isCommandNamed && !commands.isEmpty()) {
-            told.add(new Change("apply", Text.format("explore.processes", commands.size(), Text.list(commands))));
+    List<Description> applications(Handled event, boolean isCommandNamed) {
+        List<Description> effects = new ArrayList<>();
+        for (Description change : event.changes.protocol()) {
+            if (change.kind() == MarkKind.CONFIG) {
+                effects.add(change);
+            }
         }
-        told.addAll(event.changes.buckets());
+        List<String> commands = appliedCommands(event);
+        if (effects.isEmpty() && !isCommandNamed && !commands.isEmpty()) {
+            effects.add(new Description(
+                    MarkKind.APPLY, Text.format("explore.processes", commands.size(), Text.list(commands))));
+        }
+        effects.addAll(event.changes.buckets());
         boolean isConfigServerOfGroups = Nodes.groupOf(event.node.address()).equals("cfg");
-        event.changes.data().stream()
-                .filter(change -> !(isConfigServerOfGroups && change.kind().equals("session")))
-                .forEach(told::add);
-        return told;
+        for (Description change : event.changes.data()) {
+            if (!isConfigServerOfGroups || change.kind() != MarkKind.SESSION) {
+                effects.add(change);
+            }
+        }
+        return effects;
     }
 
-    Change arrival(Message message) {
+    private List<String> appliedCommands(Handled event) {
+        List<String> commands = new ArrayList<>();
+        for (NodeEffect effect : event.effects) {
+            if (effect instanceof NodeEffect.Applied entry && !state.isNoOp(event.node, entry.command())) {
+                commands.add(state.nameOf(event.node, entry.command()));
+            }
+        }
+        return commands;
+    }
+
+    Description arrival(Message message) {
         Label label = labels.of(message);
-        return new Change(
-                label.topic().equals("chunk") ? "chunk" : "message",
-                Text.format(
-                        "explore.receives",
-                        label.topic().equals("chunk") && message.isReply() ? label.title() : label.words(),
-                        senderOf(message)));
+        boolean isChunk = label.topic() == Topic.CHUNK;
+        String content = isChunk && message.isReply() ? label.title() : label.words();
+        return new Description(
+                isChunk ? MarkKind.CHUNK : MarkKind.MESSAGE,
+                Text.format("explore.receives", content, senderOf(message)));
     }
 
     private boolean isOfRecovery(Message message) {
         return !message.isReply()
                 && !MessageLabels.isOfRaft(message)
                 && !Nodes.groupOf(message.from()).isEmpty()
-                && labels.of(message).topic().equals("transaction");
+                && labels.of(message).topic() == Topic.TRANSACTION;
     }
 
     private String senderOf(Message message) {
@@ -134,11 +160,11 @@ final class Narrator {
                         && !request.from().text().equals(Nodes.ADMIN));
     }
 
-    /** A reply and the first request of a recovery are told when they are sent, because they may never arrive. */
-    Optional<Change> departure(Message message) {
-        if (isOfRecovery(message) && labels.of(message).title().startsWith("DECIDE")) {
-            return Optional.of(new Change(
-                    "message",
+    /** A reply and the first request of a recovery are listed when they are sent, because they may never arrive. */
+    Optional<Description> departure(Message message) {
+        if (isOfRecovery(message) && labels.isDecideRequest(message)) {
+            return Optional.of(new Description(
+                    MarkKind.MESSAGE,
                     Text.format("explore.recovers", labels.of(message).title())));
         }
         if (!message.isReply() || MessageLabels.isOfRaft(message) || isPoll(message)) {
@@ -146,25 +172,30 @@ final class Narrator {
         }
         Label label = labels.of(message);
         if (label.refusal()) {
-            return Optional.of(new Change(
-                    "refusal",
+            return Optional.of(new Description(
+                    MarkKind.REFUSAL,
                     Text.format("explore.refuses", labels.of(message.request()).title(), label.words())));
         }
-        return Optional.of(new Change(
-                        label.topic().equals("chunk") ? "bucket" : "message",
-                        Text.format("page.ui.replies-to", senderOf(message.request()), label.words())))
-                .filter(any -> !label.topic().equals("handover"));
+        if (label.topic() == Topic.HANDOVER) {
+            return Optional.empty();
+        }
+        String words = Text.format("page.ui.replies-to", senderOf(message.request()), label.words());
+        return Optional.of(new Description(label.topic() == Topic.CHUNK ? MarkKind.BUCKET : MarkKind.MESSAGE, words));
     }
 
     /** The requests among {@code messages}, each with all its receivers. */
-    List<Change> requests(List<Message> messages) {
+    List<Description> requests(List<Message> messages) {
         Multimap<String, Address> receivers = LinkedHashMultimap.create();
-        messages.stream()
-                .filter(message -> !message.isReply())
-                .forEach(message -> receivers.put(labels.of(message).words(), message.to()));
-        return receivers.asMap().entrySet().stream()
-                .map(each -> new Change(
-                        "message", Text.format("page.ui.sends-to", each.getKey(), Text.list(each.getValue()))))
-                .toList();
+        for (Message message : messages) {
+            if (!message.isReply()) {
+                receivers.put(labels.of(message).words(), message.to());
+            }
+        }
+        List<Description> requests = new ArrayList<>();
+        for (String request : receivers.keySet()) {
+            String words = Text.format("page.ui.sends-to", request, Text.list(receivers.get(request)));
+            requests.add(new Description(MarkKind.MESSAGE, words));
+        }
+        return requests;
     }
 }

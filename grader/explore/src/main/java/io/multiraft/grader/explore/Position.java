@@ -3,7 +3,8 @@ package io.multiraft.grader.explore;
 
 import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.subject.Label;
+import io.multiraft.grader.describe.Label;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +53,9 @@ public record Position(
      * @param kind determines the colour, as on the failure page
      * @param arrival the message that has caused it; null if none has
      */
-    public record Effect(String node, String kind, String text, long event, Arrival arrival) {
+    public record Effect(String node, MarkKind kind, String text, long event, Arrival arrival) {
         static Effect remark(Text words) {
-            return new Effect("", "remark", words.shown(), 0, null);
+            return new Effect("", MarkKind.REMARK, words.shown(), 0, null);
         }
 
         /** The text with the name of the node. */

@@ -162,9 +162,12 @@ public final class RunFile {
 
     /** The test whose run this one continues; empty if there is none, or if a schedule file names it. */
     public Optional<SeededTest> seededTest() {
-        return header(Verb.FROM)
-                .flatMap(line -> line.optional(2)
-                        .map(seed -> new SeededTest(line.text().split(" ", -1)[2], new BigInteger(seed).longValue())));
+        Line from = header.get(Verb.FROM);
+        if (from == null || from.optional(2).isEmpty()) {
+            return Optional.empty();
+        }
+        String name = from.text().split(" ", -1)[2]; // as it was written, because arguments are in lower case
+        return Optional.of(new SeededTest(name, new BigInteger(from.argument(2)).longValue()));
     }
 
     public List<Line> actions() {

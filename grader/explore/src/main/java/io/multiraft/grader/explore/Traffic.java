@@ -7,6 +7,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.describe.MessageLabels;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.sim.ManualControl;
 import io.multiraft.grader.sim.ManualControl.InFlight;
@@ -14,7 +15,6 @@ import io.multiraft.grader.sim.ManualControl.Timer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.subject.MessageLabels;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
@@ -205,11 +205,15 @@ final class Traffic {
         Optional<InFlight> next = control.inFlight().stream()
                 .filter(copy -> !held.contains(copy) && isChosen.test(copy.message()))
                 .findFirst();
-        next.map(InFlight::message)
-                .filter(message -> !MessageLabels.isOfRaft(message) && simulation.isCut(message.from(), message.to()))
-                .ifPresent(this::noteLoss);
-        next.ifPresent(control::deliver);
-        return next.isPresent();
+        if (next.isEmpty()) {
+            return false;
+        }
+        Message message = next.get().message();
+        if (!MessageLabels.isOfRaft(message) && simulation.isCut(message.from(), message.to())) {
+            noteLoss(message);
+        }
+        control.deliver(next.get());
+        return true;
     }
 
     private boolean fireNext(long deadline) {

@@ -58,14 +58,18 @@ enum Verb {
     /** How to write a line with this verb. */
     Text advice() {
         String usage = (word() + " " + parameters).strip();
-        return Text.of(
-                this == RUN ? "explore.usage-of-run" : hasValues() ? "explore.usage-with-values" : "explore.usage",
-                usage);
+        if (this == RUN) {
+            return Text.of("explore.usage-of-run", usage);
+        }
+        return Text.of(hasValues() ? "explore.usage-with-values" : "explore.usage", usage);
     }
 
     /** Whether keys or values follow, which can be any text. */
     boolean hasValues() {
-        return compareTo(PROPOSE) >= 0 && compareTo(TXN) <= 0;
+        return switch (this) {
+            case PROPOSE, GET, PUT, APPEND, DELETE, TXN -> true;
+            default -> false;
+        };
     }
 
     boolean accepts(List<String> words) {

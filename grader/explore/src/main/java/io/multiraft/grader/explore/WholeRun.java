@@ -5,7 +5,6 @@ import com.google.common.collect.Iterables;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 
 /**
  * What a test does if nobody takes it over.
@@ -18,10 +17,9 @@ record WholeRun(int simulations, NavigableMap<Long, Position.Effect> steps, Posi
     static final WholeRun UNKNOWN = new WholeRun(0, Collections.emptyNavigableMap(), null);
 
     Position.Origin around(long event, List<Position.Effect> before) {
-        return new Position.Origin(
-                failure,
-                before,
-                Optional.ofNullable(steps.floorKey(event)).map(steps::lowerKey).orElse(0L),
-                Iterables.getFirst(steps.tailMap(event, false).values(), null));
+        Long lastStep = steps.floorKey(event);
+        Long previousStep = lastStep == null ? null : steps.lowerKey(lastStep);
+        Position.Effect next = Iterables.getFirst(steps.tailMap(event, false).values(), null);
+        return new Position.Origin(failure, before, previousStep == null ? 0 : previousStep, next);
     }
 }

@@ -23,15 +23,17 @@ public record Answer(Position faulty, Optional<Position> correct, Optional<Text>
                     Text.format("explore.bad-setup", puzzle.name(), faulty.end().facts()));
         }
         int limit = puzzle.scoring().maxActions().orElse(RunFile.MAX_ACTIONS);
-        return new Answer(
-                faulty,
-                faulty.endsWith(Cause.HARM)
-                        ? Optional.of(player.play(
-                                code.correct(puzzle), run.first(faulty.steps().size())))
-                        : Optional.empty(),
-                Optional.of(run.actions().size())
-                        .filter(length -> length > limit)
-                        .map(length -> Text.of("explore.answer-too-long", length, limit)));
+        Optional<Text> excess = Optional.empty();
+        if (run.actions().size() > limit) {
+            excess =
+                    Optional.of(Text.of("explore.answer-too-long", run.actions().size(), limit));
+        }
+        if (!faulty.endsWith(Cause.HARM)) {
+            return new Answer(faulty, Optional.empty(), excess);
+        }
+        Position correct =
+                player.play(code.correct(puzzle), run.first(faulty.steps().size()));
+        return new Answer(faulty, Optional.of(correct), excess);
     }
 
     /** Whether the run solves the puzzle, and is short enough. */
@@ -41,7 +43,7 @@ public record Answer(Position faulty, Optional<Position> correct, Optional<Text>
 
     /** Whether only the faulty system is harmed. */
     private boolean solves() {
-        return correct.filter(position -> position.end() == null).isPresent();
+        return correct.isPresent() && correct.get().end() == null;
     }
 
     /** Whether the answer counts, and why. */

@@ -67,13 +67,17 @@ public record Puzzle(
 
     /** The steps of the reference that the systems of this puzzle run. */
     public List<LabStep> neededSteps() {
-        return LabStep.ALL.stream()
-                .filter(step -> (!step.optional() && step.lab().compareTo(lab()) <= 0)
-                        || step.equals(step())
-                        || step().prerequisites().contains(step)
-                        || (setup.system() == SystemKind.TRANSACTIONS
-                                && step.lab().equals(lab())))
-                .toList();
+        return LabStep.ALL.stream().filter(this::needs).toList();
+    }
+
+    private boolean needs(LabStep other) {
+        if (other.equals(step()) || step().prerequisites().contains(other)) {
+            return true;
+        }
+        if (other.optional()) {
+            return setup.system() == SystemKind.TRANSACTIONS && other.lab().equals(lab());
+        }
+        return other.lab().compareTo(lab()) <= 0;
     }
 
     /** The words in the reader's language, or else the only ones. */

@@ -18,6 +18,7 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +61,15 @@ public record PuzzleGrading(Path home, List<Puzzle> selected) {
     }
 
     private static Stream<String> namesOf(Puzzle puzzle, Course course) {
-        return Stream.concat(
-                Stream.of(stepOf(labOf(puzzle)), TEST_PREFIX + puzzle.name()),
-                puzzle.gradedWith().stream()
-                        .flatMap(name -> Stream.of(
-                                name, "all", course.find(labOf(puzzle)).isEmpty() ? labOf(puzzle) : name)));
+        List<String> names = new ArrayList<>(List.of(stepOf(labOf(puzzle)), TEST_PREFIX + puzzle.name()));
+        if (puzzle.gradedWith().isPresent()) {
+            names.add(puzzle.gradedWith().get());
+            names.add("all");
+            if (course.find(labOf(puzzle)).isEmpty()) { // otherwise, the name of the lab means that assignment
+                names.add(labOf(puzzle));
+            }
+        }
+        return names.stream();
     }
 
     /** Whether {@code target} is a step such as {@code 1P} or a test such as {@code puzzle-figure-8}. */

@@ -4,7 +4,6 @@ package io.multiraft.grader.puzzle;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
-import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
@@ -53,11 +52,34 @@ public final class Puzzles {
             "lesson",
             "zh",
             "controls");
-    private static final List<String> CONTROLS = Splitter.on(',')
-            .splitToList("propose,put,append,get,delete,txn,join,leave,move,query,"
-                    + "deliver,drop,duplicate,hold,crash,partition,run,election,heartbeat,attempt,poll,sweep");
+    private static final List<String> CONTROLS = List.of(
+            "propose",
+            "put",
+            "append",
+            "get",
+            "delete",
+            "txn",
+            "join",
+            "leave",
+            "move",
+            "query",
+            "deliver",
+            "drop",
+            "duplicate",
+            "hold",
+            "crash",
+            "partition",
+            "run",
+            "election",
+            "heartbeat",
+            "attempt",
+            "poll",
+            "sweep");
 
     private static final List<String> TRANSLATED_KEYS = List.of("fault", "hints", "lesson");
+
+    /** Unless the course sets a limit, an answer may be this many times as long as the instructor's. */
+    private static final int MAX_LENGTH_FACTOR = 2;
 
     private final Path home;
     private final Course course;
@@ -98,10 +120,12 @@ public final class Puzzles {
                     throw new InvalidRunException(0, Text.of("explore.invalid-name"));
                 }
                 puzzles.put(name, parse(name, table.getValue(), file.getParent()));
-                table.getValue().path("zh").properties().stream()
-                        .map(Map.Entry::getKey)
-                        .filter(key -> !TRANSLATED_KEYS.contains(key))
-                        .forEach(key -> warnings.add(Text.of("explore.key-in-translation", path, key, name)));
+                for (Map.Entry<String, JsonNode> translated :
+                        table.getValue().path("zh").properties()) {
+                    if (!TRANSLATED_KEYS.contains(translated.getKey())) {
+                        warnings.add(Text.of("explore.key-in-translation", path, translated.getKey(), name));
+                    }
+                }
             } catch (InvalidRunException e) {
                 throw new IllegalArgumentException(Text.format("explore.invalid-puzzle", path, name, e.reason()));
             }
@@ -155,7 +179,7 @@ public final class Puzzles {
         return points.isMissing() ? usualPoints : points.wholeNumber(0);
     }
 
-    /** The course file decides. Otherwise {@code gradedWith} means the assignment of that name, or the lab's last one. */
+    /** The course file decides. If it does not list the puzzle, {@code gradedWith} does. */
     private Puzzle.Scoring scoring(String name, String ownLab, Optional<String> gradedWith) {
         Optional<Assignment> listed = course.assignmentOf(name);
         Optional<Assignment> assignment = listed.isPresent() ? listed : gradedWith.flatMap(this::assignmentFor);
@@ -185,11 +209,13 @@ public final class Puzzles {
             throw new InvalidRunException(
                     0, Text.of("explore.no-limit", Puzzle.referenceAnswerPath(name), Course.PATH));
         }
-        return isListed ? OptionalInt.of(2 * RunFile.read(answer).actions().size()) : OptionalInt.empty();
+        return isListed
+                ? OptionalInt.of(
+                        MAX_LENGTH_FACTOR * RunFile.read(answer).actions().size())
+                : OptionalInt.empty();
     }
 
     private static Puzzle.Words words(JsonNode table) {
-
         return new Puzzle.Words(required(table, "fault"), texts(table.path("hints")), required(table, "lesson"));
     }
 

@@ -29,7 +29,7 @@ public record CodeText(CodeSummary summary) {
         }
         List<String> lines = new ArrayList<>();
         for (CodeSummary.Event event : summary.events()) {
-            lines.add(Text.format("code.ran-these", subjectOf(event)));
+            lines.add(Text.format("code.ran-these", actorOf(event)));
             event.code().calls().forEach(call -> addCall(call, lines));
             event.code().notes().forEach(note -> lines.add("→ " + note.text()));
             lines.addAll(event.code().remarks());
@@ -63,10 +63,10 @@ public record CodeText(CodeSummary summary) {
                     .map(CodeText::nameOf)
                     .toList();
             if (names.size() > MAX_METHODS_IN_HINT) {
-                sentences.add(Text.of(
-                        "code.ran-and-more", subjectOf(event), Text.list(names.subList(0, MAX_METHODS_IN_HINT))));
+                sentences.add(
+                        Text.of("code.ran-and-more", actorOf(event), Text.list(names.subList(0, MAX_METHODS_IN_HINT))));
             } else if (!names.isEmpty()) {
-                sentences.add(Text.of("code.ran", subjectOf(event), Text.list(names)));
+                sentences.add(Text.of("code.ran", actorOf(event), Text.list(names)));
             }
         }
         return Text.sentences(sentences.subList(0, Math.min(MAX_EVENTS_IN_HINT, sentences.size())));
@@ -81,7 +81,7 @@ public record CodeText(CodeSummary summary) {
                 .toList();
     }
 
-    private static Text subjectOf(CodeSummary.Event event) {
+    private static Text actorOf(CodeSummary.Event event) {
         return event.node().isEmpty()
                 ? Text.of("code.of-call", event.number())
                 : Text.of("code.of-event", event.number(), event.node());

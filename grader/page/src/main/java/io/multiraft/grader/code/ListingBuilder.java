@@ -17,6 +17,8 @@ public final class ListingBuilder {
     /** About what a call or a note takes in the page besides its text. */
     private static final int CHARS_PER_ITEM = 70;
 
+    private static final int MAX_TRIVIAL_LINES = 2;
+
     private final int lab;
     private final Map<String, SourceOutline> outlines = new HashMap<>();
     private final Map<Integer, Excerpt> excerpts = new HashMap<>();
@@ -64,7 +66,7 @@ public final class ListingBuilder {
             return Fold.LOWER_LAYER;
         }
         boolean isTrivial =
-                notes.isEmpty() && !call.method().hasBranches() && call.lines().cardinality() <= 2;
+                notes.isEmpty() && !call.method().hasBranches() && call.lines().cardinality() <= MAX_TRIVIAL_LINES;
         return isTrivial ? Fold.MINOR : Fold.OPEN;
     }
 

@@ -2,7 +2,8 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.config.rpc.ConfigRecord;
-import io.multiraft.grader.subject.ServerFacts.Change;
+import io.multiraft.grader.describe.Description;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.BucketChange;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -24,8 +25,6 @@ import java.util.TreeSet;
  * most entries.
  */
 final class BucketChanges {
-    /** Kind of the marks that describe the changes. */
-    static final String MARK = "bucket";
 
     private record GroupStatus(int lane, long appliedIndex, Map<Integer, BucketState> buckets) {}
 
@@ -91,24 +90,28 @@ final class BucketChanges {
         changedBucketsByMessage.forEach((key, ids) -> {
             Text description = Text.of("page.of-group", status.getGid(), Text.of(key, ids.size(), Text.list(ids)));
             descriptions.add(description);
-            event.marks.add(new Mark(MARK, description.shown(), versionOf(ids.get(0), buckets, status), 0, 0, ids));
+            event.marks.add(
+                    new Mark(MarkKind.BUCKET, description.shown(), versionOf(ids.get(0), buckets, status), 0, 0, ids));
         });
     }
 
-    /** What a single server has done to its buckets. The kind is {@code deletion} for one that it no longer lists. */
-    static List<Change> between(List<BucketState> before, List<BucketState> after) {
+    /** What a single server has done to its buckets. */
+    static List<Description> between(List<BucketState> before, List<BucketState> after) {
         if (before.equals(after)) {
             return List.of();
         }
         Map<Integer, BucketStatus> old = new TreeMap<>();
         before.forEach(bucket -> old.put(bucket.getBucket(), bucket.getStatus()));
-        List<Change> changes = new ArrayList<>();
+        List<Description> changes = new ArrayList<>();
         for (BucketState bucket : after) {
             if (old.remove(bucket.getBucket()) != bucket.getStatus()) {
-                changes.add(new Change(MARK, Text.format(messageKey(bucket.getStatus()), 1, bucket.getBucket())));
+                changes.add(new Description(
+                        MarkKind.BUCKET, Text.format(messageKey(bucket.getStatus()), 1, bucket.getBucket())));
             }
         }
-        old.keySet().forEach(id -> changes.add(new Change("deletion", Text.format("page.drops-buckets", 1, id))));
+        old.keySet()
+                .forEach(id ->
+                        changes.add(new Description(MarkKind.DELETION, Text.format("page.drops-buckets", 1, id))));
         return changes;
     }
 

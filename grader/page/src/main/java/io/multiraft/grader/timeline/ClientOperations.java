@@ -6,10 +6,11 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.ResultText;
-import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -197,9 +198,9 @@ final class ClientOperations {
                 operations.indexOf(wrong),
                 new Operation(wrong.lane(), wrong.text(), wrong.result(), wrong.from(), wrong.to(), 0, null, problem));
         Event last = events.get(wrong.to() == null ? wrong.from() : wrong.to());
-        last.marks.removeIf(mark -> mark.kind().equals("result"));
+        last.marks.removeIf(mark -> mark.kind() == MarkKind.RESULT);
         last.mark(
-                "refusal",
+                MarkKind.REFUSAL,
                 "✗ " + wrong.text() + " → " + (wrong.to() == null ? Text.format("page.ui.no-result") : wrong.result()));
     }
 

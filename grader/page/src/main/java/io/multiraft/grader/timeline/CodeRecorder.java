@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 
 /** Keeps the code that the events of one simulation, or the direct calls of a test, have run. */
 final class CodeRecorder {
-    /** Limits the memory. Beyond this number of calls and notes, old events lose their code, routine ones first. */
+    /** Limits the memory. Beyond this number of calls and notes, old events lose their code. */
     private static final int MAX_KEPT_ITEMS = 200_000;
 
     /** Limits the code in a page. */
@@ -36,8 +36,8 @@ final class CodeRecorder {
 
     private final CallRecorder calls;
     private final long lastEvent;
-    private final Deque<RecordedEvent> eventful = new ArrayDeque<>();
-    private final Deque<RecordedEvent> routine = new ArrayDeque<>();
+    private final Deque<RecordedEvent> withMarks = new ArrayDeque<>();
+    private final Deque<RecordedEvent> withoutMarks = new ArrayDeque<>();
     private int keptItems;
     private int highestLab;
 
@@ -73,7 +73,7 @@ final class CodeRecorder {
             return;
         }
         List<PendingNote> notes = new ArrayList<>();
-        if (event.kind.equals("start") && !after.rows().isEmpty()) {
+        if (event.kind == EventKind.START && !after.rows().isEmpty()) {
             notes.addAll(FieldNotes.between(Map.of(), after, recording));
         } else if (before.isEmpty() || after.rows().isEmpty()) {
             notes.addAll(FieldNotes.ofAssignments(recording, after));
@@ -113,11 +113,14 @@ final class CodeRecorder {
 
     private void keep(RecordedEvent recorded) {
         while (keptItems > MAX_KEPT_ITEMS) {
-            keptItems -= (routine.size() > eventful.size() ? routine : eventful)
-                    .removeFirst()
-                    .size();
+            Deque<RecordedEvent> longer = withoutMarks.size() > withMarks.size() ? withoutMarks : withMarks;
+            keptItems -= longer.removeFirst().size();
         }
-        (recorded.event.marks.isEmpty() ? routine : eventful).addLast(recorded);
+        if (recorded.event.marks.isEmpty()) {
+            withoutMarks.addLast(recorded);
+        } else {
+            withMarks.addLast(recorded);
+        }
         keptItems += recorded.size();
     }
 
@@ -127,8 +130,8 @@ final class CodeRecorder {
             return Listing.missing(calls.problem().get());
         }
         long firstEvent = shown.isEmpty() ? 0 : shown.get(0).number;
-        List<RecordedEvent> all = new ArrayList<>(eventful);
-        all.addAll(routine);
+        List<RecordedEvent> all = new ArrayList<>(withMarks);
+        all.addAll(withoutMarks);
         all.removeIf(recorded -> recorded.event.number < firstEvent);
         all.sort(Comparator.comparingLong(recorded -> -recorded.event.number));
         ListingBuilder listing = new ListingBuilder(highestLab);

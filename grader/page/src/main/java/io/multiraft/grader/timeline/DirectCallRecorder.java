@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.base.Suppliers;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.grader.text.Text;
@@ -56,7 +57,7 @@ final class DirectCallRecorder {
         Call call = new Call();
         call.target = target;
         call.input = input;
-        call.event.kind = "direct";
+        call.event.kind = EventKind.DIRECT;
         call.event.number = ++count;
         calls.addLast(call);
         if (calls.size() > MAX_CALLS) {
@@ -111,7 +112,8 @@ final class DirectCallRecorder {
         for (Call call : calls) {
             call.event.lane = lanes.computeIfAbsent(call.target, target -> lanes.size());
             call.event.name = call.input.get().limitedTo(MAX_LENGTH).shown();
-            call.event.mark("result", call.result.get().limitedTo(MAX_LENGTH).shown());
+            call.event.mark(
+                    MarkKind.RESULT, call.result.get().limitedTo(MAX_LENGTH).shown());
             if (call.variables != null) {
                 changes.record(call.event, call.variables);
             }

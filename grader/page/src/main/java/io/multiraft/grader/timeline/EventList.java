@@ -21,7 +21,7 @@ final class EventList {
     }
 
     /** Adds an event that happens now. {@code lane} is null if the event belongs to no node. */
-    Event add(Integer lane, String kind, String name) {
+    Event add(Integer lane, EventKind kind, String name) {
         Event event = new Event();
         event.time = nowMicros();
         event.number = simulation.eventCount();
@@ -38,7 +38,7 @@ final class EventList {
 
     /** Removes the last event if it is a task in which nothing has happened. An event of its lane must follow. */
     void removeLastIfEmptyTask() {
-        if (last().filter(event -> event.kind.equals("task")
+        if (last().filter(event -> event.kind == EventKind.TASK
                         && event.marks.isEmpty()
                         && event.state.isEmpty()
                         && event.variables.isEmpty()

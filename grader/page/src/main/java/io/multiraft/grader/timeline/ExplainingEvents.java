@@ -4,6 +4,7 @@ package io.multiraft.grader.timeline;
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Lane;
@@ -45,22 +46,36 @@ final class ExplainingEvents {
     private static final int MAX_REQUESTS = 3;
 
     /** Kinds of marks that do not count as progress of a server. */
-    private static final Set<String> NO_PROGRESS = Set.of("refusal", "ignored", "compact");
+    private static final Set<MarkKind> NO_PROGRESS = Set.of(MarkKind.REFUSAL, MarkKind.IGNORED, MarkKind.COMPACT);
 
     /** The kinds of marks that can explain a violation of each property. */
-    private static final Map<Property, Set<String>> MARK_KINDS = new EnumMap<>(Map.ofEntries(
-            Map.entry(Property.VOTE_ONCE, Set.of("vote", "candidate")),
-            Map.entry(Property.ELECTION_SAFETY, Set.of("leader", "vote", "candidate")),
-            Map.entry(Property.LOG_MATCHING, Set.of("append", "truncate", "leader")),
-            Map.entry(Property.LEADER_COMPLETENESS, Set.of("commit", "append", "truncate", "leader", "vote")),
-            Map.entry(Property.STATE_MACHINE_SAFETY, Set.of("apply", "commit", "append", "truncate", "snapshot")),
-            Map.entry(Property.APPLY_ORDER, Set.of("apply", "snapshot", "restart")),
-            Map.entry(Property.MONOTONICITY, Set.of("term", "candidate", "leader", "commit", "restart")),
-            Map.entry(Property.DURABILITY, Set.of("vote", "append", "truncate", "crash", "restart", "snapshot")),
-            Map.entry(Property.CONFIG_HISTORY, Set.of("apply")),
-            Map.entry(Property.EXACTLY_ONCE, Set.of("apply", "bucket", "snapshot")),
-            Map.entry(Property.SINGLE_OWNER, Set.of("bucket", "config")),
-            Map.entry(Property.HANDOVER, Set.of("bucket", "config"))));
+    private static final Map<Property, Set<MarkKind>> MARK_KINDS = new EnumMap<>(Map.ofEntries(
+            Map.entry(Property.VOTE_ONCE, Set.of(MarkKind.VOTE, MarkKind.CANDIDATE)),
+            Map.entry(Property.ELECTION_SAFETY, Set.of(MarkKind.LEADER, MarkKind.VOTE, MarkKind.CANDIDATE)),
+            Map.entry(Property.LOG_MATCHING, Set.of(MarkKind.APPEND, MarkKind.TRUNCATE, MarkKind.LEADER)),
+            Map.entry(
+                    Property.LEADER_COMPLETENESS,
+                    Set.of(MarkKind.COMMIT, MarkKind.APPEND, MarkKind.TRUNCATE, MarkKind.LEADER, MarkKind.VOTE)),
+            Map.entry(
+                    Property.STATE_MACHINE_SAFETY,
+                    Set.of(MarkKind.APPLY, MarkKind.COMMIT, MarkKind.APPEND, MarkKind.TRUNCATE, MarkKind.SNAPSHOT)),
+            Map.entry(Property.APPLY_ORDER, Set.of(MarkKind.APPLY, MarkKind.SNAPSHOT, MarkKind.RESTART)),
+            Map.entry(
+                    Property.MONOTONICITY,
+                    Set.of(MarkKind.TERM, MarkKind.CANDIDATE, MarkKind.LEADER, MarkKind.COMMIT, MarkKind.RESTART)),
+            Map.entry(
+                    Property.DURABILITY,
+                    Set.of(
+                            MarkKind.VOTE,
+                            MarkKind.APPEND,
+                            MarkKind.TRUNCATE,
+                            MarkKind.CRASH,
+                            MarkKind.RESTART,
+                            MarkKind.SNAPSHOT)),
+            Map.entry(Property.CONFIG_HISTORY, Set.of(MarkKind.APPLY)),
+            Map.entry(Property.EXACTLY_ONCE, Set.of(MarkKind.APPLY, MarkKind.BUCKET, MarkKind.SNAPSHOT)),
+            Map.entry(Property.SINGLE_OWNER, Set.of(MarkKind.BUCKET, MarkKind.CONFIG)),
+            Map.entry(Property.HANDOVER, Set.of(MarkKind.BUCKET, MarkKind.CONFIG))));
 
     /** Properties whose violation can be visible in the results that clients get. */
     private static final Set<Property> SEEN_BY_CLIENTS = EnumSet.of(
@@ -134,7 +149,7 @@ final class ExplainingEvents {
         if (finding.property() == Property.LIVENESS && buckets.isEmpty()) {
             addLastProgress();
         } else {
-            addNamedEvents(MARK_KINDS.getOrDefault(finding.property(), Set.of("bucket")));
+            addNamedEvents(MARK_KINDS.getOrDefault(finding.property(), Set.of(MarkKind.BUCKET)));
         }
         if (noticed.isEmpty() && ofOperations.isEmpty() && !finding.kind().equals(Finding.OTHER_KIND)) {
             addLastEvent();
@@ -167,7 +182,7 @@ final class ExplainingEvents {
         for (int i = events.size() - 1; i >= 0; i--) {
             Event event = events.get(i);
             if (event.lane != null && isUnderTest(event.lane) && (isScripted() || namedLanes.contains(event.lane))) {
-                if (found.isEmpty() || isScripted() || event.kind.equals("task")) {
+                if (found.isEmpty() || isScripted() || event.kind == EventKind.TASK) {
                     found.add(i);
                 }
                 return;
@@ -234,14 +249,14 @@ final class ExplainingEvents {
         }
     }
 
-    private void addNamedEvents(Set<String> kinds) {
+    private void addNamedEvents(Set<MarkKind> kinds) {
         Map<String, Integer> counts = new HashMap<>();
         for (int i = events.size() - 1; i >= 0 && found.size() < MAX_EVENTS; i--) {
             Event event = events.get(i);
             for (Mark mark : event.marks) {
                 if (kinds.contains(mark.kind())
                         && isNamed(event.lane, mark)
-                        && counts.merge(event.lane + mark.kind(), 1, Integer::sum) <= MAX_PER_KIND) {
+                        && counts.merge(event.lane + mark.kind().name(), 1, Integer::sum) <= MAX_PER_KIND) {
                     found.add(i);
                 }
             }
@@ -252,7 +267,8 @@ final class ExplainingEvents {
     private void addRestarts() {
         for (int i = found.first(); i < found.last(); i++) {
             Event event = events.get(i);
-            if (((event.kind.equals("start") && event.cause != null) || (event.hasMark("compact") && isScripted()))
+            if (((event.kind == EventKind.START && event.cause != null)
+                            || (event.hasMark(MarkKind.COMPACT) && isScripted()))
                     && namedLanes.contains(event.lane)) {
                 found.add(i);
             }
@@ -264,18 +280,18 @@ final class ExplainingEvents {
      * a change of buckets, buckets and versions matter, or the server if the finding is about a bucket that it does not name.
      */
     private boolean isNamed(Integer lane, Mark mark) {
-        if (mark.kind().equals(BucketChanges.MARK)) {
+        if (mark.kind() == MarkKind.BUCKET) {
             return buckets.isEmpty()
                     ? namedLanes.contains(lane) && ABOUT_BUCKETS.contains(finding.property())
                     : changesNamedBucket(mark) && (!hasChangeInNamedVersion || versions.contains(mark.term()));
-        } else if (mark.kind().equals("config")) {
+        } else if (mark.kind() == MarkKind.CONFIG) {
             return namedLanes.contains(lane) && versions.contains(mark.term());
         }
         boolean isAnyServer = namedLanes.isEmpty() && !(terms.isEmpty() && indices.isEmpty());
         return (isAnyServer || namedLanes.contains(lane))
                 && (mark.term() == 0 || terms.isEmpty() || terms.contains(mark.term()))
                 && (mark.firstIndex() == 0
-                        || (indices.isEmpty() && !mark.kind().equals("apply"))
+                        || (indices.isEmpty() && mark.kind() != MarkKind.APPLY)
                         || indices.stream().anyMatch(index -> mark.firstIndex() <= index && index <= mark.lastIndex()));
     }
 }

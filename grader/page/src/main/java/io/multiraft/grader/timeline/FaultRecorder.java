@@ -63,8 +63,8 @@ final class FaultRecorder {
                 activeFaults.putIfAbsent(new ActiveFault(null, "cut", detail), events.current());
             }
             case "heals" -> heal(line);
-            case "holds" -> events.add(null, "fault", Text.format("page.delayed", detail));
-            case "duplicates" -> events.add(null, "fault", Text.format("page.duplicated", detail));
+            case "holds" -> events.add(null, EventKind.FAULT, Text.format("page.delayed", detail));
+            case "duplicates" -> events.add(null, EventKind.FAULT, Text.format("page.duplicated", detail));
             default -> {
                 return false;
             }
@@ -82,7 +82,7 @@ final class FaultRecorder {
             addOrExtend(line, Text.format("page.healed", line.detail()));
             endAll(fault -> fault.kind.equals("cut") && fault.text.equals(line.detail()));
         } else if (activeFaults.keySet().stream().anyMatch(fault -> fault.lane == null)) {
-            events.add(null, "fault", Text.format("page.all-healed"));
+            events.add(null, EventKind.FAULT, Text.format("page.all-healed"));
             endAll(fault -> fault.lane == null);
         }
     }
@@ -93,20 +93,20 @@ final class FaultRecorder {
         if (Objects.equals(eventOfLinks.get(line.kind()), last) && events.get(last).time == events.nowMicros()) {
             events.get(last).name += ", " + line.detail();
         } else {
-            events.add(null, "fault", text);
+            events.add(null, EventKind.FAULT, text);
             eventOfLinks.put(line.kind(), events.current());
         }
     }
 
     private void begin(Integer lane, String kind, String text) {
-        events.add(lane, "fault", text);
+        events.add(lane, EventKind.FAULT, text);
         activeFaults.putIfAbsent(new ActiveFault(lane, kind, text), events.current());
     }
 
     private void end(Integer lane, String kind, String text) {
         Predicate<ActiveFault> isEnded = fault -> Objects.equals(fault.lane, lane) && fault.kind.equals(kind);
         if (activeFaults.keySet().stream().anyMatch(isEnded)) {
-            events.add(lane, "fault", text);
+            events.add(lane, EventKind.FAULT, text);
             endAll(isEnded);
         }
     }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.collect.Iterables;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.List;
 import java.util.NavigableSet;
@@ -28,7 +29,7 @@ final class LeadingEvents {
         LeadingEvents leading = new LeadingEvents(timeline);
         if (!timeline.keyEvents().isEmpty()) {
             leading.markEvents();
-        } else if (!timeline.events().isEmpty() && timeline.events().get(0).kind.equals("direct")) {
+        } else if (!timeline.events().isEmpty() && timeline.events().get(0).kind == EventKind.DIRECT) {
             leading.markCalls();
         }
         return timeline.withKeyEvents(List.copyOf(leading.marked));
@@ -54,7 +55,7 @@ final class LeadingEvents {
             marked.add(cause);
         }
         Predicate<Event> isChange = other ->
-                other.ranCode && !other.kind.equals("start") && (!other.marks.isEmpty() || !other.writes.isEmpty());
+                other.ranCode && other.kind != EventKind.START && (!other.marks.isEmpty() || !other.writes.isEmpty());
         if (!markLastBefore(shown, isChange.and(other -> other.lane.equals(event.lane))) && cause == null) {
             markLastBefore(shown, isChange); // the test has brought the data from another node
         }
@@ -63,7 +64,7 @@ final class LeadingEvents {
     /** The event at which the page opens. */
     private int violation() {
         for (int index : marked) {
-            if (events.get(index).hasMark("cause")) {
+            if (events.get(index).hasMark(MarkKind.CAUSE)) {
                 return index;
             }
         }
@@ -74,7 +75,7 @@ final class LeadingEvents {
             }
         }
         Event last = Iterables.getLast(events);
-        return last.kind.equals("end") && last.cause != null ? last.cause : found;
+        return last.kind == EventKind.END && last.cause != null ? last.cause : found;
     }
 
     /** If {@code violation} handles a reply, marks the event in which its sender last got a request from this node. */

@@ -74,10 +74,11 @@ public final class LiveCode implements RunRecorder {
             lanes.add(node);
             if (!isStart) { // this entry has the fields as the earlier events have left them
                 variables.record(
-                        events.add(lanes.indexOf(node), "earlier", null), Variables.of(node.objectsUnderTest()));
+                        events.add(lanes.indexOf(node), EventKind.EARLIER, null),
+                        Variables.of(node.objectsUnderTest()));
             }
         }
-        events.add(lanes.indexOf(node), isStart ? "start" : "handler", nameOf(event, message));
+        events.add(lanes.indexOf(node), isStart ? EventKind.START : EventKind.HANDLER, nameOf(event, message));
         nodeInProgress = node;
     }
 
@@ -123,7 +124,7 @@ public final class LiveCode implements RunRecorder {
     /** What has been recorded, including an event that has thrown. */
     public Result finish() {
         finishEvent();
-        events.add(null, "end", null);
+        events.add(null, EventKind.END, null);
         List<Timeline.Lane> names = lanes.stream()
                 .map(node -> new Timeline.Lane(node.toString(), "", ""))
                 .toList();

@@ -3,10 +3,11 @@ package io.multiraft.grader.timeline;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.describe.Description;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.subject.RunNames;
-import io.multiraft.grader.subject.ServerFacts.Change;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.shard.rpc.BucketState;
@@ -21,7 +22,7 @@ public final class LiveState {
     private final RunNames names;
 
     /** What an event has done: to Raft and the adopted configuration, to the status of buckets, and to the data. */
-    public record Changes(List<Change> protocol, List<Change> buckets, List<Change> data) {}
+    public record Changes(List<Description> protocol, List<Description> buckets, List<Description> data) {}
 
     public LiveState(RunNames names) {
         this.names = names;
@@ -36,15 +37,15 @@ public final class LiveState {
         NodeState state = stateOf(node);
         List<BucketState> buckets = bucketsOf(node);
         Timeline.Event event = new Timeline.Event();
-        event.kind = "message";
+        event.kind = EventKind.MESSAGE;
         if (cause instanceof NodeEvent.Start) {
-            event.kind = "start";
+            event.kind = EventKind.START;
             state.onStart();
         }
         state.observe(event, cause, effects, nowMicros);
         int ofProtocol = event.marks.size();
         state.readFacts(event, effects);
-        List<Change> all = Lists.transform(event.marks, mark -> new Change(mark.kind(), mark.text()));
+        List<Description> all = Lists.transform(event.marks, mark -> new Description(mark.kind(), mark.text()));
         return new Changes(
                 all.subList(0, ofProtocol),
                 BucketChanges.between(buckets, bucketsOf(node)),
@@ -70,9 +71,14 @@ public final class LiveState {
         return stateOf(node).nameOf(command);
     }
 
+    /** Whether an entry in the log of {@code node} has no command. */
+    public boolean isNoOp(SimNode node, ByteString entry) {
+        return stateOf(node).isNoOp(entry);
+    }
+
     /** Asks a copy of a restarted server of lab 1 whether it would vote again. If so, its vote is no longer shown. */
-    public Optional<Change> checkVote(SimNode node) {
-        return stateOf(node).checkVote().map(text -> new Change("truncate", text));
+    public Optional<Description> checkVote(SimNode node) {
+        return stateOf(node).checkVote().map(text -> new Description(MarkKind.TRUNCATE, text));
     }
 
     /** The buckets of a server of lab 4; none for other nodes. */

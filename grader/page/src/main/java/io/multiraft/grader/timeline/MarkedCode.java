@@ -28,7 +28,7 @@ final class MarkedCode {
             boolean showsSender = !event.ranCode && event.messageIndex != null && event.cause != null;
             indexes.add(showsSender ? event.cause : index);
         }
-        if (last.kind.equals("end") && last.cause != null) {
+        if (last.kind == EventKind.END && last.cause != null) {
             indexes.add(last.cause);
         }
         return indexes.stream().map(events::get).toList();
@@ -39,7 +39,7 @@ final class MarkedCode {
         Set<Event> found = new LinkedHashSet<>();
         for (Event event : events) {
             if (event.number == number) {
-                found.add(event.kind.equals("end") && event.cause != null ? events.get(event.cause) : event);
+                found.add(event.kind == EventKind.END && event.cause != null ? events.get(event.cause) : event);
             }
         }
         return List.copyOf(found);
@@ -49,7 +49,7 @@ final class MarkedCode {
         List<CodeSummary.Event> events = new ArrayList<>();
         for (Event event : eventsOf(timeline, number)) {
             if (event.code != null) {
-                String node = event.kind.equals("direct")
+                String node = event.kind == EventKind.DIRECT
                         ? ""
                         : timeline.lanes().get(event.lane).name();
                 events.add(new CodeSummary.Event(event.number, node, event.code));

@@ -5,14 +5,15 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.check.txn.TxnText;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.MessageLabels;
+import io.multiraft.grader.describe.RunNames;
+import io.multiraft.grader.describe.ServerFacts;
 import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.RaftStatusTask;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.subject.MessageLabels;
-import io.multiraft.grader.subject.RunNames;
-import io.multiraft.grader.subject.ServerFacts;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.host.rpc.ServerRole;
@@ -124,6 +125,10 @@ final class NodeState {
         return names.entry(command, shardStatus().isPresent());
     }
 
+    boolean isNoOp(ByteString command) {
+        return RunNames.isNoOp(command, shardStatus().isPresent());
+    }
+
     /** Updates the state, and marks {@code event} with what the node has done. */
     void observe(Event event, NodeEvent cause, List<NodeEffect> effects, long nowMicros) {
         StatusReply before = status;
@@ -197,7 +202,8 @@ final class NodeState {
                 if (request.getTerm() != candidateTerm) {
                     candidateTerm = request.getTerm();
                     vote(request.getTerm(), Text.format("page.itself"));
-                    event.markTerm("candidate", Text.format("page.starts-election", candidateTerm), candidateTerm);
+                    event.markTerm(
+                            MarkKind.CANDIDATE, Text.format("page.starts-election", candidateTerm), candidateTerm);
                 }
             } else if (call.method().endsWith("/AppendEntries")) {
                 AppendEntriesRequest request = AppendEntriesRequest.parseFrom(call.payload());
@@ -205,7 +211,7 @@ final class NodeState {
                 observeLeadership(event, request.getTerm());
             }
         } catch (InvalidProtocolBufferException e) {
-            event.mark("refusal", Text.format("page.invalid-message"));
+            event.mark(MarkKind.REFUSAL, Text.format("page.invalid-message"));
         }
     }
 
@@ -213,7 +219,8 @@ final class NodeState {
         if (term != leaderTerm) {
             leaderTerm = term;
             boolean agrees = status == null || (status.getRole() == ServerRole.LEADER && status.getTerm() == term);
-            event.markTerm("leader", Text.format(agrees ? "page.becomes-leader" : "page.sends-as-leader", term), term);
+            event.markTerm(
+                    MarkKind.LEADER, Text.format(agrees ? "page.becomes-leader" : "page.sends-as-leader", term), term);
         }
     }
 
@@ -225,7 +232,7 @@ final class NodeState {
 
     /** See {@link LiveState#checkVote}. */
     Optional<String> checkVote() {
-        if (status == null || votedFor == null || voteTerm != status.getTerm()) {
+        if (!hasKnownVote()) {
             return Optional.empty();
         }
         String rival = Stream.of("n1", "n2", "n3")
@@ -238,7 +245,7 @@ final class NodeState {
                 .setLastLogTerm(voteTerm)
                 .setLastLogIndex(status.getLastIndex() + 1)
                 .build();
-        Optional<Boolean> isGranted = ServerFacts.attempt(() -> copyGrants(request));
+        Optional<Boolean> isGranted = ServerFacts.callCodeUnderTest(() -> copyGrants(request));
         if (!isGranted.orElse(false)) {
             isVoteCertain = isGranted.isPresent();
             return Optional.empty();
@@ -253,15 +260,14 @@ final class NodeState {
                 node.address(), node.nodeFactory(), new MemoryStorage(node.currentImage()), node.randomForCopy(0));
         copy.deliver(new NodeEvent.Start(), 0);
         String method = RaftServiceGrpc.getRequestVoteMethod().getFullMethodName();
-        return copy
-                .deliver(
-                        new NodeEvent.Request(1, new Address(request.getCandidate()), method, request.toByteString()),
-                        0)
-                .stream()
-                .anyMatch(effect -> effect instanceof NodeEffect.Reply reply
-                        && CommandText.parse(RequestVoteReply.parser(), reply.payload())
-                                .filter(RequestVoteReply::getVoteGranted)
-                                .isPresent());
+        NodeEvent event = new NodeEvent.Request(1, new Address(request.getCandidate()), method, request.toByteString());
+        for (NodeEffect effect : copy.deliver(event, 0)) {
+            if (effect instanceof NodeEffect.Reply reply) {
+                Optional<RequestVoteReply> vote = CommandText.parse(RequestVoteReply.parser(), reply.payload());
+                return vote.isPresent() && vote.get().getVoteGranted();
+            }
+        }
+        return false;
     }
 
     private void observeReply(Event event, NodeEvent.Request cause, ByteString reply) {
@@ -272,9 +278,9 @@ final class NodeState {
                 long term = request.getTerm();
                 if (RequestVoteReply.parseFrom(reply).getVoteGranted()) {
                     vote(term, candidate);
-                    event.markTerm("vote", Text.format("page.votes", candidate, term), term);
+                    event.markTerm(MarkKind.VOTE, Text.format("page.votes", candidate, term), term);
                 } else {
-                    event.markTerm("refusal", describeRefusal(request).shown(), term);
+                    event.markTerm(MarkKind.REFUSAL, describeRefusal(request).shown(), term);
                 }
             } else if (cause.method().endsWith("/AppendEntries")) {
                 AppendEntriesRequest request = AppendEntriesRequest.parseFrom(cause.payload());
@@ -283,11 +289,11 @@ final class NodeState {
                     describeConflict(event, request);
                     log.addConfirmed(request);
                 } else {
-                    event.mark("refusal", describeRejection(cause.from(), request, result));
+                    event.mark(MarkKind.REFUSAL, describeRejection(cause.from(), request, result));
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            event.mark("refusal", Text.format("page.invalid-reply"));
+            event.mark(MarkKind.REFUSAL, Text.format("page.invalid-reply"));
         }
     }
 
@@ -321,7 +327,7 @@ final class NodeState {
         long index = request.getPrevLogIndex();
         if (log.contradicts(request) && status != null && index >= status.getFirstIndex()) {
             event.markEntries(
-                    "truncate",
+                    MarkKind.TRUNCATE,
                     Text.format("page.confirms-other-entry", index, log.termAt(index), request.getPrevLogTerm()),
                     index,
                     Long.MAX_VALUE);
@@ -331,7 +337,7 @@ final class NodeState {
             Long term = log.termAt(index);
             if (term != null && term != entry.getTerm()) {
                 event.markEntries(
-                        "truncate",
+                        MarkKind.TRUNCATE,
                         Text.format("page.replaces-entry", index, term, entry.getTerm()),
                         index,
                         Long.MAX_VALUE);
@@ -344,7 +350,7 @@ final class NodeState {
         if (report.kind().equals("installed")) {
             log.doubt();
             event.markEntries(
-                    "snapshot",
+                    MarkKind.SNAPSHOT,
                     Text.format("page.installs-snapshot", report.number()),
                     1,
                     Math.max(1, report.number()));
@@ -352,7 +358,7 @@ final class NodeState {
             // Raft may defer a compaction, or keep some entries
             boolean isDone = status != null && status.getFirstIndex() == report.number() + 1;
             String words = Text.format(isDone ? "page.compacts" : "page.may-compact", report.number());
-            event.markEntries("compact", words, 1, report.number());
+            event.markEntries(MarkKind.COMPACT, words, 1, report.number());
         }
     }
 
@@ -368,13 +374,13 @@ final class NodeState {
             long index = accepted.get().index();
             log.set(index, accepted.get().term());
             event.markEntries(
-                    "append",
+                    MarkKind.APPEND,
                     Text.format("page.accepts", name, index, accepted.get().term()),
                     index,
                     index);
         } else if (status.getLastIndex() == before.getLastIndex()) {
             boolean isLeader = status.getRole() == ServerRole.LEADER;
-            event.mark("ignored", Text.format(isLeader ? "page.does-not-append" : "page.not-leader", name));
+            event.mark(MarkKind.IGNORED, Text.format(isLeader ? "page.does-not-append" : "page.not-leader", name));
         }
     }
 
@@ -382,26 +388,26 @@ final class NodeState {
 
     private void describeChanges(Event event, StatusReply before) {
         long term = status.getTerm();
-        boolean isElection = event.marks.stream().anyMatch(mark -> mark.kind().equals("candidate"));
+        boolean isElection = event.marks.stream().anyMatch(mark -> mark.kind() == MarkKind.CANDIDATE);
         if (status.getRole() == ServerRole.LEADER && term != leaderTerm) {
             observeLeadership(event, term);
         } else if (status.getRole() == ServerRole.FOLLOWER && before.getRole() != ServerRole.FOLLOWER) {
-            event.markTerm("follower", Text.format("page.becomes-follower", term), term);
+            event.markTerm(MarkKind.FOLLOWER, Text.format("page.becomes-follower", term), term);
         } else if (term < before.getTerm()) {
-            event.markTerm("term", Text.format("page.term-falls", before.getTerm(), term), term);
+            event.markTerm(MarkKind.TERM, Text.format("page.term-falls", before.getTerm(), term), term);
         } else if (term > before.getTerm() && !isElection && before.getTerm() > 0) {
-            event.markTerm("term", Text.format("page.adopts-term", term), term);
+            event.markTerm(MarkKind.TERM, Text.format("page.adopts-term", term), term);
         }
         describeLogChanges(event, before);
         if (status.getCommitIndex() > before.getCommitIndex()) {
             event.markEntries(
-                    "commit",
+                    MarkKind.COMMIT,
                     "commitIndex " + status.getCommitIndex(),
                     before.getCommitIndex() + 1,
                     status.getCommitIndex());
         } else if (status.getCommitIndex() < before.getCommitIndex()) {
             event.markEntries(
-                    "truncate",
+                    MarkKind.TRUNCATE,
                     Text.format("page.commit-falls", status.getCommitIndex()),
                     status.getCommitIndex() + 1,
                     before.getCommitIndex());
@@ -410,34 +416,33 @@ final class NodeState {
 
     private void describeLogChanges(Event event, StatusReply before) {
         long last = status.getLastIndex();
-        if (event.kind.equals("start") && last < lastIndexBeforeStart) {
+        if (event.kind == EventKind.START && last < lastIndexBeforeStart) {
             event.markEntries(
-                    "truncate",
+                    MarkKind.TRUNCATE,
                     Text.format("page.loses-entries", entries(last + 1, lastIndexBeforeStart)),
                     last + 1,
                     lastIndexBeforeStart);
-        } else if (event.kind.equals("start") && last > lastIndexBeforeStart && lastIndexBeforeStart > 0) {
+        } else if (event.kind == EventKind.START && last > lastIndexBeforeStart && lastIndexBeforeStart > 0) {
             event.markEntries(
-                    "truncate",
+                    MarkKind.TRUNCATE,
                     Text.format("page.regains-entries", entries(lastIndexBeforeStart + 1, last)),
                     lastIndexBeforeStart + 1,
                     last);
         } else if (last < before.getLastIndex()) {
             event.markEntries(
-                    "truncate",
+                    MarkKind.TRUNCATE,
                     Text.format("page.removes", entries(last + 1, before.getLastIndex())),
                     last + 1,
                     before.getLastIndex());
         } else if (last > before.getLastIndex()
                 && event.marks.stream()
-                        .noneMatch(mark ->
-                                mark.kind().equals("append") || mark.kind().equals("snapshot"))
-                && !event.kind.equals("start")) {
+                        .noneMatch(mark -> mark.kind() == MarkKind.APPEND || mark.kind() == MarkKind.SNAPSHOT)
+                && event.kind != EventKind.START) {
             if (status.getRole() == ServerRole.LEADER && log.termAt(last) == null) {
                 log.set(last, status.getTerm());
             }
             event.markEntries(
-                    "append",
+                    MarkKind.APPEND,
                     Text.format("page.appends", entries(before.getLastIndex() + 1, last)),
                     before.getLastIndex() + 1,
                     last);
@@ -458,10 +463,10 @@ final class NodeState {
             long first = applied.get(0).index();
             long last = applied.get(applied.size() - 1).index();
             String words = applied.size() == 1
-                    ? Text.format("subject.entry", first, nameOf(applied.get(0).command()))
+                    ? Text.format("describe.entry", first, nameOf(applied.get(0).command()))
                     : entries(first, last);
             event.markEntries(
-                    "apply", Text.format("page.applies", words), Math.min(first, last), Math.max(first, last));
+                    MarkKind.APPLY, Text.format("page.applies", words), Math.min(first, last), Math.max(first, last));
         }
     }
 
@@ -484,8 +489,12 @@ final class NodeState {
         replicated.forEachPart((key, value) -> set(event, key, value));
     }
 
+    private boolean hasKnownVote() {
+        return status != null && votedFor != null && voteTerm == status.getTerm();
+    }
+
     private String voteText() {
-        if (votedFor == null || voteTerm != status.getTerm()) {
+        if (!hasKnownVote()) {
             return Text.format("page.ui.no-known-vote");
         }
         return isVoteCertain ? votedFor : Text.format("page.before-restart", votedFor);

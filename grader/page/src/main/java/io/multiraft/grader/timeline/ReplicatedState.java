@@ -3,10 +3,12 @@ package io.multiraft.grader.timeline;
 
 import com.google.common.base.Ascii;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.multiraft.grader.describe.Description;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.RunNames;
+import io.multiraft.grader.describe.ServerFacts;
 import io.multiraft.grader.harness.ShownState;
 import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.subject.RunNames;
-import io.multiraft.grader.subject.ServerFacts;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.node.Address;
@@ -60,25 +62,24 @@ final class ReplicatedState {
         long version = status().map(StatusReply::getConfigVersion).orElse(before);
         if (version != before) {
             String key = version > before ? "page.adopts-configuration" : "page.configuration-falls";
-            event.markTerm("config", Text.format(key, version), version);
+            event.markTerm(MarkKind.CONFIG, Text.format(key, version), version);
         }
     }
 
     /** Reads the replicated state if {@code event} may have changed it, and marks the event with the changes. */
     void readFacts(Event event, boolean hasWritten) {
-        boolean isReplaced = event.kind.equals("start") || event.hasMark("snapshot");
+        boolean isReplaced = event.kind == EventKind.START || event.hasMark(MarkKind.SNAPSHOT);
         // code that is graded in isolation has no objects here, and cannot be asked anything else than its run has
         List<Object> objects = node.objectsUnderTest();
         Optional<ShownState> shown = objects.stream()
                 .filter(ShownState.class::isInstance)
                 .map(ShownState.class::cast)
                 .findFirst();
-        if (shown.isEmpty()
-                || objects.size() == 1
-                || !(isReplaced
-                        || hasWritten
-                        || event.hasMark("apply")
-                        || facts.current().isEmpty())) {
+        boolean mayHaveChanged = isReplaced
+                || hasWritten
+                || event.hasMark(MarkKind.APPLY)
+                || facts.current().isEmpty();
+        if (shown.isEmpty() || objects.size() == 1 || !mayHaveChanged) {
             return;
         }
         StatusReply buckets = status().orElse(StatusReply.getDefaultInstance());
@@ -88,12 +89,12 @@ final class ReplicatedState {
                 .toList();
         // Only the state after the last entry is seen: a lock that has another owner now may have been released first.
         boolean appliesSeveral = event.marks.stream()
-                .anyMatch(mark -> mark.kind().equals("apply") && mark.firstIndex() < mark.lastIndex());
-        List<ServerFacts.Change> changes =
+                .anyMatch(mark -> mark.kind() == MarkKind.APPLY && mark.firstIndex() < mark.lastIndex());
+        List<Description> changes =
                 facts.update(shown.get(), buckets, isReplaced || appliesSeveral || !before.equals(bucketsOfFacts));
         changes.stream().limit(MAX_CHANGES).forEach(change -> event.mark(change.kind(), change.text()));
         if (changes.size() > MAX_CHANGES) {
-            event.mark("value", Text.format("page.more-changes", changes.size() - MAX_CHANGES));
+            event.mark(MarkKind.VALUE, Text.format("page.more-changes", changes.size() - MAX_CHANGES));
         }
     }
 

@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.base.Ascii;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -87,12 +88,12 @@ final class ScriptedRaftState {
 
     private void describeChanges(Event event, Scripted.RaftState now) {
         if (now.isLeader() && (!before.isLeader() || now.term() != before.term())) {
-            event.markTerm("leader", Text.format("page.becomes-leader", now.term()), now.term());
+            event.markTerm(MarkKind.LEADER, Text.format("page.becomes-leader", now.term()), now.term());
         } else if (before.isLeader() && !now.isLeader()) {
-            event.markTerm("follower", Text.format("page.becomes-follower", now.term()), now.term());
+            event.markTerm(MarkKind.FOLLOWER, Text.format("page.becomes-follower", now.term()), now.term());
         } else if (now.isLeader() && now.log().size() > lastIndex) {
             event.markEntries(
-                    "append",
+                    MarkKind.APPEND,
                     Text.format(
                             "page.appends",
                             entries(now, lastIndex + 1, now.log().size())),
@@ -101,11 +102,11 @@ final class ScriptedRaftState {
         }
         if (now.lastApplied() > before.lastApplied() && now.snapshotIndex() == now.lastApplied()) {
             event.markEntries(
-                    "snapshot", Text.format("page.installs-snapshot", now.lastApplied()), 1, now.lastApplied());
+                    MarkKind.SNAPSHOT, Text.format("page.installs-snapshot", now.lastApplied()), 1, now.lastApplied());
         } else if (now.lastApplied() > before.lastApplied()) {
             long first = before.lastApplied() + 1;
             event.markEntries(
-                    "apply",
+                    MarkKind.APPLY,
                     Text.format("page.applies", entries(now, first, now.lastApplied())),
                     first,
                     now.lastApplied());

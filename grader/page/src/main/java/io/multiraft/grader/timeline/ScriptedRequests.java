@@ -64,7 +64,7 @@ final class ScriptedRequests {
         int lane = laneOf.apply(client);
         String command = request.command().limitedTo(MAX_LENGTH).shown();
         events.removeLastIfEmptyTask();
-        events.add(lane, "send", METHOD);
+        events.add(lane, EventKind.SEND, METHOD);
         requests.put(request.id(), new Sent(request.id(), lane, request.command()));
         operations.begin(request.id(), lane, command, events.current());
         deliver(server, command, /* isReply= */ false);
@@ -87,7 +87,7 @@ final class ScriptedRequests {
         message.reply = isReply;
         message.sent = events.nowMicros();
         message.text = text;
-        Event received = events.add(receiver, "message", null);
+        Event received = events.add(receiver, EventKind.MESSAGE, null);
         received.cause = message.sendingEventIndex;
         received.messageIndex = messages.size();
         message.handlingEvents.add(events.current());

@@ -8,6 +8,10 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.history.ExplainedHistory;
+import io.multiraft.grader.describe.Label;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.MessageLabels;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.ProtocolText;
@@ -18,9 +22,6 @@ import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.sim.TraceRecord;
-import io.multiraft.grader.subject.Label;
-import io.multiraft.grader.subject.MessageLabels;
-import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -170,20 +171,22 @@ final class SimulationRecorder implements RunRecorder {
         } else if (nodeEvent instanceof NodeEvent.Start) {
             recordStart(lane, node);
         } else if (nodeEvent instanceof NodeEvent.TimerFired timer) {
-            events.add(lane, "timer", timer.name()).cause = eventThatSetTimer.get(new TimerKey(lane, timer.name()));
+            events.add(lane, EventKind.TIMER, timer.name()).cause =
+                    eventThatSetTimer.get(new TimerKey(lane, timer.name()));
         } else {
-            events.add(lane, "task", nodeEvent.label());
+            events.add(lane, EventKind.TASK, nodeEvent.label());
         }
         nodeStates.get(lane).scriptedRaft().ifPresent(ScriptedRaftState::rememberLog);
     }
 
     private void recordStart(int lane, SimNode node) {
         boolean isRestart = node.incarnation() > 1;
-        Event event = events.add(lane, "start", isRestart ? Text.format("page.restarts") : Text.format("page.starts"));
+        Event event = events.add(
+                lane, EventKind.START, isRestart ? Text.format("page.restarts") : Text.format("page.starts"));
         event.cause = crashEventByLane.remove(lane);
         if (isRestart) {
             event.disk = storage.of(node.currentImage());
-            event.mark("restart", Text.format("page.restarts-with", storage.summary(node.currentImage())));
+            event.mark(MarkKind.RESTART, Text.format("page.restarts-with", storage.summary(node.currentImage())));
         }
         event.prints.addAll(printsBeforeStart);
         printsBeforeStart.clear();
@@ -192,7 +195,7 @@ final class SimulationRecorder implements RunRecorder {
     }
 
     private void recordHandledMessage(int lane, Message message) {
-        Event event = events.add(lane, "message", null);
+        Event event = events.add(lane, EventKind.MESSAGE, null);
         event.messageIndex = messages.indexOf(message);
         if (event.messageIndex != null) {
             SentMessage sent = messages.all().get(event.messageIndex);
@@ -251,7 +254,7 @@ final class SimulationRecorder implements RunRecorder {
         Event event = events.get(events.lastOf(lane).orElseThrow());
         NodeState state = nodeStates.get(lane);
         state.scriptedRaft().ifPresent(raft -> raft.update(event));
-        if (event.hasMark("apply") && simulation.eventCount() >= detailsFromEvent) {
+        if (event.hasMark(MarkKind.APPLY) && simulation.eventCount() >= detailsFromEvent) {
             state.readFacts(event, List.of());
             state.addChangedState(event);
         }
@@ -266,7 +269,7 @@ final class SimulationRecorder implements RunRecorder {
     @Override
     public void onTestStep(Text sentence) {
         int inProgress = events.current();
-        events.add(null, "step", sentence.limitedTo(MAX_STEP_LENGTH).shown());
+        events.add(null, EventKind.STEP, sentence.limitedTo(MAX_STEP_LENGTH).shown());
         events.setCurrent(inProgress);
     }
 
@@ -286,7 +289,9 @@ final class SimulationRecorder implements RunRecorder {
         } else if (effect instanceof NodeEffect.Reply reply) {
             unsentMessages.add(lane, eventIndex, reply);
         } else if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent clientEvent) {
-            event.mark(clientEvent instanceof ClientEvent.Called ? "call" : "result", names.describe(clientEvent));
+            event.mark(
+                    clientEvent instanceof ClientEvent.Called ? MarkKind.CALL : MarkKind.RESULT,
+                    names.describe(clientEvent));
             names.observe(node.address(), clientEvent);
             operations.observe(eventIndex, lane, clientEvent);
         }
@@ -306,7 +311,7 @@ final class SimulationRecorder implements RunRecorder {
         SentMessage sent = new SentMessage();
         if (isScripted) {
             Optional<Integer> previousEvent = events.lastOf(from);
-            events.add(from, "send", message.methodName()).cause =
+            events.add(from, EventKind.SEND, message.methodName()).cause =
                     message.isReply() ? previousEvent.orElse(null) : null;
             sent.sendingEventIndex = events.current();
         } else {
@@ -339,12 +344,12 @@ final class SimulationRecorder implements RunRecorder {
         if (isScripted && !message.isReply()) {
             content.ifPresent(request -> operations.observeRequest(sent.sendingEventIndex, from, request));
         }
-        if (content.orElse(null) instanceof KvReply reply
-                && sent.sendingEventIndex != null
-                && protocol.parse(message.method(), false, message.request().payload())
-                                .orElse(null)
-                        instanceof ShardRequest request) {
-            transactions.observe(sent.sendingEventIndex, request, reply);
+        if (content.orElse(null) instanceof KvReply reply && sent.sendingEventIndex != null) {
+            Optional<com.google.protobuf.Message> answered =
+                    protocol.parse(message.method(), false, message.request().payload());
+            if (answered.orElse(null) instanceof ShardRequest request) {
+                transactions.observe(sent.sendingEventIndex, request, reply);
+            }
         }
         messages.add(message, sent);
         name(message, sent);
@@ -452,7 +457,7 @@ final class SimulationRecorder implements RunRecorder {
             String endText = thrown.get() instanceof Violation violation
                     ? Text.format("page.violated", violation.property())
                     : Text.format("page.run-failed");
-            events.add(null, "end", endText).cause = cause.orElse(null);
+            events.add(null, EventKind.END, endText).cause = cause.orElse(null);
         }
         return new Timeline(
                 lanes,

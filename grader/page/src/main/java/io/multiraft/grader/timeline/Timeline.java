@@ -7,7 +7,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.Listing;
-import io.multiraft.grader.subject.Label;
+import io.multiraft.grader.describe.Label;
+import io.multiraft.grader.describe.Label.Topic;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,14 +129,13 @@ public record Timeline(
     /**
      * Something that happened in an event, in words.
      *
-     * @param kind for example {@code vote}; it determines the colour of the event
      * @param term the term or the version of a configuration that the text names; 0 if it names none
      * @param firstIndex first log entry that the text names; 0 if it names none
      * @param lastIndex last such entry
      * @param buckets the buckets that the text names
      */
     record Mark(
-            String kind,
+            MarkKind kind,
             String text,
             @JsonIgnore long term,
             @JsonIgnore long firstIndex,
@@ -152,11 +153,8 @@ public record Timeline(
         public long number;
         /** The lane; null for faults of the network, steps of the test, and the end of the run. */
         public Integer lane;
-        /**
-         * {@code message}, {@code timer}, {@code task}, {@code start}, {@code send}, {@code fault}, {@code step} of the
-         * test, or {@code end}; in a recorded history, {@code call} or {@code return}; without a simulation, {@code direct}.
-         */
-        public String kind;
+
+        public EventKind kind;
         /** What happened, for example the name of the timer that fired; null if a message was handled. */
         public String name;
         /** The message that was handled. */
@@ -190,19 +188,19 @@ public record Timeline(
         /** That code; null if there is none, or if the page has no room for it. */
         public EventCode code;
 
-        boolean hasMark(String markKind) {
-            return marks.stream().anyMatch(mark -> mark.kind().equals(markKind));
+        boolean hasMark(MarkKind markKind) {
+            return marks.stream().anyMatch(mark -> mark.kind() == markKind);
         }
 
-        void mark(String markKind, String text) {
+        void mark(MarkKind markKind, String text) {
             marks.add(new Mark(markKind, text, 0, 0, 0, List.of()));
         }
 
-        void markTerm(String markKind, String text, long term) {
+        void markTerm(MarkKind markKind, String text, long term) {
             marks.add(new Mark(markKind, text, term, 0, 0, List.of()));
         }
 
-        void markEntries(String markKind, String text, long firstIndex, long lastIndex) {
+        void markEntries(MarkKind markKind, String text, long firstIndex, long lastIndex) {
             marks.add(new Mark(markKind, text, 0, firstIndex, lastIndex, List.of()));
         }
     }
@@ -233,7 +231,7 @@ public record Timeline(
         public String label;
 
         /** What a {@link Label} says about its topic; null without a label. */
-        public String topic;
+        public Topic topic;
 
         @JsonInclude(JsonInclude.Include.NON_DEFAULT)
         public boolean refusal;
@@ -304,8 +302,8 @@ public record Timeline(
             for (Operation each : operations) {
                 if (each.problem != null) {
                     Event result = events.get(each.to == null ? each.from : each.to);
-                    result.marks.removeIf(mark -> mark.kind().equals("result"));
-                    result.mark("refusal", Text.format("page.impossible-result", each.text, each.problem));
+                    result.marks.removeIf(mark -> mark.kind() == MarkKind.RESULT);
+                    result.mark(MarkKind.REFUSAL, Text.format("page.impossible-result", each.text, each.problem));
                     keyEvents.addAll(each.callAndReturn());
                 }
             }

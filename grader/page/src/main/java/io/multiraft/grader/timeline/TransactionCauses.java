@@ -7,9 +7,10 @@ import com.google.common.collect.Table;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.txn.TxnText;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.harness.TxnRequestText;
-import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -131,7 +132,7 @@ final class TransactionCauses {
         }
         // if no request was out of order, a client may have reported something else than the buckets have done
         causes.putAll(causes.isEmpty() ? firstOutcome : Map.of());
-        causes.forEach((cause, event) -> events.get(event).mark("cause", cause.shown()));
+        causes.forEach((cause, event) -> events.get(event).mark(MarkKind.CAUSE, cause.shown()));
         Stream<Integer> earlier = causes.values().stream()
                 .limit(1)
                 .flatMap(first -> Lists.reverse(executed).stream()
@@ -199,9 +200,9 @@ final class TransactionCauses {
         long id = each.request.getId();
         Event event = events.get(each.event);
         // the changes of an event with several entries may belong to another request
-        Predicate<String> has = kind -> event.applied.size() <= 1 && event.hasMark(kind);
+        Predicate<MarkKind> has = kind -> event.applied.size() <= 1 && event.hasMark(kind);
         List<TxnOperation> writes = preparedWrites(each);
-        if (!writes.isEmpty() && everCommits && (each.aborts() || (each.commits() && has.test("discard")))) {
+        if (!writes.isEmpty() && everCommits && (each.aborts() || (each.commits() && has.test(MarkKind.DISCARD)))) {
             return Optional.of(Text.of("page.cause.discards", each.name, TxnText.of(writes), names.attempt(id)));
         } else if (!writes.isEmpty() && each.is(TxnRequest.Type.FINISH) && each.commits() && !committed.contains(id)) {
             return Optional.of(Text.of("page.cause.exposes", each.name, TxnText.of(writes), names.attempt(id)));
@@ -209,7 +210,7 @@ final class TransactionCauses {
         boolean mayWrite = each.commits()
                 || each.is(TxnRequest.Type.OTHER)
                 || (each.is(TxnRequest.Type.RUN) && each.status == TxnReply.Status.OK);
-        return !mayWrite && has.test("value")
+        return !mayWrite && has.test(MarkKind.VALUE)
                 ? Optional.of(Text.of("page.cause.writes-without-commit", each.name))
                 : Optional.empty();
     }

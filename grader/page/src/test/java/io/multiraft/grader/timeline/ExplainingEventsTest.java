@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.ClientEvent;
-import io.multiraft.grader.subject.RunNames;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -27,8 +28,8 @@ class ExplainingEventsTest {
     private static Event vote(int lane, long term) {
         Event event = new Event();
         event.lane = lane;
-        event.kind = "message";
-        event.markTerm("vote", "votes", term);
+        event.kind = EventKind.MESSAGE;
+        event.markTerm(MarkKind.VOTE, "votes", term);
         return event;
     }
 

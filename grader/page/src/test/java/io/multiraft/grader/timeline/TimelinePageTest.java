@@ -3,6 +3,7 @@ package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -57,7 +58,7 @@ class TimelinePageTest {
         }
     }
 
-    private Event addEvent(int lane, String kind, String name, Integer cause) {
+    private Event addEvent(int lane, EventKind kind, String name, Integer cause) {
         Event event = new Event();
         event.time = events.size() * 1_000L;
         event.number = events.size();
@@ -72,8 +73,8 @@ class TimelinePageTest {
     /** Adds two events: a timer of n1 makes it send a message, and n2 handles the message. */
     private void addMessage(String text) {
         int sent = events.size();
-        addEvent(0, "timer", "heartbeat", null);
-        Event handled = addEvent(1, "message", null, sent);
+        addEvent(0, EventKind.TIMER, "heartbeat", null);
+        Event handled = addEvent(1, EventKind.MESSAGE, null, sent);
         handled.messageIndex = messages.size();
         handled.state.put("currentTerm", events.size());
         SentMessage message = new SentMessage();
@@ -134,7 +135,7 @@ class TimelinePageTest {
         for (int i = 0; i < 20; i++) {
             addMessage("command " + i);
         }
-        events.get(31).mark("vote", "votes for n1");
+        events.get(31).mark(MarkKind.VOTE, "votes for n1");
         open(List.of(31), "n2 voted twice.");
 
         assertThat(selected()).isEqualTo("#event=31");
@@ -260,7 +261,7 @@ class TimelinePageTest {
     @Test
     void aLabelOfWideCharactersEndsInsideTheDiagram() throws IOException, InterruptedException {
         addMessage("x");
-        events.get(1).mark("vote", "在任期中投票".repeat(40));
+        events.get(1).mark(MarkKind.VOTE, "在任期中投票".repeat(40));
 
         open(List.of(1), "facts");
 
@@ -276,7 +277,7 @@ class TimelinePageTest {
     void textOfTheCodeUnderTestIsNeverInterpreted() throws IOException, InterruptedException {
         addMessage(EVIL);
         events.get(1).prints.add(EVIL);
-        events.get(1).mark("vote", EVIL);
+        events.get(1).mark(MarkKind.VOTE, EVIL);
         events.get(0).name = EVIL;
         open(List.of(1), EVIL);
 

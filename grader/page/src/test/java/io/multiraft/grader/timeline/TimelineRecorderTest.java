@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.DiskModel;
@@ -41,10 +42,9 @@ class TimelineRecorderTest {
         simulation.runUntil(2_000_000);
     }
 
-    private static int indexOfMark(Timeline timeline, String kind) {
+    private static int indexOfMark(Timeline timeline, MarkKind kind) {
         for (int i = 0; i < timeline.events().size(); i++) {
-            if (timeline.events().get(i).marks.stream()
-                    .anyMatch(mark -> mark.kind().equals(kind))) {
+            if (timeline.events().get(i).marks.stream().anyMatch(mark -> mark.kind() == kind)) {
                 return i;
             }
         }
@@ -56,16 +56,16 @@ class TimelineRecorderTest {
         runGroup();
         Timeline timeline = recorder.finish(Optional.empty());
 
-        Event won = timeline.events().get(indexOfMark(timeline, "leader"));
+        Event won = timeline.events().get(indexOfMark(timeline, MarkKind.LEADER));
         Event vote = timeline.events().get(won.cause);
         Event candidacy = timeline.events().get(vote.cause);
         assertThat(won.marks).extracting(Timeline.Mark::text).contains("becomes leader of term 1");
         assertThat(won.state).containsEntry("role", "leader").doesNotContainKey("log");
-        assertThat(vote.marks).extracting(Timeline.Mark::kind).contains("vote");
-        assertThat(candidacy.kind).isEqualTo("timer");
+        assertThat(vote.marks).extracting(Timeline.Mark::kind).contains(MarkKind.VOTE);
+        assertThat(candidacy.kind).isEqualTo(EventKind.TIMER);
         assertThat(timeline.events().get(candidacy.cause).kind)
                 .as("the timer was set when the server started")
-                .isEqualTo("start");
+                .isEqualTo(EventKind.START);
         assertThat(timeline.keyEvents()).isEmpty();
     }
 
@@ -73,7 +73,7 @@ class TimelineRecorderTest {
     void aCrashIsShownWithTheRestartAndTheLostMessages() {
         runGroup();
         Timeline election = recorder.finish(Optional.empty());
-        int leaderLane = election.events().get(indexOfMark(election, "leader")).lane;
+        int leaderLane = election.events().get(indexOfMark(election, MarkKind.LEADER)).lane;
         SimNode leader =
                 simulation.node(new Address(election.lanes().get(leaderLane).name()));
         simulation.setSyncTime(leader, 50_000);
@@ -101,13 +101,13 @@ class TimelineRecorderTest {
     void aVoteOfTheServerAndTermOfTheFindingIsAKeyEvent() {
         runGroup();
         Timeline passed = recorder.finish(Optional.empty());
-        int vote = indexOfMark(passed, "vote");
+        int vote = indexOfMark(passed, MarkKind.VOTE);
         String voter = passed.lanes().get(passed.events().get(vote).lane).name();
 
         Timeline failed =
                 recorder.finish(Optional.of(new Violation(Property.VOTE_ONCE, Text.of("page.votes", voter, 1))));
         assertThat(failed.keyEvents()).contains(vote);
-        assertThat(failed.events().get(failed.events().size() - 1).kind).isEqualTo("end");
+        assertThat(failed.events().get(failed.events().size() - 1).kind).isEqualTo(EventKind.END);
         assertThat(failed.events().get(failed.events().size() - 1).cause)
                 .as("no event has thrown the violation")
                 .isNull();
@@ -126,8 +126,8 @@ class TimelineRecorderTest {
         Timeline timeline = recorder.finish(Optional.of(catchThrowable(this::runGroup)));
 
         assertThat(timeline.events().get(timeline.events().size() - 1).cause)
-                .isEqualTo(indexOfMark(timeline, "candidate"));
-        assertThat(timeline.events()).anyMatch(event -> event.kind.equals("step") && event.name.equals("a step"));
+                .isEqualTo(indexOfMark(timeline, MarkKind.CANDIDATE));
+        assertThat(timeline.events()).anyMatch(event -> event.kind == EventKind.STEP && event.name.equals("a step"));
     }
 
     @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Ascii;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.subject.RunNames;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.shard.rpc.ShardRequest;

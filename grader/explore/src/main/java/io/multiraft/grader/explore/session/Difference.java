@@ -2,13 +2,13 @@
 package io.multiraft.grader.explore.session;
 
 import com.github.difflib.DiffUtils;
+import com.github.difflib.patch.AbstractDelta;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.puzzle.Answer;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * The first action of an answer in which the faulty and the correct system do different things.
@@ -24,24 +24,23 @@ public record Difference(int step, List<Row> faulty, List<Row> correct) {
         List<List<String>> faulty = Lists.transform(answer.faulty().steps(), Position.Step::words);
         List<List<String>> correct =
                 Lists.transform(answer.correct().orElseThrow().steps(), Position.Step::words);
-        int step = IntStream.range(0, faulty.size())
-                .filter(i -> !faulty.get(i).equals(correct.get(i)))
-                .findFirst()
-                .orElse(faulty.size() - 1);
-
+        int step = 0;
+        while (step < faulty.size() - 1 && faulty.get(step).equals(correct.get(step))) {
+            step++;
+        }
         return new Difference(
                 step, rows(faulty.get(step), correct.get(step)), rows(correct.get(step), faulty.get(step)));
     }
 
     private static List<Row> rows(List<String> own, List<String> other) {
-        Set<Integer> changed = DiffUtils.diff(own, other).getDeltas().stream()
-                .flatMap(delta -> IntStream.rangeClosed(
-                                delta.getSource().getPosition(),
-                                delta.getSource().last())
-                        .boxed())
-                .collect(Collectors.toSet());
-        return IntStream.range(0, own.size())
-                .mapToObj(i -> new Row(own.get(i), changed.contains(i)))
-                .toList();
+        BitSet changed = new BitSet();
+        for (AbstractDelta<String> delta : DiffUtils.diff(own, other).getDeltas()) {
+            changed.set(delta.getSource().getPosition(), delta.getSource().last() + 1);
+        }
+        List<Row> rows = new ArrayList<>();
+        for (int i = 0; i < own.size(); i++) {
+            rows.add(new Row(own.get(i), changed.get(i)));
+        }
+        return rows;
     }
 }

@@ -36,12 +36,10 @@ public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule)
     public static OpenRun read(Path file) {
         try {
             RunFile run = RunFile.read(file);
-            return new OpenRun(
-                    file,
-                    run,
-                    run.firstEvent()
-                            .filter(any -> run.seededTest().isEmpty())
-                            .map(event -> StoredSchedule.read(scheduleBeside(file))));
+            if (run.firstEvent().isPresent() && run.seededTest().isEmpty()) {
+                return new OpenRun(file, run, Optional.of(StoredSchedule.read(scheduleBeside(file))));
+            }
+            return new OpenRun(file, run, Optional.empty());
         } catch (InvalidRunException e) {
             throw new IllegalArgumentException(Text.format("explore.at", file, e.text()), e);
         }
@@ -71,9 +69,12 @@ public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule)
 
     /** Writes the run. If that would remove lines from the file, keeps a copy of it, and returns the copy. */
     Optional<Path> save() {
-        Optional<Path> copy =
-                Optional.of(file.resolveSibling(file.getFileName() + ".bak")).filter(any -> replacesAnother());
-        copy.ifPresent(backup -> FileAccess.write(backup.toAbsolutePath(), FileAccess.readBytes(file)));
+        Optional<Path> copy = Optional.empty();
+        if (replacesAnother()) {
+            Path backup = file.resolveSibling(file.getFileName() + ".bak");
+            FileAccess.write(backup.toAbsolutePath(), FileAccess.readBytes(file));
+            copy = Optional.of(backup);
+        }
         schedule.ifPresent(stored -> Json.write(scheduleBeside(file).toAbsolutePath(), stored));
         FileAccess.writeDurably(file.toAbsolutePath(), run.text());
         return copy;

@@ -203,8 +203,7 @@ public final class RunSession {
                 answer.verdict().shown(),
                 answer.counts() ? puzzle.ruleText().shown() : null,
                 answer.counts() ? Difference.of(answer) : null,
-                compared.map(any -> player.play(puzzleCode.correct(puzzle), shown))
-                        .orElse(null),
+                compared.isPresent() ? player.play(puzzleCode.correct(puzzle), shown) : null,
                 others);
         SystemKind system = puzzle.setup().system();
         RunView.Problem problem = position.end() == null || position.endsWith(Cause.HARM)
@@ -243,11 +242,17 @@ public final class RunSession {
 
     /** Shows a run that solves its puzzle on both systems, at their first difference; or ends that. */
     public RunView compare(boolean showsBoth) {
-        count = compared.map(answer -> answer.faulty().steps().size()).orElse(count);
-        compared = puzzle().filter(any -> showsBoth)
-                .map(puzzle -> Answer.of(puzzle, open.run().first(count), puzzleCode, player))
-                .filter(Answer::counts);
-        count = compared.map(answer -> Difference.of(answer).step() + 1).orElse(count);
+        if (compared.isPresent()) {
+            count = compared.get().faulty().steps().size();
+            compared = Optional.empty();
+        }
+        if (showsBoth && puzzle().isPresent()) {
+            Answer answer = Answer.of(puzzle().get(), open.run().first(count), puzzleCode, player);
+            if (answer.counts()) {
+                compared = Optional.of(answer);
+                count = Difference.of(answer).step() + 1;
+            }
+        }
         return view();
     }
 

@@ -44,7 +44,8 @@ public record RunView(
                         end.property() + ": " + end.property().meaning());
             }
             paragraphs.put(Text.format("report.label-details"), GradeReport.Failure.shownLine(end.facts()));
-            hintStep.filter(any -> end.property() != null).ifPresent(step -> {
+            if (hintStep.isPresent() && end.property() != null) {
+                LabStep step = hintStep.get();
                 Finding finding = new Finding(end.property(), end.facts());
                 paragraphs.put(
                         Text.format("report.label-hint"),
@@ -57,7 +58,7 @@ public record RunView(
                                             .toList())
                                     .shown());
                 }
-            });
+            }
             Text heading = end.line() == 0
                     ? Text.of("explore.ends-at-start")
                     : Text.of(

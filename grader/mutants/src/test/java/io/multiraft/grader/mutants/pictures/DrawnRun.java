@@ -6,6 +6,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
+import io.multiraft.grader.describe.Label;
+import io.multiraft.grader.describe.Label.Topic;
+import io.multiraft.grader.describe.MessageLabels;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
@@ -15,9 +19,6 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.subject.Label;
-import io.multiraft.grader.subject.MessageLabels;
-import io.multiraft.grader.subject.RunNames;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.ForwardingNodeContext;
@@ -110,7 +111,8 @@ final class DrawnRun implements Observer {
     private static String wordsOf(Label label) {
         boolean isEssential = label.refusal()
                 || label.title().equals("OK")
-                || List.of("vote", "transaction", "chunk", "query").contains(label.topic());
+                || List.of(Topic.VOTE, Topic.TRANSACTION, Topic.CHUNK, Topic.QUERY)
+                        .contains(label.topic());
         return isEssential ? label.words() : label.title();
     }
 

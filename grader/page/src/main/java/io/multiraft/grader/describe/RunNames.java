@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.subject;
+package io.multiraft.grader.describe;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.HashMultiset;
@@ -30,6 +30,7 @@ import io.multiraft.node.Address;
 import io.multiraft.service.record.LoggedCommand;
 import io.multiraft.shard.record.GroupCommand;
 import io.multiraft.shard.rpc.Chunk;
+import io.multiraft.shard.rpc.KeyValue;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.ShardRequest;
@@ -55,6 +56,10 @@ public final class RunNames {
     private static final int MAX_RECENT = 64;
     private static final int MAX_SEARCHED_BYTES = 4_096;
     private static final int SUFFIX_BYTES = 16;
+    private static final String NO_OP = "no-op";
+
+    /** A shorter encoding could be in an entry by chance. */
+    private static final int MIN_SEARCHED_BYTES = 3;
 
     /** A client with the highest sequence number that it has used. */
     record Client(String name, long sequence, boolean isCoordinator) {}
@@ -84,18 +89,25 @@ public final class RunNames {
         } else if (content instanceof ConfigReply reply && reply.hasConfig()) {
             remember(reply.getConfig());
         }
-        chunkIn(content).ifPresent(chunk -> {
-            remember(chunk);
-            chunk.getRecordsList().stream()
-                    .filter(record -> !TxnFacts.isLockOrRecord(record.getKey()))
-                    .forEach(record -> noteWrite(record.getKey(), record.getValue()));
-        });
+        chunkIn(content).ifPresent(this::observeChunk);
+    }
+
+    private void observeChunk(Chunk chunk) {
+        remember(chunk);
+        for (KeyValue record : chunk.getRecordsList()) {
+            if (!TxnFacts.isLockOrRecord(record.getKey())) {
+                noteWrite(record.getKey(), record.getValue());
+            }
+        }
     }
 
     static Optional<Chunk> chunkIn(MessageLite content) {
-        return content instanceof PullReply reply && reply.hasChunk()
-                ? Optional.of(reply.getChunk())
-                : content instanceof PushRequest request ? Optional.of(request.getChunk()) : Optional.empty();
+        if (content instanceof PullReply reply && reply.hasChunk()) {
+            return Optional.of(reply.getChunk());
+        } else if (content instanceof PushRequest request) {
+            return Optional.of(request.getChunk());
+        }
+        return Optional.empty();
     }
 
     private void observe(Address sender, long clientId, long sequence, Message command) {
@@ -119,9 +131,11 @@ public final class RunNames {
     }
 
     private void observeAttempt(Address sender, TxnRequest request) {
-        request.getOperationsList().stream()
-                .filter(TxnOperation::hasValue)
-                .forEach(operation -> noteWrite(operation.getKey(), operation.getValue()));
+        for (TxnOperation operation : request.getOperationsList()) {
+            if (operation.hasValue()) {
+                noteWrite(operation.getKey(), operation.getValue());
+            }
+        }
         String transaction = currentTransactions.get(sender);
         if (transaction != null && request.getType() != TxnRequest.Type.RUN && !attempts.containsKey(request.getId())) {
             attempts.put(request.getId(), TxnRequestText.nameOfAttempt(transaction, attemptCounts.add(transaction, 1)));
@@ -196,15 +210,14 @@ public final class RunNames {
             return TxnRequestText.nameOf(
                     transaction.get(), attempt(transaction.get().getId()));
         } else if (command instanceof KvCommand plain) {
-
             return Ascii.toLowerCase(plain.getOperation().name()) + " " + word(plain.getKey())
                     + (hasValue(plain) ? " " + word(plain.getValue()) : "");
         } else if (command instanceof ConfigCommand change) {
             return ConfigFacts.nameOf(change);
         } else if (command instanceof ConfigRecord config) {
-            return Text.format("subject.configuration", config.getVersion());
+            return Text.format("describe.configuration", config.getVersion());
         } else if (command instanceof Chunk chunk) {
-            return Text.format("subject.data-of-bucket", chunk.getBucket());
+            return Text.format("describe.data-of-bucket", chunk.getBucket());
         }
         return command instanceof GroupCommand group ? ofGroup(group) : FieldText.of(command, Language.current());
     }
@@ -219,14 +232,14 @@ public final class RunNames {
             case INSTALL -> command(command.getInstall());
             case DELETE ->
                 Text.format(
-                        "subject.request-for-bucket",
+                        "describe.request-for-bucket",
                         "Delete",
                         command.getDelete().getBucket());
             case CONFIRM_DELETION ->
                 Text.format(
-                        "subject.confirmed-deletion",
+                        "describe.confirmed-deletion",
                         command.getConfirmDeletion().getBucket());
-            case NO_OP, COMMAND_NOT_SET -> "no-op";
+            case NO_OP, COMMAND_NOT_SET -> NO_OP;
         };
     }
 
@@ -243,26 +256,46 @@ public final class RunNames {
      */
     public String entry(ByteString entry, boolean isOfGroup) {
         if (recent.isEmpty() && clients.isEmpty() && !isOfGroup) {
-            return entry.isEmpty() ? "no-op" : word(entry);
+            return entry.isEmpty() ? NO_OP : word(entry);
         }
-        Optional<LoggedCommand> logged =
-                CommandText.parse(LoggedCommand.parser(), entry).filter(LoggedCommand::hasCommand);
-        ByteString inner = logged.map(LoggedCommand::getCommand).orElse(entry);
-        String name = inner.isEmpty()
-                ? "no-op"
-                : Optional.of(inner)
-                        .filter(any -> isOfGroup)
-                        .flatMap(bytes -> CommandText.parse(GroupCommand.parser(), bytes))
-                        .map(this::command)
-                        .or(() -> CommandText.parse(KvCommand.parser(), inner)
-                                .filter(plain -> written.containsKey(plain.getKey()))
-                                .map(this::command))
-                        .or(() -> containedIn(inner))
-                        .orElseGet(() -> word(entry));
-        return Label.join(
-                name,
-                logged.map(known -> session(known.getClientId(), known.getSequence()))
-                        .orElse(""));
+        Optional<LoggedCommand> logged = loggedIn(entry);
+        ByteString command = logged.isPresent() ? logged.get().getCommand() : entry;
+        String name = nameOfEncoded(command, isOfGroup).orElseGet(() -> word(entry));
+        if (logged.isEmpty()) {
+            return name;
+        }
+        return Label.join(name, session(logged.get().getClientId(), logged.get().getSequence()));
+    }
+
+    /** Whether a log entry of a service has no command. */
+    public static boolean isNoOp(ByteString entry, boolean isOfGroup) {
+        ByteString command = loggedIn(entry).map(LoggedCommand::getCommand).orElse(entry);
+        if (command.isEmpty()) {
+            return true;
+        }
+        Optional<GroupCommand> ofGroup = CommandText.parse(GroupCommand.parser(), command);
+        return isOfGroup && ofGroup.isPresent() && ofGroup.get().hasNoOp();
+    }
+
+    private static Optional<LoggedCommand> loggedIn(ByteString entry) {
+        return CommandText.parse(LoggedCommand.parser(), entry).filter(LoggedCommand::hasCommand);
+    }
+
+    private Optional<String> nameOfEncoded(ByteString bytes, boolean isOfGroup) {
+        if (bytes.isEmpty()) {
+            return Optional.of(NO_OP);
+        }
+        if (isOfGroup) {
+            Optional<GroupCommand> ofGroup = CommandText.parse(GroupCommand.parser(), bytes);
+            if (ofGroup.isPresent()) {
+                return Optional.of(command(ofGroup.get()));
+            }
+        }
+        Optional<KvCommand> plain = CommandText.parse(KvCommand.parser(), bytes);
+        if (plain.isPresent() && written.containsKey(plain.get().getKey())) {
+            return Optional.of(command(plain.get()));
+        }
+        return containedIn(bytes);
     }
 
     private Optional<String> containedIn(ByteString entry) {
@@ -274,7 +307,7 @@ public final class RunNames {
                 .sorted(Comparator.comparing(Message::getSerializedSize).reversed())
                 .toList()) {
             String bytes = each.toByteString().toString(StandardCharsets.ISO_8859_1);
-            if (bytes.length() > 2 && rest.contains(bytes)) {
+            if (bytes.length() >= MIN_SEARCHED_BYTES && rest.contains(bytes)) {
                 found.put(rest.indexOf(bytes), command(each));
                 rest = rest.replace(bytes, "…".repeat(bytes.length()));
             }

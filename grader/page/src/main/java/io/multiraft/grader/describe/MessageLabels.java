@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.subject;
+package io.multiraft.grader.describe;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.MessageLite;
@@ -7,6 +7,7 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.grader.check.txn.TxnText;
+import io.multiraft.grader.describe.Label.Topic;
 import io.multiraft.grader.harness.CommandText;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.harness.TxnRequestText;
@@ -31,6 +32,7 @@ import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.storage.StoredRecord;
+import io.multiraft.txn.rpc.TxnOperation;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnRequest;
 import java.util.ArrayList;
@@ -65,34 +67,51 @@ public final class MessageLabels {
     }
 
     public Label of(Message message) {
-        Optional<com.google.protobuf.Message> content = contentOf(message);
-        return content.flatMap(RunNames::chunkIn)
-                .map(this::ofChunk)
-                .or(() -> content.flatMap(known -> message.isReply()
-                        ? contentOf(message.request()).map(request -> ofReply(request, known))
-                        : Optional.ofNullable(ofRequest(message, known))))
-                .orElseGet(() -> Label.of(
-                        "other",
-                        message.isReply() ? Text.format("page.ui.reply", message.methodName()) : message.methodName(),
-                        protocol.message(message)));
+        Optional<Label> label = contentOf(message).map(content -> ofContent(message, content));
+        if (label.isPresent()) {
+            return label.get();
+        }
+        String title = message.isReply() ? Text.format("page.ui.reply", message.methodName()) : message.methodName();
+        return Label.of(Topic.OTHER, title, protocol.message(message));
+    }
+
+    /** Whether {@code message} asks a primary bucket to decide an attempt. */
+    public boolean isDecideRequest(Message message) {
+        Optional<TxnRequest> request = contentOf(message).flatMap(TxnRequestText::requestIn);
+        return request.isPresent() && request.get().getType() == TxnRequest.Type.DECIDE;
+    }
+
+    /** Null for a message that has no better name than its method and its fields. */
+    private Label ofContent(Message message, MessageLite content) {
+        Optional<Chunk> chunk = RunNames.chunkIn(content);
+        if (chunk.isPresent()) {
+            return ofChunk(chunk.get());
+        }
+        if (!message.isReply()) {
+            return ofRequest(message, content);
+        }
+        Optional<com.google.protobuf.Message> request = contentOf(message.request());
+        return request.isPresent() ? ofReply(request.get(), content) : null;
     }
 
     /** Null for a request that has no better name than its method and its fields. */
     private Label ofRequest(Message message, MessageLite content) {
         if (content instanceof RequestVoteRequest request) {
-            return Label.of("vote", message.methodName(), term(request.getTerm()));
+            return Label.of(Topic.VOTE, message.methodName(), term(request.getTerm()));
         } else if (content instanceof AppendEntriesRequest request) {
             return ofEntries(request, message.from().text().startsWith("g"));
         } else if (content instanceof InstallSnapshotRequest request) {
             return Label.of(
-                    "log", Text.format("subject.snapshot", request.getLastIncludedIndex()), term(request.getTerm()));
+                    Topic.LOG,
+                    Text.format("describe.snapshot", request.getLastIncludedIndex()),
+                    term(request.getTerm()));
         } else if (content instanceof KvRequest request) {
             return ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
         } else if (content instanceof ShardRequest request) {
             return ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
         } else if (content instanceof ConfigRequest request) {
             return request.getCommand().hasQuery()
-                    ? Label.of("query", names.command(request.getCommand()), "")
+                    ? Label.of(Topic.QUERY, names.command(request.getCommand()), "")
                     : ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
         } else if (content instanceof PullRequest request) {
             return ofHandover("Pull", request.getBucket(), request.getVersion());
@@ -103,7 +122,7 @@ public final class MessageLabels {
     }
 
     private static String term(long term) {
-        return Text.format("subject.term", term);
+        return Text.format("describe.term", term);
     }
 
     private Label ofEntries(AppendEntriesRequest request, boolean isOfGroup) {
@@ -112,28 +131,28 @@ public final class MessageLabels {
             case 0 -> Text.format("page.ui.heartbeat");
             case 1 ->
                 Text.format(
-                        "subject.entry",
+                        "describe.entry",
                         first,
                         names.entry(request.getEntries(0).getCommand(), isOfGroup));
             default -> Text.format("page.entries", first, first + request.getEntriesCount() - 1);
         };
-        return Label.of(request.getEntriesCount() == 0 ? "heartbeat" : "log", title, term(request.getTerm()));
+        return Label.of(request.getEntriesCount() == 0 ? Topic.HEARTBEAT : Topic.LOG, title, term(request.getTerm()));
     }
 
     private Label ofCommand(com.google.protobuf.Message command, long clientId, long sequence) {
-        return TxnRequestText.requestIn(command)
-                .map(TxnRequest::getOperationsList)
-                .map(operations -> Label.of(
-                        "transaction",
-                        names.command(command),
-                        operations.isEmpty() ? "" : TxnText.of(operations).shown()))
-                .orElseGet(() -> Label.of("command", names.command(command), names.session(clientId, sequence)));
+        Optional<TxnRequest> transaction = TxnRequestText.requestIn(command);
+        if (transaction.isEmpty()) {
+            return Label.of(Topic.COMMAND, names.command(command), names.session(clientId, sequence));
+        }
+        List<TxnOperation> operations = transaction.get().getOperationsList();
+        String detail = operations.isEmpty() ? "" : TxnText.of(operations).shown();
+        return Label.of(Topic.TRANSACTION, names.command(command), detail);
     }
 
     private static Label ofHandover(String method, int bucket, long version) {
         return Label.of(
-                "handover",
-                Text.format("subject.request-for-bucket", method, bucket),
+                Topic.HANDOVER,
+                Text.format("describe.request-for-bucket", method, bucket),
                 Text.format("result.version", version));
     }
 
@@ -158,50 +177,57 @@ public final class MessageLabels {
         if (chunk.getSessionsCount() == 0
                 && chunk.getDone()
                 && chunk.getCursor().isEmpty()) {
-            items.add(Text.format("subject.no-sessions"));
+            items.add(Text.format("describe.no-sessions"));
         } else if (chunk.getRecordsCount() + chunk.getSessionsCount() == 0) {
-            items.add(Text.format("subject.empty-chunk"));
+            items.add(Text.format("describe.empty-chunk"));
         }
-        return Label.of("chunk", names.command(chunk), Text.list(items).shown());
+        return Label.of(Topic.CHUNK, names.command(chunk), Text.list(items).shown());
     }
 
     /** Null for a reply that has no better name than its method and its fields. */
     private Label ofReply(com.google.protobuf.Message request, MessageLite content) {
         if (content instanceof RequestVoteReply reply) {
             boolean isOld = ((RequestVoteRequest) request).getTerm() < reply.getTerm();
-            String key = reply.getVoteGranted()
-                    ? "subject.vote-granted"
-                    : isOld ? "subject.old-term" : "subject.vote-denied";
-            return new Label("vote", Text.format(key), term(reply.getTerm()), !reply.getVoteGranted());
+            String refusal = isOld ? "describe.old-term" : "describe.vote-denied";
+            String key = reply.getVoteGranted() ? "describe.vote-granted" : refusal;
+            return new Label(Topic.VOTE, Text.format(key), term(reply.getTerm()), !reply.getVoteGranted());
         } else if (content instanceof AppendEntriesReply reply) {
             return ofReply((AppendEntriesRequest) request, reply);
         } else if (content instanceof KvReply reply) {
-            return TxnRequestText.requestIn(request)
-                    .filter(any -> reply.getErrorValue() == 0)
-                    .flatMap(wrapped -> CommandText.parse(TxnReply.parser(), reply.getValue())
-                            .map(inner -> ofReply(wrapped, inner)))
-                    .orElseGet(() -> reply.getValue().isEmpty()
-                            ? ofCode("command", reply.getError(), reply.getLeaderHint())
-                            : Label.of("command", RunNames.quoted(reply.getValue()), ""));
+            return ofStoreReply(request, reply);
         } else if (content instanceof ConfigReply reply) {
             return ofReply(((ConfigRequest) request).getCommand(), reply);
         } else if (content instanceof PullReply reply) {
-            return ofCode("handover", reply.getError(), "");
+            return ofCode(Topic.HANDOVER, reply.getError(), "");
         } else if (content instanceof PushReply reply) {
-            return ofCode("handover", reply.getError(), reply.getLeaderHint());
+            return ofCode(Topic.HANDOVER, reply.getError(), reply.getLeaderHint());
         }
         return content instanceof DeleteReply reply
-                ? ofCode("handover", reply.getError(), reply.getLeaderHint())
+                ? ofCode(Topic.HANDOVER, reply.getError(), reply.getLeaderHint())
                 : null;
+    }
+
+    private Label ofStoreReply(com.google.protobuf.Message request, KvReply reply) {
+        Optional<TxnRequest> transaction = TxnRequestText.requestIn(request);
+        if (transaction.isPresent() && reply.getError() == ErrorCode.OK) {
+            Optional<TxnReply> inner = CommandText.parse(TxnReply.parser(), reply.getValue());
+            if (inner.isPresent()) {
+                return ofReply(transaction.get(), inner.get());
+            }
+        }
+        if (reply.getValue().isEmpty()) {
+            return ofCode(Topic.COMMAND, reply.getError(), reply.getLeaderHint());
+        }
+        return Label.of(Topic.COMMAND, RunNames.quoted(reply.getValue()), "");
     }
 
     private static Label ofReply(AppendEntriesRequest request, AppendEntriesReply reply) {
         boolean isHeartbeat = request.getEntriesCount() == 0;
         Text success = isHeartbeat
-                ? Text.of("subject.heartbeat-confirmed")
-                : Text.of("subject.has-entry", request.getPrevLogIndex() + request.getEntriesCount());
+                ? Text.of("describe.heartbeat-confirmed")
+                : Text.of("describe.has-entry", request.getPrevLogIndex() + request.getEntriesCount());
         return new Label(
-                isHeartbeat ? "heartbeat" : "log",
+                isHeartbeat ? Topic.HEARTBEAT : Topic.LOG,
                 (reply.getSuccess() ? success : reasonOf(request, reply)).shown(),
                 term(reply.getTerm()),
                 !reply.getSuccess());
@@ -210,27 +236,28 @@ public final class MessageLabels {
     /** What a follower says by replying false. */
     public static Text reasonOf(AppendEntriesRequest request, AppendEntriesReply reply) {
         return request.getTerm() < reply.getTerm()
-                ? Text.of("subject.old-term")
-                : Text.of("subject.no-match", request.getPrevLogIndex());
+                ? Text.of("describe.old-term")
+                : Text.of("describe.no-match", request.getPrevLogIndex());
     }
 
     private Label ofReply(TxnRequest request, TxnReply reply) {
         List<Text> reads = reply.getReadsList().stream()
-                .map(read -> TxnText.value(Optional.of(read.getValue()).filter(any -> read.hasValue())))
+                .map(read -> TxnText.value(read.hasValue() ? Optional.of(read.getValue()) : Optional.empty()))
                 .toList();
         boolean isRefusal = !Set.of(TxnReply.Status.OK, TxnReply.Status.COMMITTED, TxnReply.Status.ABORTED)
                 .contains(reply.getStatus());
         String attempt = request.getType() == TxnRequest.Type.RUN ? "" : names.attempt(request.getId()) + " ";
         return isRefusal
-                ? new Label("transaction", Text.format("subject.code." + reply.getStatus()), reply.getReason(), true)
+                ? new Label(
+                        Topic.TRANSACTION, Text.format("describe.code." + reply.getStatus()), reply.getReason(), true)
                 : Label.of(
-                        "transaction",
+                        Topic.TRANSACTION,
                         attempt + reply.getStatus(),
                         Text.list(reads).shown());
     }
 
     private Label ofReply(ConfigCommand command, ConfigReply reply) {
-        String topic = command.hasQuery() ? "query" : "command";
+        Topic topic = command.hasQuery() ? Topic.QUERY : Topic.COMMAND;
         if (reply.getErrorValue() == 0) {
             return command.hasQuery()
                     ? Label.of(
@@ -244,13 +271,13 @@ public final class MessageLabels {
                 : new Label(topic, reply.getMessage(), "", true);
     }
 
-    private Label ofCode(String topic, Enum<?> code, String leaderHint) {
+    private Label ofCode(Topic topic, Enum<?> code, String leaderHint) {
         // a plain command gets the same code if it must wait for a lock
         boolean mayBeLocked = code == ErrorCode.TIMEOUT && names.lastTransaction() > 0;
         return new Label(
                 topic,
-                Text.format(mayBeLocked ? "subject.locked-or-late" : "subject.code." + code),
-                leaderHint.isEmpty() ? "" : Text.format("subject.try-leader", leaderHint),
+                Text.format(mayBeLocked ? "describe.locked-or-late" : "describe.code." + code),
+                leaderHint.isEmpty() ? "" : Text.format("describe.try-leader", leaderHint),
                 !Set.of("OK", "NO_SUCH_KEY").contains(code.name()));
     }
 }

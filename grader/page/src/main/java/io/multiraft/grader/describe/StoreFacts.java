@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.subject;
+package io.multiraft.grader.describe;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.CommandText;
@@ -15,11 +15,11 @@ import io.multiraft.storage.WriteBatch;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /** Labs 2 and 4: the values of the keys that clients have written. The student's own store decodes them. */
 final class StoreFacts {
@@ -58,26 +58,38 @@ final class StoreFacts {
 
     /** The student chooses the prefix of a bucket, so each one is tried that precedes the key in a record. */
     private Optional<ByteString> findInBucket(ByteString key) {
-        return storedKeys.stream()
-                .flatMap(stored -> prefixesBefore(key, stored))
-                .distinct()
-                .flatMap(prefix -> get(prefix, key).stream())
-                .filter(value -> names.couldBeValue(key, value))
-                .findFirst();
+        Set<ByteString> prefixes = new LinkedHashSet<>();
+        for (ByteString stored : storedKeys) {
+            prefixes.addAll(prefixesBefore(key, stored));
+        }
+        for (ByteString prefix : prefixes) {
+            Optional<ByteString> value = get(prefix, key);
+            if (value.isPresent() && names.couldBeValue(key, value.get())) {
+                return value;
+            }
+        }
+        return Optional.empty();
     }
 
-    private Stream<ByteString> prefixesBefore(ByteString key, ByteString stored) {
+    private List<ByteString> prefixesBefore(ByteString key, ByteString stored) {
         int end = stored.toString(StandardCharsets.ISO_8859_1).lastIndexOf(key.toString(StandardCharsets.ISO_8859_1));
-        return end < 0
-                        || names.keys().stream()
-                                .anyMatch(longer -> longer.size() > key.size() && stored.endsWith(longer))
-                ? Stream.empty()
-                : IntStream.rangeClosed(0, Math.min(end, MAX_PREFIX_OF_STORE))
-                        .mapToObj(length -> stored.substring(0, end - length));
+        if (end < 0 || belongsToLongerKey(stored, key)) {
+            return List.of();
+        }
+        List<ByteString> prefixes = new ArrayList<>();
+        for (int ofStore = 0; ofStore <= Math.min(end, MAX_PREFIX_OF_STORE); ofStore++) {
+            prefixes.add(stored.substring(0, end - ofStore));
+        }
+        return prefixes;
+    }
+
+    private boolean belongsToLongerKey(ByteString stored, ByteString key) {
+        return names.keys().stream().anyMatch(other -> other.size() > key.size() && stored.endsWith(other));
     }
 
     private Optional<ByteString> get(ByteString prefix, ByteString key) {
-        return ServerFacts.attempt(() -> server.get().apply(new View(new PrefixedStorage(copy, KEYSPACE, prefix)), key))
+        return ServerFacts.callCodeUnderTest(
+                        () -> server.get().apply(new View(new PrefixedStorage(copy, KEYSPACE, prefix)), key))
                 .flatMap(reply -> CommandText.parse(KvReply.parser(), reply))
                 .filter(reply -> reply.getErrorValue() == 0)
                 .map(KvReply::getValue);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.subject;
+package io.multiraft.grader.describe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -81,7 +81,7 @@ class ServerFactsTest {
                         .orElse(KvReply.newBuilder().setError(ErrorCode.NO_SUCH_KEY))
                         .build()
                         .toByteString());
-        return Lists.transform(facts.update(server, ONE_BUCKET, /* isReplaced= */ false), ServerFacts.Change::text);
+        return Lists.transform(facts.update(server, ONE_BUCKET, /* isReplaced= */ false), Description::text);
     }
 
     private void store(String keyspace, String key, ByteString value) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.subject;
+package io.multiraft.grader.describe;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
@@ -23,26 +23,32 @@ import java.util.stream.IntStream;
 final class ConfigFacts {
     private static final int VERSIONS = 3;
     private static final int MAX_BUCKETS = 16;
+    private static final int MAX_LENGTH_OF_GROUPS = 60;
 
     private ConfigFacts() {}
 
     /** Only versions that are not {@code known} are queried: earlier ones never change, and need step 3C. */
     static List<Fact> read(ShownState.OfConfigs server, Map<String, Fact> known) {
+        Optional<Config> latest = query(server, ConfigCommands.LATEST);
+        if (latest.isEmpty()) {
+            return List.of();
+        }
         List<Fact> facts = new ArrayList<>();
-        query(server, ConfigCommands.LATEST).ifPresent(latest -> {
-            for (long version = Math.max(1, latest.version() - VERSIONS + 1); version < latest.version(); version++) {
-                long past = version;
-                Optional.ofNullable(known.get("version:" + past))
-                        .or(() -> query(server, past).map(ConfigFacts::of))
-                        .ifPresent(facts::add);
+        long latestVersion = latest.get().version();
+        for (long version = Math.max(1, latestVersion - VERSIONS + 1); version < latestVersion; version++) {
+            Fact fact = known.get("version:" + version);
+            if (fact != null) {
+                facts.add(fact);
+            } else {
+                query(server, version).ifPresent(config -> facts.add(of(config)));
             }
-            facts.add(of(latest));
-        });
+        }
+        facts.add(of(latest.get()));
         return facts;
     }
 
     private static Optional<Config> query(ShownState.OfConfigs server, long version) {
-        return ServerFacts.attempt(
+        return ServerFacts.callCodeUnderTest(
                 () -> CommandText.parse(ConfigReply.parser(), server.query().apply(version))
                         .filter(ConfigReply::hasConfig)
                         .map(reply -> ConfigEncoding.decode(reply.getConfig()))
@@ -56,8 +62,8 @@ final class ConfigFacts {
                 .map(gid -> "g" + gid + " " + bucketsOf(gid, config.buckets()))
                 .collect(Collectors.joining(" "));
         String text = Text.format(
-                "result.config", config.version(), groups.isEmpty() ? Text.format("subject.no-groups") : groups);
-        return new Fact("version", "version:" + config.version(), Fact.NO_BUCKET, text);
+                "result.config", config.version(), groups.isEmpty() ? Text.format("describe.no-groups") : groups);
+        return new Fact(Fact.Kind.VERSION, "version:" + config.version(), Fact.NO_BUCKET, text);
     }
 
     private static String bucketsOf(long gid, List<Long> owners) {
@@ -79,7 +85,7 @@ final class ConfigFacts {
             case QUERY ->
                 command.getQuery().getVersion() < 0
                         ? "query"
-                        : Text.format("subject.query", command.getQuery().getVersion());
+                        : Text.format("describe.query", command.getQuery().getVersion());
             case COMMAND_NOT_SET -> "?";
         };
     }
@@ -89,6 +95,7 @@ final class ConfigFacts {
     }
 
     private static String gids(List<Long> gids) {
-        return Ascii.truncate(gids.stream().map(gid -> "g" + gid).collect(Collectors.joining(" ")), 60, "…");
+        return Ascii.truncate(
+                gids.stream().map(gid -> "g" + gid).collect(Collectors.joining(" ")), MAX_LENGTH_OF_GROUPS, "…");
     }
 }

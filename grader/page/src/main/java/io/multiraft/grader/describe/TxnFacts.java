@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.subject;
+package io.multiraft.grader.describe;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
@@ -49,10 +49,10 @@ final class TxnFacts {
     List<Fact> facts(ToIntFunction<ByteString> bucketOf) {
         List<Fact> facts = new ArrayList<>();
         locks.forEach((key, lock) -> facts.add(new Fact(
-                "lock",
+                Fact.Kind.LOCK,
                 "lock:" + RunNames.word(key),
                 bucketOf.applyAsInt(key),
-                Text.format("subject.lock", names.attempt(lock.getId()), purpose(key, lock)))));
+                Text.format("describe.lock", names.attempt(lock.getId()), purpose(key, lock)))));
         for (TxnRecord record : records) {
             int ofKey = bucketOf.applyAsInt(Iterables.getFirst(record.getKeysList(), ByteString.EMPTY));
             // only the primary keeps a record without keys
@@ -60,47 +60,56 @@ final class TxnFacts {
                     ? ofKey
                     : Iterables.getFirst(record.getBucketsList(), Fact.NO_BUCKET);
             String attempt = names.attempt(record.getId());
-            String undecided = record.getBucketsList().indexOf(bucket) == 0 ? "primary" : "record";
-            String text = Text.format(record.getCommitted() ? "subject.committed" : "subject.prepared", attempt);
+            Fact.Kind undecided = record.getBucketsList().indexOf(bucket) == 0 ? Fact.Kind.PRIMARY : Fact.Kind.RECORD;
+            String text = Text.format(record.getCommitted() ? "describe.committed" : "describe.prepared", attempt);
             facts.add(new Fact(
-                    record.getCommitted() ? "decision" : undecided, "record:" + bucket + ":" + attempt, bucket, text));
+                    record.getCommitted() ? Fact.Kind.DECISION : undecided,
+                    "record:" + bucket + ":" + attempt,
+                    bucket,
+                    text));
         }
         return facts;
     }
 
     private static String purpose(ByteString key, Lock lock) {
-        String operation = !lock.getWrites() ? "get " : lock.hasValue() ? "put " : "delete ";
-        return operation
-                + RunNames.word(key)
-                + (lock.getWrites() && lock.hasValue() ? " " + RunNames.quoted(lock.getValue()) : "");
+        if (!lock.getWrites()) {
+            return "get " + RunNames.word(key);
+        } else if (lock.hasValue()) {
+            return "put " + RunNames.word(key) + " " + RunNames.quoted(lock.getValue());
+        }
+        return "delete " + RunNames.word(key);
     }
 
     /** What has happened to the locks since {@code before}. {@code values} are those of the present state. */
-    List<ServerFacts.Change> lockChanges(TxnFacts before, Map<ByteString, ByteString> values) {
-        List<ServerFacts.Change> changes = new ArrayList<>();
-        before.locks.forEach((key, lock) -> {
-            String owner = names.attempt(lock.getId());
+    List<Description> lockChanges(TxnFacts before, Map<ByteString, ByteString> values) {
+        List<Description> changes = new ArrayList<>();
+        for (ByteString key : before.locks.keySet()) {
+            Lock old = before.locks.get(key);
             if (!locks.containsKey(key)) {
-                boolean isDiscarded = lock.getWrites()
-                        && names.keys().contains(key)
-                        && !Objects.equals(values.get(key), lock.hasValue() ? lock.getValue() : null);
-                changes.add(
-                        isDiscarded
-                                ? new ServerFacts.Change(
-                                        "discard",
-                                        Text.format("subject.discards", RunNames.word(key), owner, purpose(key, lock)))
-                                : new ServerFacts.Change("lock", Text.format("subject.unlocks", RunNames.word(key))));
-            } else if (locks.get(key).getId() != lock.getId()) {
-                changes.add(new ServerFacts.Change(
-                        "discard", Text.format("subject.overwrites-lock", owner, RunNames.word(key))));
+                changes.add(describeRelease(key, old, values.get(key)));
+            } else if (locks.get(key).getId() != old.getId()) {
+                String words = Text.format("describe.overwrites-lock", names.attempt(old.getId()), RunNames.word(key));
+                changes.add(new Description(MarkKind.DISCARD, words));
             }
-        });
-        locks.forEach((key, lock) -> {
+        }
+        for (ByteString key : locks.keySet()) {
+            Lock lock = locks.get(key);
             if (!lock.equals(before.locks.get(key))) {
-                changes.add(new ServerFacts.Change(
-                        "lock", Text.format("subject.locks", RunNames.word(key), names.attempt(lock.getId()))));
+                String words = Text.format("describe.locks", RunNames.word(key), names.attempt(lock.getId()));
+                changes.add(new Description(MarkKind.LOCK, words));
             }
-        });
+        }
         return changes;
+    }
+
+    /** {@code value} is the one that the key has now; null if it has none. */
+    private Description describeRelease(ByteString key, Lock lock, ByteString value) {
+        ByteString prepared = lock.hasValue() ? lock.getValue() : null;
+        if (lock.getWrites() && names.keys().contains(key) && !Objects.equals(value, prepared)) {
+            String owner = names.attempt(lock.getId());
+            return new Description(
+                    MarkKind.DISCARD, Text.format("describe.discards", RunNames.word(key), owner, purpose(key, lock)));
+        }
+        return new Description(MarkKind.LOCK, Text.format("describe.unlocks", RunNames.word(key)));
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.subject;
+package io.multiraft.grader.describe;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.CommandText;
@@ -19,17 +19,25 @@ final class SessionFacts {
 
     /** Empty for the session of a coordinator: what matters there are locks and records. */
     static Optional<Fact> of(StoredRecord session, int bucket, RunNames names) {
-        Optional<RunNames.Client> client = names.clients().entrySet().stream()
-                .filter(each -> namesClient(session.key(), each.getKey()))
-                .map(Map.Entry::getValue)
-                .findFirst();
-        String owner = client.map(known -> known.name() + sequenceIn(session.value(), known))
-                .orElseGet(() -> FieldText.ofKey(session.key()));
+        Optional<RunNames.Client> client = clientOf(session, names);
+        if (client.isPresent() && client.get().isCoordinator()) {
+            return Optional.empty();
+        }
+        String owner = client.isPresent()
+                ? client.get().name() + sequenceIn(session.value(), client.get())
+                : FieldText.ofKey(session.key());
         String id = "session:" + bucket + ":"
                 + HexFormat.of().formatHex(session.key().toByteArray());
-        return client.filter(RunNames.Client::isCoordinator).isPresent()
-                ? Optional.empty()
-                : Optional.of(new Fact("session", id, bucket, Text.format("subject.session", owner)));
+        return Optional.of(new Fact(Fact.Kind.SESSION, id, bucket, Text.format("describe.session", owner)));
+    }
+
+    private static Optional<RunNames.Client> clientOf(StoredRecord session, RunNames names) {
+        for (Map.Entry<Long, RunNames.Client> client : names.clients().entrySet()) {
+            if (namesClient(session.key(), client.getKey())) {
+                return Optional.of(client.getValue());
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean namesClient(ByteString key, long clientId) {

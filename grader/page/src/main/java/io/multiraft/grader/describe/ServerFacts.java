@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.subject;
+package io.multiraft.grader.describe;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterators;
@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -30,9 +29,6 @@ public final class ServerFacts {
 
     private static final int MAX_SESSIONS = 24;
     private static final int MAX_BUCKETS = 32;
-
-    /** What an event has done. {@code kind} is that of a {@link Fact}, or {@code discard} if a lock's promise ends. */
-    public record Change(String kind, String text) {}
 
     private final RunNames names;
     private Map<String, Fact> facts = Map.of();
@@ -45,8 +41,8 @@ public final class ServerFacts {
         this.transactions = new TxnFacts(List.of(), names);
     }
 
-    /** Calls code under test. Empty if that throws, for example because its step is not written yet. */
-    public static <T> Optional<T> attempt(Supplier<T> call) {
+    /** Empty if the call throws, for example because its step is not written yet. */
+    public static <T> Optional<T> callCodeUnderTest(Supplier<T> call) {
         try {
             return Optional.ofNullable(call.get());
         } catch (RuntimeException | StackOverflowError | AssertionError | LinkageError e) {
@@ -66,29 +62,40 @@ public final class ServerFacts {
      * @param isReplaced whether data has come or gone as a whole, with a restart, a snapshot, a bucket or several
      *     entries
      */
-    public List<Change> update(ShownState server, StatusReply buckets, boolean isReplaced) {
+    public List<Description> update(ShownState server, StatusReply buckets, boolean isReplaced) {
         Map<String, Fact> before = facts;
         TxnFacts locksBefore = transactions;
         boolean wasKnown = isKnown;
-        Optional<List<Fact>> read = attempt(() -> read(server, buckets));
+        Optional<List<Fact>> read = callCodeUnderTest(() -> read(server, buckets));
         isKnown = read.isPresent();
         facts = new LinkedHashMap<>();
         read.orElse(List.of()).forEach(fact -> facts.put(fact.id(), fact));
         if (!wasKnown || !isKnown) {
             return List.of();
         }
-        List<Change> changes = new ArrayList<>(isReplaced ? List.of() : transactions.lockChanges(locksBefore, values));
-        Predicate<Fact> isUntold = fact -> isReplaced || !fact.kind().equals("lock");
-        facts.values().stream()
-                .filter(isUntold.and(fact -> !fact.equals(before.get(fact.id()))))
-                .forEach(fact -> changes.add(new Change(fact.kind(), Text.format("subject.stores", fact.text()))));
-        before.values().stream()
-                .filter(isUntold.and(
-                        fact -> !facts.containsKey(fact.id()) && !fact.kind().equals("version")))
-                .filter(fact -> scopesOf(buckets).contains(fact.bucket())) // a deleted bucket is told as a whole
-                .forEach(fact -> changes.add(new Change(
-                        fact.kind(), Text.format(isReplaced ? "subject.lacks" : "subject.removes", fact.text()))));
+        List<Description> changes = new ArrayList<>();
+        if (!isReplaced) {
+            changes.addAll(transactions.lockChanges(locksBefore, values));
+        }
+        for (Fact fact : facts.values()) {
+            if (!fact.equals(before.get(fact.id())) && (isReplaced || fact.kind() != Fact.Kind.LOCK)) {
+                changes.add(new Description(fact.kind().mark, Text.format("describe.stores", fact.text())));
+            }
+        }
+        for (Fact fact : before.values()) {
+            if (isRemoved(fact, buckets) && (isReplaced || fact.kind() != Fact.Kind.LOCK)) {
+                String words = Text.format(isReplaced ? "describe.lacks" : "describe.removes", fact.text());
+                changes.add(new Description(fact.kind().mark, words));
+            }
+        }
         return changes;
+    }
+
+    /** An old version is only no longer read, and a deleted bucket is described as a whole. */
+    private boolean isRemoved(Fact old, StatusReply buckets) {
+        return !facts.containsKey(old.id())
+                && old.kind() != Fact.Kind.VERSION
+                && scopesOf(buckets).contains(old.bucket());
     }
 
     /** Null if the state is too large. */
@@ -103,15 +110,15 @@ public final class ServerFacts {
             }
             ToIntFunction<ByteString> bucketOf = key -> count > 0 ? Key2BucketID.of(key, count) : Fact.NO_BUCKET;
             values = new StoreFacts(store, records, names).values(buckets.getGid() != 0);
-            values.forEach((key, value) -> all.add(
-                    new Fact("value", Fact.idOfValue(key), bucketOf.applyAsInt(key), StoreFacts.describe(key, value))));
+            values.forEach((key, value) -> all.add(new Fact(
+                    Fact.Kind.VALUE, Fact.idOfValue(key), bucketOf.applyAsInt(key), StoreFacts.describe(key, value))));
             transactions = new TxnFacts(records, names);
             all.addAll(transactions.facts(bucketOf));
         } else {
             all.addAll(ConfigFacts.read((ShownState.OfConfigs) server, facts));
         }
         for (int bucket : scopesOf(buckets)) {
-            List<StoredRecord> sessions = attempt(
+            List<StoredRecord> sessions = callCodeUnderTest(
                             () -> first(MAX_SESSIONS + 1, state.sessions(Math.max(0, bucket), ByteString.EMPTY)))
                     .orElse(List.of());
             if (sessions.size() > MAX_SESSIONS) {

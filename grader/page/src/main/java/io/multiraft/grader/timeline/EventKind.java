@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+
+/** What has started an event of a {@link Timeline}. */
+enum EventKind {
+    START,
+    MESSAGE,
+    TIMER,
+    TASK,
+    /** A node that the test plays sends a message. */
+    SEND,
+    FAULT,
+    /** A step of the test. */
+    STEP,
+    /** The end of the run. */
+    END,
+    /** In a recorded history, an operation begins. */
+    CALL,
+    /** In a recorded history, an operation ends. */
+    RETURN,
+    /** A test calls the code without a simulation. */
+    DIRECT,
+    /** In a run by hand, any event of a node but its start. */
+    HANDLER,
+    /** In a run by hand, stands for the events before those that are recorded. */
+    EARLIER;
+
+    /** The name by which scripts and style sheets know it. */
+    @JsonValue
+    public String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
