@@ -48,7 +48,7 @@ final class ScriptedBuckets {
 
     final Simulation simulation;
     final int count;
-    final TxnCauses causes = new TxnCauses(this::nameOf);
+    final TxnCauseText causes = new TxnCauseText(this::nameOf);
 
     private final Implementations code;
     private final List<TxnSender> leaders = new ArrayList<>();

@@ -74,6 +74,7 @@ public final class RunNames {
 
     private final Map<Address, String> currentTransactions = new HashMap<>();
     private final Map<Long, String> attempts = new HashMap<>();
+    private final Map<Long, String> transactionsOfAttempts = new HashMap<>();
     private final Multiset<String> attemptCounts = HashMultiset.create();
     private long lastTransaction;
 
@@ -138,6 +139,7 @@ public final class RunNames {
         }
         String transaction = currentTransactions.get(sender);
         if (transaction != null && request.getType() != TxnRequest.Type.RUN && !attempts.containsKey(request.getId())) {
+            transactionsOfAttempts.put(request.getId(), transaction);
             attempts.put(request.getId(), TxnRequestText.nameOfAttempt(transaction, attemptCounts.add(transaction, 1)));
         }
     }
@@ -145,7 +147,7 @@ public final class RunNames {
     /** Learns that {@code client} begins a command. The id of a transaction's call is its number in the history. */
     public void observe(Address client, ClientEvent event) {
         if (event instanceof ClientEvent.Called call && call.command() instanceof TxnRequest request) {
-            currentTransactions.put(client, "T" + request.getId());
+            currentTransactions.put(client, TxnText.name(request.getId()));
             lastTransaction = request.getId();
         }
     }
@@ -191,6 +193,11 @@ public final class RunNames {
         return attempts.getOrDefault(id, "(" + id + ")");
     }
 
+    /** Whether the attempt with this id belongs to one of the {@code transactions}. */
+    public boolean isAttemptOf(long id, Set<String> transactions) {
+        return transactionsOfAttempts.containsKey(id) && transactions.contains(transactionsOfAttempts.get(id));
+    }
+
     /** A key or a value, in quotes only if it needs them. */
     public static String word(ByteString bytes) {
         return TxnText.key(bytes).shown();
@@ -204,7 +211,7 @@ public final class RunNames {
     public String command(Message command) {
         Optional<TxnRequest> transaction = TxnRequestText.requestIn(command);
         if (command instanceof TxnRequest call) {
-            return "T" + call.getId() + ": "
+            return TxnText.name(call.getId()) + ": "
                     + TxnText.of(call.getOperationsList()).shown();
         } else if (transaction.isPresent()) {
             return TxnRequestText.nameOf(

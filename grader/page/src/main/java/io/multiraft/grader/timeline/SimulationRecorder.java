@@ -130,7 +130,7 @@ final class SimulationRecorder implements RunRecorder {
     private final List<String> printsBeforeStart = new ArrayList<>();
 
     private final ScriptedRequests scriptedRequests;
-    private final TransactionCauses transactions;
+    private final TxnCauseMarks transactions;
     private final StorageDescription storage = new StorageDescription();
     private final VariableChanges variables = new VariableChanges();
     private final OutputNotes outputs = new OutputNotes(storage);
@@ -146,7 +146,7 @@ final class SimulationRecorder implements RunRecorder {
         this.events = new EventList(simulation);
         this.messages = new MessageList(simulation);
         this.unsentMessages = new UnsentMessages(events);
-        this.transactions = new TransactionCauses(names, events.all());
+        this.transactions = new TxnCauseMarks(names, events.all());
         this.faults = new FaultRecorder(events);
         this.scriptedRequests = new ScriptedRequests(events, messages.all(), operations, this::lane);
     }

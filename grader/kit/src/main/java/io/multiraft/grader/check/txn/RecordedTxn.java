@@ -62,7 +62,7 @@ final class RecordedTxn {
     }
 
     String name() {
-        return "T" + (number + 1);
+        return TxnText.name(number + 1L);
     }
 
     /** All operations, and the result. */

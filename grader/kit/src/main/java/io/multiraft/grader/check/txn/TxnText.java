@@ -3,14 +3,18 @@ package io.multiraft.grader.check.txn;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnResult;
 import io.multiraft.txn.rpc.TxnOperation;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Describes transactions and their results in one line. Long values and lists are abbreviated. */
@@ -90,5 +94,21 @@ public final class TxnText {
 
     static Text list(List<Text> items, int limit) {
         return Text.list(items.size() <= limit ? items : List.of(Text.list(items.subList(0, limit)), "…"));
+    }
+
+    /** The name that identifies a transaction of a history in all languages; {@code number} is counted from 1. */
+    public static String name(long number) {
+        return "T" + number;
+    }
+
+    /** The {@linkplain #name names} among the arguments of {@code finding}. */
+    public static Set<String> transactionsIn(Finding finding) {
+        Set<String> names = new HashSet<>();
+        for (Object value : finding.valuesOf(Argument.Type.TEXT).toList()) {
+            if (value instanceof String name && name.matches("T\\d+")) {
+                names.add(name);
+            }
+        }
+        return names;
     }
 }

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class TransactionCausesTest {
+class TxnCauseMarksTest {
     /** Each request is "TYPE KEY ATTEMPT commit|abort|put|get STATUS"; each key has a bucket of its own. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -36,7 +36,7 @@ class TransactionCausesTest {
             """)
     void onlyRequestsThatEndangerAWriteAreCauses(String requests, String expected) {
         List<Timeline.Event> events = new ArrayList<>();
-        TransactionCauses causes = new TransactionCauses(new RunNames(), events);
+        TxnCauseMarks causes = new TxnCauseMarks(new RunNames(), events);
         for (String line : ("PREPARE b 1 put OK; " + requests).split("; ", -1)) {
             String[] words = line.split(" ", -1);
             TxnRequest.Builder request = TxnRequest.newBuilder()
