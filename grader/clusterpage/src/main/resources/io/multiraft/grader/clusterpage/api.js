@@ -5,15 +5,45 @@ import { request } from '../pageserver/request.js';
 
 /**
  * @typedef {{index: number, term: string}} Entry
- * @typedef {{role: string, term: number, commitIndex: number, lastApplied: number, lastIndex: number, log: Entry[]}} Raft
- * @typedef {{address: string, name: string, local: boolean, down: boolean, cutOff: boolean, failure: ?string, raft: ?Raft}} Member
+ * @typedef {{
+ *   role: string,
+ *   term: number,
+ *   commitIndex: number,
+ *   lastApplied: number,
+ *   lastIndex: number,
+ *   log: Entry[],
+ * }} Raft
+ * @typedef {{
+ *   address: string,
+ *   name: string,
+ *   local: boolean,
+ *   down: boolean,
+ *   cutOff: boolean,
+ *   failure: ?string,
+ *   raft: ?Raft,
+ * }} Member
  * @typedef {{bucket: number, status: string, records: number, note?: string}} Bucket
- * @typedef {{gid: number, servers: Member[], joined: boolean, configVersion: ?number, buckets: Bucket[], moreBuckets: number}} Group
+ * @typedef {{
+ *   gid: number,
+ *   servers: Member[],
+ *   joined: boolean,
+ *   configVersion: ?number,
+ *   buckets: Bucket[],
+ *   moreBuckets: number,
+ * }} Group
  * @typedef {{version: number, owners: number[], bucketCount: number}} Configuration
  * @typedef {{perSecond: number, medianMicros: number, p99Micros: number}} Sample
  * @typedef {{timeMillis: number, kind: string, text: string}} ClusterEvent
  * @typedef {{running: boolean, acknowledged: number, checked: number, lost: number, failure: ?string}} Load
- * @typedef {{configGroup: ?Group, groups: Group[], configs: Configuration[], samples: Sample[], events: ClusterEvent[], load: Load, slowdown: number}} View
+ * @typedef {{
+ *   configGroup: ?Group,
+ *   groups: Group[],
+ *   configs: Configuration[],
+ *   samples: Sample[],
+ *   events: ClusterEvent[],
+ *   load: Load,
+ *   slowdown: number,
+ * }} View
  * @typedef {import('../pageserver/request.js').Action} Action
  * @typedef {{bucket: ?number, server: ?string, index: ?number, steps: string[]}} Route
  * @typedef {{ok: boolean, message: string, command?: ?string, route?: ?Route}} Result

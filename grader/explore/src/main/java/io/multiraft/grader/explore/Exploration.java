@@ -263,8 +263,9 @@ final class Exploration {
                 peer.text(),
                 group,
                 !group.isEmpty(),
-                true,
-                true,
+                /* scripted= */ true,
+                /* up= */ true,
+                /* waiting= */ false,
                 List.of(),
                 List.of(),
                 null,
@@ -279,8 +280,9 @@ final class Exploration {
                 node.toString(),
                 Nodes.groupOf(node.address()),
                 Nodes.isServer(node),
-                false,
+                /* scripted= */ false,
                 node.isUp(),
+                journal.awaitsResult(node),
                 node.isUp() && !journal.awaitsResult(node)
                         ? nodes.commandsOf(node).stream().map(Verb::word).toList()
                         : List.of(),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.base.Ascii;
 import io.multiraft.grader.harness.TxnWords;
 import io.multiraft.grader.sim.UntrustedText;
@@ -20,11 +20,7 @@ import java.util.stream.Collectors;
  * @param text the words as they were written
  * @param arguments the words after the verb, in their plain form
  */
-public record Line(
-        int number,
-        String text,
-        @JsonIgnore Verb verb,
-        @JsonIgnore List<String> arguments) {
+public record Line(int number, String text, Verb verb, List<String> arguments) {
     private static final int MAX_HASHES = 100;
 
     /**
@@ -97,6 +93,12 @@ public record Line(
     private static Text unknown(String word, List<String> names) {
         String shown = UntrustedText.printable(Ascii.truncate(word, 40, "…"));
         return Text.of("explore.unknown-word", shown, Names.didYouMean(shown, names.stream()), Text.list(names));
+    }
+
+    /** The action in the reader's language. */
+    @JsonProperty
+    String description() {
+        return ActionText.of(this);
     }
 
     String argument(int position) {

@@ -82,6 +82,7 @@ public record Position(
      *
      * @param group for example {@code g1}; empty for a client
      * @param scripted whether a test has played it, so that no code runs on it
+     * @param waiting whether it waits for the result of a command
      * @param commands the verbs with which it can be given a command now
      * @param unreachable the nodes to which its links are cut
      * @param firstRole its role before the first action; null if it had none
@@ -94,6 +95,7 @@ public record Position(
             boolean server,
             boolean scripted,
             boolean up,
+            boolean waiting,
             List<String> commands,
             List<String> unreachable,
             String firstRole,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -51,6 +52,7 @@ enum Verb {
         this.arguments = Pattern.compile(arguments);
     }
 
+    @JsonValue
     String word() {
         return name().toLowerCase(Locale.ROOT);
     }

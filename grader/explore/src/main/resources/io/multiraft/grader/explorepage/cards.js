@@ -7,10 +7,33 @@ import { lastEntries, logCell, progressOf } from '../timeline/log-cell.js';
 import { roleName, say } from '../timeline/messages.js';
 import { dataView } from '../timeline/notation.js';
 import { commandsOf, lineButton, menuButton, timersOf } from './controls.js';
+import { isInShardedSystem } from './links.js';
 
 /**
- * @typedef {{role?: string, currentTerm?: number, votedFor?: string, commitIndex?: number, lastApplied?: number, log?: string, configuration?: number} & import('../timeline/notation.js').Data} State
- * @typedef {{name: string, group: string, server: boolean, scripted: boolean, up: boolean, commands: string[], unreachable: string[], firstRole: ?string, state: State, fields: Record<string, string>, timers: {name: string, millis: number}[], history: string[]}} SimNode
+ * @typedef {{
+ *   role?: string,
+ *   currentTerm?: number,
+ *   votedFor?: string,
+ *   commitIndex?: number,
+ *   lastApplied?: number,
+ *   log?: string,
+ *   configuration?: number,
+ * } & import('../timeline/notation.js').Data} State
+ * @typedef {{
+ *   name: string,
+ *   group: string,
+ *   server: boolean,
+ *   scripted: boolean,
+ *   up: boolean,
+ *   waiting: boolean,
+ *   commands: string[],
+ *   unreachable: string[],
+ *   firstRole: ?string,
+ *   state: State,
+ *   fields: Record<string, string>,
+ *   timers: {name: string, millis: number}[],
+ *   history: string[],
+ * }} SimNode
  * @typedef {import('./picture.js').Position} Position
  * @typedef {import('./controls.js').Scene} Scene
  */
@@ -51,17 +74,17 @@ function logView(state, commands, other) {
  * @param {State} other
  */
 function serviceView(state, other) {
-  const count = (lastEntries(state.log ?? '', 1).at(-1)?.index ?? 0) - (state.lastApplied ?? 0);
-  const data = dataView(state, other, MAX_FACTS);
-  return [
-    state.configuration === undefined
-      ? undefined
-      : html('p', { class: 'faint' }, say('configuration', { version: state.configuration })),
-    ...(data.length || !state.facts
-      ? data
-      : [html('p', { class: 'faint' }, say(state.buckets ? 'no-buckets' : 'no-data'))]),
-    count > 0 ? html('p', { class: 'waiting' }, say('not-applied', { count })) : undefined,
-  ];
+  const parts = dataView(state, other, MAX_FACTS);
+  if (!parts.length && state.facts) {
+    parts.push(html('p', { class: 'faint' }, say(state.buckets ? 'no-buckets' : 'no-data')));
+  }
+  if (state.configuration !== undefined) {
+    parts.unshift(html('p', { class: 'faint' }, say('configuration', { version: state.configuration })));
+  }
+  const lastIndex = lastEntries(state.log ?? '', 1).at(-1)?.index ?? 0;
+  const count = lastIndex - (state.lastApplied ?? 0);
+  if (count > 0) parts.push(html('p', { class: 'waiting' }, say('not-applied', { count })));
+  return parts;
 }
 
 /**
@@ -73,24 +96,34 @@ function serviceView(state, other) {
  * @param {State} other its state before the last action, or in the other system
  */
 function shownFacts({ group, state: { facts, buckets, role } }, harmed, other) {
-  if (!facts || group === 'cfg') return facts?.filter(({ kind }) => kind !== 'session');
-  const missing = harmed
-    .flatMap((name) => [...name.matchAll(/^leaders key:(\d+):(.*)/g)])
-    .map(([, bucket, key]) => ({
-      kind: 'value',
-      id: `value:${key}`,
-      bucket: Number(bucket),
-      text: say('missing', { key }),
-    }))
-    .filter(() => role === 'leader');
-  const gone = (other.facts ?? [])
-    .filter(({ kind, id }) => kind !== 'version' && missing.every((fact) => fact.id !== id))
-    .map((fact) => ({ ...fact, kind: 'gone' }));
-  const absent = [...missing, ...gone].filter(
-    (fact) =>
-      facts.every(({ id }) => id !== fact.id) && (buckets?.some(({ bucket }) => bucket === fact.bucket) ?? true),
-  );
-  return [...facts, ...absent];
+  if (!facts) return undefined;
+  if (group === 'cfg') return facts.filter(({ kind }) => kind !== 'session');
+  const candidates = role === 'leader' ? missingValues(harmed) : [];
+  for (const fact of other.facts ?? []) {
+    if (fact.kind !== 'version') candidates.push({ ...fact, kind: 'gone' });
+  }
+  const shown = [...facts];
+  for (const fact of candidates) {
+    const hasBucket = !buckets || buckets.some(({ bucket }) => bucket === fact.bucket);
+    if (hasBucket && !shown.some(({ id }) => id === fact.id)) shown.push(fact);
+  }
+  return shown;
+}
+
+/**
+ * For each key of a harm, a fact which says that it is missing.
+ *
+ * @param {string[]} harmed the Java method `Findings.part` explains these ids
+ */
+function missingValues(harmed) {
+  const facts = [];
+  for (const id of harmed) {
+    const match = /^leaders key:(\d+):(.*)/.exec(id);
+    if (!match) continue;
+    const [, bucket, key] = match;
+    facts.push({ kind: 'value', id: `value:${key}`, bucket: Number(bucket), text: say('missing', { key }) });
+  }
+  return facts;
 }
 
 /**
@@ -101,27 +134,94 @@ function shownFacts({ group, state: { facts, buckets, role } }, harmed, other) {
  * @param {boolean} isCompact
  */
 function controlsOf(node, scene, isCompact) {
+  if (node.scripted) return { buttons: [], others: [] };
   const { name, up, server, state } = node;
-  const { offers } = scene;
+  const { offers, view } = scene;
   const allTimers = timersOf(node, scene);
   const timers = isCompact ? [] : allTimers.filter(({ isRare }) => !isRare).slice(0, MAX_BUTTONS);
   const commands = commandsOf(node, scene);
-  const own = commands.length ? [{ label: say('other-command'), line: commands[0].line, action: 'type' }] : [];
-  const shown = server && state.role !== 'leader' ? [] : commands;
+  const typed = commands.length ? [{ label: say('other-command'), line: commands[0].line, action: 'type' }] : [];
   const restart = { label: say(up ? 'crash-and-restart' : 'restart'), line: `restart ${name}` };
-  const buttons = [
-    ...timers.map((timer) => lineButton(timer, { class: 'timer' })),
-    ...(shown.length > MAX_BUTTONS
-      ? [menuButton([...shown, ...own], say('send'))]
-      : shown.map((command) => lineButton(command, { class: 'command' }))),
-    !up && server && !scene.view.position.end && !scene.view.task?.correct ? lineButton(restart) : undefined,
-  ];
-  const others = [
-    ...(server && up && offers('crash') ? [{ label: say('crash'), line: `crash ${name}` }, restart] : []),
-    ...(offers('partition') ? [{ label: say('partition', { names: name }), line: `partition ${name}` }] : []),
-    ...(offers('all') ? [...allTimers.filter((timer) => !timers.includes(timer)), ...own] : []),
-  ];
+
+  const buttons = timers.map((timer) => lineButton(timer, { class: 'timer' }));
+  if (!server || state.role === 'leader') {
+    if (commands.length > MAX_BUTTONS) buttons.push(menuButton([...commands, ...typed], say('send')));
+    else buttons.push(...commands.map((command) => lineButton(command, { class: 'command' })));
+  }
+  if (!up && server && !view.position.end && !view.task?.correct) buttons.push(lineButton(restart));
+
+  const others = [];
+  if (server && up && offers('crash')) others.push({ label: say('crash'), line: `crash ${name}` }, restart);
+  if (offers('partition')) others.push({ label: say('partition', { names: name }), line: `partition ${name}` });
+  if (offers('all')) others.push(...allTimers.filter((timer) => !timers.includes(timer)), ...typed);
   return { buttons, others };
+}
+
+/**
+ * In a sharded system, not all servers have room for their data. A follower usually has that of its leader.
+ *
+ * @param {SimNode} node
+ * @param {SimNode[]} members of its group
+ * @returns {SimNode | undefined} another server whose card shows the same data
+ */
+function serverWithSameData(node, members) {
+  if (!isInShardedSystem(node)) return undefined;
+  const dataOf = (/** @type {SimNode} */ { state }) => JSON.stringify([state.facts, state.buckets]);
+  const leaders = members.filter(({ up, state }) => up && state.role === 'leader');
+  const first = [...leaders, ...members].find((member) => dataOf(member) === dataOf(node));
+  return first === node ? undefined : first;
+}
+
+/**
+ * The class of a node's card, and the words beside its name.
+ *
+ * @param {SimNode} node
+ * @param {boolean} isOnlyServer of a service, so that it is the leader as a matter of course
+ */
+function statusOf({ scripted, up, server, state: { role, currentTerm = 0 } }, isOnlyServer) {
+  if (scripted) return { className: 'scripted', words: say('lane-test') };
+  if (!up) return { className: 'down', words: say('legend-crash') };
+  if (!server) return { className: 'client', words: say('lane-client') };
+  if (!role || (isOnlyServer && role === 'leader')) return { className: role ?? '', words: '' };
+  return { className: role, words: say('role-and-term', { role: roleName(role), term: currentTerm }) };
+}
+
+/**
+ * The vote, the log and the applied commands of a server of lab 1.
+ *
+ * @param {SimNode} node
+ * @param {Position} position
+ * @param {State} other
+ * @param {boolean} marksLog whether the log is compared with that of `other`
+ */
+function raftView({ state, history }, position, other, marksLog) {
+  const vote = state.votedFor ? say('vote', { name: state.votedFor }) : say('no-vote');
+  const commands = (state.lastApplied ?? 0) > history.length ? ['…', ...history] : history;
+  return [
+    html('p', { class: other.votedFor === state.votedFor ? 'faint' : 'changed' }, vote),
+    logView(state, position.entries, marksLog ? other : state),
+    html('p', { 'data-part': 'result' }, history.length ? say('applied', { commands: commands.join(', ') }) : ''),
+  ];
+}
+
+/**
+ * @param {SimNode} node
+ * @param {Position} position
+ * @param {State} other
+ * @param {Scene} scene
+ * @param {SimNode | undefined} sameData
+ */
+function contentOf(node, position, other, { view }, sameData) {
+  if (node.scripted) return [];
+  if (!node.server) {
+    const last = node.history.length - 1;
+    return node.history.map((line, index) =>
+      html('p', { class: 'call', 'data-part': index === last && 'result' }, line),
+    );
+  }
+  if (view.system === 'raft') return raftView(node, position, other, Boolean(view.task?.correct));
+  if (sameData) return [html('p', { class: 'faint' }, say('same-data', { name: sameData.name }))];
+  return serviceView({ ...node.state, facts: shownFacts(node, position.harmed, other) }, other);
 }
 
 /**
@@ -132,70 +232,23 @@ function controlsOf(node, scene, isCompact) {
  * @returns {HTMLElement}
  */
 export function card(node, position, other, scene) {
-  const { name, state, history } = node;
-  const old = other?.nodes.find((each) => each.name === name)?.state ?? state;
-  const isRaft = scene.view.system === 'raft';
-  const peers = position.nodes.filter(({ group, scripted }) => group === node.group && !scripted);
-  const isAlone = peers.length === 1 && !isRaft && state.role === 'leader';
-  // the servers of several groups do not all have room for their data, and a follower usually has that of its leader
-  const dataOf = (/** @type {SimNode} */ each) => JSON.stringify([each.state.facts, each.state.buckets]);
-  const twin = [...peers.filter((each) => each.up && each.state.role === 'leader'), ...peers].find(
-    (each) => dataOf(each) === dataOf(node),
+  const { name, unreachable } = node;
+  const otherState = other?.nodes.find((each) => each.name === name)?.state ?? node.state;
+  const members = position.nodes.filter(({ group, scripted }) => group === node.group && !scripted);
+  const sameData = serverWithSameData(node, members);
+  const status = statusOf(node, members.length === 1 && scene.view.system !== 'raft');
+  const { buttons, others } = controlsOf(node, scene, Boolean(sameData));
+  const label = unreachable.length ? say('cut-off', { name, names: unreachable.join(' ') }) : name;
+  const select = actionButton(
+    name,
+    { action: 'select', name },
+    { class: 'name', title: say('select-help'), 'aria-pressed': String(scene.selected.includes(name)) },
   );
-  const isCompact = /^(g|cfg)/.test(node.group) && twin !== node;
-  const role = node.scripted ? 'lane-test' : !node.up ? 'legend-crash' : node.server ? undefined : 'lane-client';
-  const status = role
-    ? say(role)
-    : isAlone || !state.role
-      ? ''
-      : say('role-and-term', { role: roleName(state.role), term: state.currentTerm ?? 0 });
-  const vote =
-    state.votedFor && state.votedFor !== say('no-known-vote') ? say('vote', { name: state.votedFor }) : say('no-vote');
-  const { buttons, others } = node.scripted ? { buttons: [], others: [] } : controlsOf(node, scene, isCompact);
-  const content = () => {
-    if (!node.server)
-      return history.map((line, at) =>
-        html('p', { class: 'call', 'data-part': at === history.length - 1 && 'result' }, line),
-      );
-    const applied = html(
-      'p',
-      { 'data-part': 'result' },
-      history.length
-        ? say('applied', {
-            commands: ((state.lastApplied ?? 0) > history.length ? ['…', ...history] : history).join(', '),
-          })
-        : '',
-    );
-    if (isRaft)
-      return [
-        html('p', { class: old.votedFor === state.votedFor ? 'faint' : 'changed' }, vote),
-        logView(state, position.entries, scene.view.task?.correct ? old : state),
-        applied,
-      ];
-    return isCompact
-      ? [html('p', { class: 'faint' }, say('same-data', { name: twin?.name ?? '' }))]
-      : serviceView({ ...state, facts: shownFacts(node, position.harmed, old) }, old);
-  };
-  const looks = node.scripted ? 'scripted' : !node.up ? 'down' : node.server ? state.role : 'client';
   return html(
     'section',
-    {
-      class: `node ${looks ?? ''}`,
-      'aria-label': node.unreachable.length ? say('cut-off', { name, names: node.unreachable.join(' ') }) : name,
-      'data-node': name,
-    },
-    html(
-      'h2',
-      { 'data-part': 'role' },
-      actionButton(
-        name,
-        { action: 'select', name },
-        { class: 'name', title: say('select-help'), 'aria-pressed': String(scene.selected.includes(name)) },
-      ),
-      html('span', {}, status),
-      menuButton(others),
-    ),
-    html('div', { class: 'content' }, node.scripted ? [] : content()),
+    { class: `node ${status.className}`, 'aria-label': label, 'data-node': name },
+    html('h2', { 'data-part': 'role' }, select, html('span', {}, status.words), menuButton(others)),
+    html('div', { class: 'content' }, contentOf(node, position, otherState, scene, sameData)),
     html('div', { class: 'buttons' }, buttons),
   );
 }

@@ -10,7 +10,11 @@ import { disabledIf, withKey } from './controls.js';
 
 /**
  * @typedef {import('../timeline/code-panel.js').CodeEvent} CodeEvent
- * @typedef {{lanes: {name: string}[], events: CodeEvent[], listing: import('../timeline/code-panel.js').Listing}} RecordedEvents
+ * @typedef {{
+ *   lanes: {name: string}[],
+ *   events: CodeEvent[],
+ *   listing: import('../timeline/code-panel.js').Listing,
+ * }} RecordedEvents
  * @typedef {import('./texts.js').View} View
  */
 
@@ -52,7 +56,7 @@ export class ExploreCode {
   }
 
   /**
-   * If the run has changed, shows the last event that its history tells of, or the one that has ended it.
+   * If the run has changed, shows the last event in its history, or the one that has ended it.
    *
    * @param {View} view
    */
@@ -63,11 +67,11 @@ export class ExploreCode {
     await this.#load(end ? events + EVENTS_OF_UNFINISHED_ACTION : events);
     const last = this.#handlers(() => true).at(-1) ?? -1;
     this.#lastEvent = this.#recorded.events[last]?.number ?? events;
-    const told = steps
+    const lastEffect = steps
       .at(-1)
       ?.effects.filter(({ node }) => node)
       .at(-1);
-    if (told && !end) await this.select(told.event, told.node);
+    if (lastEffect && !end) await this.select(lastEffect.event, lastEffect.node);
     else this.#show(last);
   }
 

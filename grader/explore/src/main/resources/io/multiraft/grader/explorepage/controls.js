@@ -8,58 +8,25 @@ import { say } from '../timeline/messages.js';
 /**
  * @typedef {import('./texts.js').View} View
  * @typedef {import('./cards.js').SimNode} SimNode
- * @typedef {{label: string, line: string, key?: string, action?: string, identity?: string}} Choice
- * @typedef {{view: View, offers: (control: string) => boolean, shows: (node: SimNode) => boolean, selected: string[]}} Scene
+ * @typedef {{
+ *   label: string,
+ *   line: string,
+ *   key?: string,
+ *   action?: string,
+ *   verb?: string,
+ *   selector?: string,
+ *   identity?: string,
+ * }} Choice
+ * @typedef {{
+ *   view: View,
+ *   offers: (control: string) => boolean,
+ *   shows: (node: SimNode) => boolean,
+ *   selected: string[],
+ * }} Scene
  */
 
 /** The timers of the reference and of the given code, by the last part of their names. */
 const KNOWN_TIMERS = ['election', 'heartbeat', 'attempt', 'deadline', 'request-timeout', 'poll', 'sweep'];
-
-/** @type {[RegExp, (...words: string[]) => string][]} lines of a run file, and their plain words */
-const EXPLANATIONS = [
-  [/^run (\d+)$/, (millis) => say('explained-run', { seconds: Number(millis) / 1000 })],
-  [/^run$/, () => say('until-change')],
-  [/^(settle|heal)$/, (verb) => say(verb)],
-  [/^settle (.+)$/, (names) => say('settle-among', { names })],
-  [/^partition (.+)$/, (names) => say('partition', { names })],
-  [/^(crash|restart) (\S+)$/, (verb, server) => `${say(verb)} ${server}`],
-  [/^timeout (\S+)$/, (actor) => say('event-of', { actor, words: say('next-timer') })],
-  [
-    new RegExp(`^timeout (\\S+) (?:\\S+/)?(${KNOWN_TIMERS.join('|')})$`),
-    (actor, kind) => say('event-of', { actor, words: say(`timer.${kind}`) }),
-  ],
-  [/^move (\S+) (\d+) (\d+)$/, (actor, bucket, gid) => say('event-of', { actor, words: say('move', { bucket, gid }) })],
-  [
-    /^(join|leave) (\w+)([ \d]+)$/,
-    (verb, actor, gids) => say('event-of', { actor, words: verb + gids.replace(/\d+/g, 'g$&') }),
-  ],
-  [
-    /^(propose|get|put|append|delete|txn|query) (\w+)( .*|)$/,
-    (verb, actor, rest) => say('event-of', { actor, words: verb + rest }),
-  ],
-  [
-    /^(deliver|drop|duplicate|hold) ([\w-]+) ([\w-]+)( [a-z]+)?(?: \d+)?$/i,
-    (verb, sender, receiver, kind) =>
-      say(`explained-${verb.toLowerCase()}`, {
-        sender,
-        receiver,
-        kind: say(!kind ? 'kind-message' : /reply$/i.test(kind) ? 'kind-reply' : 'kind-request'),
-      }),
-  ],
-];
-
-/**
- * An action in the words of the buttons. A line in an unusual form stays as it was typed.
- *
- * @param {string} action
- */
-export function explained(action) {
-  for (const [pattern, words] of EXPLANATIONS) {
-    const match = pattern.exec(action);
-    if (match) return words(...match.slice(1));
-  }
-  return action;
-}
 
 /**
  * Gives a button a key, which it shows.
@@ -86,11 +53,9 @@ export function disabledIf(isDisabled) {
  * @param {Choice} choice
  * @param {Record<string, string>} [attributes]
  */
-export function lineButton({ label, line, key, action = 'add', identity = '' }, attributes = {}) {
-  return withKey(
-    key,
-    actionButton(label, { action, line, identity }, { 'data-line': line, title: line, ...attributes }),
-  );
+export function lineButton({ label, key, ...action }, attributes = {}) {
+  const allAttributes = { 'data-line': action.line, title: action.line, ...attributes };
+  return withKey(key, actionButton(label, { action: 'add', ...action }, allAttributes));
 }
 
 /**
@@ -134,32 +99,34 @@ export function openMenu(button) {
  * @param {SimNode} node
  * @param {Scene} scene
  */
-export function timersOf({ name: node, timers, server, commands, group, state }, { view, offers }) {
-  const kindOf = (/** @type {string} */ name) => name.slice(name.lastIndexOf('/') + 1);
-  const isAlone = view.position.nodes.filter((other) => other.group === group).length === 1;
-  const rare = [
-    'deadline',
-    'request-timeout',
-    ...(isAlone ? ['heartbeat'] : []),
-    ...(state.role === 'leader' ? [] : ['poll', 'sweep']),
-  ];
-  return timers
-    .filter(({ name }) => offers(kindOf(name)))
-    .sort((one, other) => one.name.localeCompare(other.name))
-    .map(({ name }) => {
-      const kind = kindOf(name);
-      const plain = KNOWN_TIMERS.includes(kind) ? say(`timer.${kind}`) : name;
-      const isOfQuery =
-        name.includes('config-client/') &&
-        node !== 'admin' &&
-        timers.some((other) => !other.name.includes('config-client/'));
-      const isRare = isOfQuery || rare.includes(kind) || (!server && commands.length > 0);
-      return {
-        label: isOfQuery ? say('timer-of-query', { timer: plain }) : plain,
-        line: `timeout ${node} ${name}`,
-        isRare,
-      };
+export function timersOf(node, { view, offers }) {
+  const names = node.timers.map(({ name }) => name).sort((one, other) => one.localeCompare(other));
+  const belongsToConfigClient = (/** @type {string} */ name) => name.includes('config-client/');
+  const choices = [];
+  for (const name of names) {
+    const kind = name.slice(name.lastIndexOf('/') + 1);
+    if (!offers(kind)) continue;
+    const plain = KNOWN_TIMERS.includes(kind) ? say(`timer.${kind}`) : name;
+    const isOfQuery = belongsToConfigClient(name) && node.name !== 'admin' && !names.every(belongsToConfigClient);
+    choices.push({
+      label: isOfQuery ? say('timer-of-query', { timer: plain }) : plain,
+      line: `timeout ${node.name} ${name}`,
+      isRare: isOfQuery || isRarelyNeeded(kind, node, view),
     });
+  }
+  return choices;
+}
+
+/**
+ * @param {string} kind of a timer
+ * @param {SimNode} node
+ * @param {View} view
+ */
+function isRarelyNeeded(kind, node, view) {
+  const isIdleClient = !node.server && node.commands.length > 0;
+  if (isIdleClient || kind === 'deadline' || kind === 'request-timeout') return true;
+  if (kind === 'heartbeat') return view.position.nodes.filter(({ group }) => group === node.group).length === 1;
+  return (kind === 'poll' || kind === 'sweep') && node.state.role !== 'leader';
 }
 
 /**
@@ -168,9 +135,8 @@ export function timersOf({ name: node, timers, server, commands, group, state },
  * @param {View} view
  */
 function newValue(view) {
-  const words = new Set(
-    view.actions.slice(0, view.position.steps.length).flatMap(({ text }) => text.toLowerCase().split(/\W/)),
-  );
+  const performed = view.actions.slice(0, view.position.steps.length);
+  const words = new Set(performed.flatMap((action) => action.arguments));
   let number = 1;
   while (words.has(`v${number}`)) number++;
   return `v${number}`;
@@ -183,31 +149,56 @@ function newValue(view) {
  * @param {Scene} scene
  * @returns {Choice[]}
  */
-export function commandsOf({ name, commands }, { view, offers }) {
+export function commandsOf({ name, commands }, scene) {
+  const choices = [];
+  for (const verb of commands.filter(scene.offers)) {
+    for (const operands of operandsOf(verb, scene)) {
+      choices.push({ label: commandLabel(verb, operands), line: [verb, name, ...operands].join(' ') });
+    }
+  }
+  return choices;
+}
+
+/**
+ * @param {string} verb
+ * @param {Scene} scene
+ * @returns {(string | number)[][]} the operands of each command that is offered
+ */
+function operandsOf(verb, { view, offers }) {
   const value = newValue(view);
   const allKeys = view.keys.length ? view.keys : ['k'];
   const keys = offers('all') ? allKeys : ['k'];
-  const writes = keys.map((key) => `${key} ${value}`);
-  /** @type {Record<string, string[]>} */
-  const operands = {
-    propose: [value],
-    put: writes,
-    append: writes,
-    get: keys,
-    delete: keys,
-    join: ['1', '2'],
-    leave: ['1', '2'],
-    query: [''],
-    txn: [allKeys.map((key) => `put ${key} ${value}`).join(' '), allKeys.map((key) => `get ${key}`).join(' ')],
-    move: [...(offers('all') ? ['0 1', '0 2'] : []), '1 1', '1 2'],
-  };
-  return commands.filter(offers).flatMap((verb) =>
-    operands[verb].map((words) => {
-      const label =
-        verb === 'move' ? say('move', { bucket: words[0], gid: words[2] }) : `${verb} ${words.replace(/^\d$/, 'g$&')}`;
-      return { label, line: `${verb} ${name} ${words}`.trim() };
-    }),
-  );
+  const buckets = offers('all') ? [0, 1] : [1];
+  const gids = [1, 2];
+  switch (verb) {
+    case 'propose':
+      return [[value]];
+    case 'put':
+    case 'append':
+      return keys.map((key) => [key, value]);
+    case 'get':
+    case 'delete':
+      return keys.map((key) => [key]);
+    case 'txn':
+      return [allKeys.flatMap((key) => ['put', key, value]), allKeys.flatMap((key) => ['get', key])];
+    case 'join':
+    case 'leave':
+      return gids.map((gid) => [gid]);
+    case 'move':
+      return buckets.flatMap((bucket) => gids.map((gid) => [bucket, gid]));
+    default:
+      return [[]];
+  }
+}
+
+/**
+ * @param {string} verb
+ * @param {(string | number)[]} operands
+ */
+function commandLabel(verb, operands) {
+  if (verb === 'move') return say('move', { bucket: operands[0], gid: operands[1] });
+  if (verb === 'join' || verb === 'leave') return `${verb} g${operands[0]}`;
+  return [verb, ...operands].join(' ');
 }
 
 /**
@@ -217,7 +208,7 @@ export function commandsOf({ name, commands }, { view, offers }) {
  */
 function advice({ position: { nodes, messages } }) {
   if (messages.length) return say('click-envelope');
-  const waiting = nodes.find(({ history }) => history.at(-1)?.endsWith('…'));
+  const waiting = nodes.find((node) => node.waiting);
   return waiting ? say('client-waits', { name: waiting.name }) : say('no-messages');
 }
 
@@ -228,20 +219,27 @@ function advice({ position: { nodes, messages } }) {
  */
 export function drawTools({ view, offers, selected }) {
   const { nodes, messages, end } = view.position;
+  if (end || view.task?.correct) {
+    redraw('tools');
+    return;
+  }
   const names = selected.join(' ');
   const settle =
     selected.length > 1
       ? { label: say('settle-among', { names }), line: `settle ${names}` }
       : { label: say('settle'), line: 'settle' };
-  const tools = [
-    lineButton({ ...settle, key: 'a' }, { title: say('settle-help'), ...disabledIf(!messages.length) }),
-    offers('all') && lineButton({ label: say('until-change'), line: 'run', key: 'n' }, { title: say('run-help') }),
-    offers('run') && lineButton({ label: say('one-second'), line: 'run 1000', key: 't' }, { title: say('run-help') }),
-    offers('partition') &&
-      names &&
-      lineButton({ label: say('partition', { names }), line: `partition ${names}`, key: 'p' }),
-    nodes.some((node) => node.unreachable.length) && lineButton({ label: say('heal'), line: 'heal', key: 'l' }),
-    html('span', { class: 'faint' }, advice(view)),
-  ];
-  redraw('tools', ...(end || view.task?.correct ? [] : tools.map((tool) => tool || undefined)));
+  const tools = [lineButton({ ...settle, key: 'a' }, { title: say('settle-help'), ...disabledIf(!messages.length) })];
+  if (offers('all')) {
+    tools.push(lineButton({ label: say('until-change'), line: 'run', key: 'n' }, { title: say('run-help') }));
+  }
+  if (offers('run')) {
+    tools.push(lineButton({ label: say('one-second'), line: 'run 1000', key: 't' }, { title: say('run-help') }));
+  }
+  if (offers('partition') && names) {
+    tools.push(lineButton({ label: say('partition', { names }), line: `partition ${names}`, key: 'p' }));
+  }
+  if (nodes.some((node) => node.unreachable.length)) {
+    tools.push(lineButton({ label: say('heal'), line: 'heal', key: 'l' }));
+  }
+  redraw('tools', ...tools, html('span', { class: 'faint' }, advice(view)));
 }

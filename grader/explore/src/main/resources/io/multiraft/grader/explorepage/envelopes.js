@@ -4,12 +4,22 @@
 import { html, svg } from '../timeline/elements.js';
 import { say } from '../timeline/messages.js';
 import { disabledIf, lineButton, menuButton } from './controls.js';
-import { identityOf } from './input.js';
+import { identityOf, messageAction } from './input.js';
 import { edgeOf } from './links.js';
 
 /**
  * @typedef {{topic: string, title: string, detail: string, refusal: boolean}} Label
- * @typedef {{id: number, from: string, to: string, reply: boolean, label: Label, text: string, selector: string, held: boolean, ineffective: boolean}} Message
+ * @typedef {{
+ *   id: number,
+ *   from: string,
+ *   to: string,
+ *   reply: boolean,
+ *   label: Label,
+ *   text: string,
+ *   selector: string,
+ *   held: boolean,
+ *   ineffective: boolean,
+ * }} Message
  * @typedef {import('./links.js').Box} Box
  * @typedef {import('./links.js').Point} Point
  */
@@ -20,6 +30,18 @@ export const FLIGHT_MILLIS = 320;
 const GRID = 8;
 const MARGIN = 16;
 
+/** The room between two envelopes, and between an envelope and the edge of the picture; in pixels. */
+const ENVELOPE_GAP = 5;
+const EDGE_GAP = 2;
+
+/** The best place is at this share of the way to the receiver, and this many pixels to the right of the link. */
+const BEST_SHARE = 0.42;
+const BEST_OFFSET = 2;
+
+/** What a pixel costs beside the link, and beyond its ends, if a pixel along the link costs 1. */
+const COST_BESIDE = 2.5;
+const COST_BEYOND = 12;
+
 const KEYS = { drop: 'x', duplicate: 'd', hold: 'o' };
 
 /** @param {boolean} isBucket */
@@ -29,7 +51,7 @@ export function icon(isBucket) {
 }
 
 /** @param {Message} message */
-export function looksOf({ label, reply, held, ineffective }) {
+export function classesOf({ label, reply, held, ineffective }) {
   return [
     `about-${label.topic}`,
     reply && 'reply',
@@ -67,7 +89,7 @@ export function envelope(message, offers) {
     .filter(Boolean)
     .join(' · ');
   const button = lineButton(
-    { label: '', line: `deliver ${selector}`, identity },
+    { label: '', ...messageAction('deliver', message) },
     { title: `${label.title}\n${remarks}\n${text}`, ...disabledIf(!offers('deliver')) },
   );
   button.append(
@@ -78,10 +100,10 @@ export function envelope(message, offers) {
   );
   const others = Object.entries(KEYS)
     .filter(([verb]) => offers(verb) && !(held && verb === 'hold'))
-    .map(([verb, key]) => ({ label: say(verb), line: `${verb} ${selector}`, key, identity }));
+    .map(([verb, key]) => ({ label: say(verb), key, ...messageAction(verb, message) }));
   return html(
     'div',
-    { class: `envelope ${looksOf(message)}`, 'data-selector': selector, 'data-identity': identity },
+    { class: `envelope ${classesOf(message)}`, 'data-selector': selector, 'data-identity': identity },
     button,
     menuButton(others),
   );
@@ -98,27 +120,54 @@ export function envelope(message, offers) {
  * @returns {Box | undefined}
  */
 export function freePlace({ width, height }, [from, to], stage, previous) {
-  const avoids = (/** @type {Point} */ { x, y }, /** @type {Box[]} */ boxes, /** @type {number} */ gap) =>
-    boxes.every(
-      (box) =>
-        Math.abs(box.x - x) >= (box.width + width) / 2 + gap || Math.abs(box.y - y) >= (box.height + height) / 2 + gap,
-    );
-  const isFree = (/** @type {Point} */ point) =>
-    avoids(point, stage.cards, MARGIN) && avoids(point, stage.envelopes, 5);
-  if (previous && isFree(previous)) return { ...previous, width, height };
-  const [start, end] = [edgeOf(from, to), edgeOf(to, from)];
-  const length = Math.hypot(end.x - start.x, end.y - start.y) || 1;
-  const [dx, dy] = from === to ? [1, 0] : [(end.x - start.x) / length, (end.y - start.y) / length];
-  let [best, lowestCost] = [/** @type {Box | undefined} */ (undefined), Infinity];
-  for (let x = width / 2 + 2; x < stage.width - width / 2; x += GRID) {
-    for (let y = height / 2 + 2; y < stage.height - height / 2; y += GRID) {
-      const [along, aside] = [(x - start.x) * dx + (y - start.y) * dy, (y - start.y) * dx - (x - start.x) * dy];
-      const cost =
-        Math.abs(along - 0.42 * length) + 2.5 * Math.abs(aside - 2) + 12 * Math.max(0, -along, along - length);
-      if (cost < lowestCost && isFree({ x, y })) [best, lowestCost] = [{ x, y, width, height }, cost];
+  const isFree = (/** @type {Box} */ place) =>
+    avoids(place, stage.cards, MARGIN) && avoids(place, stage.envelopes, ENVELOPE_GAP);
+  if (previous && isFree({ ...previous, width, height })) return { ...previous, width, height };
+  const costOf = costNearLink(from, to);
+  let best;
+  let lowestCost = Infinity;
+  for (let x = width / 2 + EDGE_GAP; x < stage.width - width / 2; x += GRID) {
+    for (let y = height / 2 + EDGE_GAP; y < stage.height - height / 2; y += GRID) {
+      const place = { x, y, width, height };
+      const cost = costOf(place);
+      if (cost < lowestCost && isFree(place)) {
+        best = place;
+        lowestCost = cost;
+      }
     }
   }
   return best;
+}
+
+/**
+ * @param {Box} place
+ * @param {Box[]} boxes
+ * @param {number} gap
+ */
+function avoids({ x, y, width, height }, boxes, gap) {
+  return boxes.every((box) => {
+    const isBeside = Math.abs(box.x - x) >= (box.width + width) / 2 + gap;
+    const isAboveOrBelow = Math.abs(box.y - y) >= (box.height + height) / 2 + gap;
+    return isBeside || isAboveOrBelow;
+  });
+}
+
+/**
+ * @param {Box} from
+ * @param {Box} to
+ * @returns {(point: Point) => number} how far a point is from the best place for an envelope
+ */
+function costNearLink(from, to) {
+  const start = edgeOf(from, to);
+  const end = edgeOf(to, from);
+  const length = Math.hypot(end.x - start.x, end.y - start.y) || 1;
+  const [dx, dy] = from === to ? [1, 0] : [(end.x - start.x) / length, (end.y - start.y) / length];
+  return ({ x, y }) => {
+    const along = (x - start.x) * dx + (y - start.y) * dy;
+    const beside = (y - start.y) * dx - (x - start.x) * dy;
+    const beyond = Math.max(0, -along, along - length);
+    return Math.abs(along - BEST_SHARE * length) + COST_BESIDE * Math.abs(beside - BEST_OFFSET) + COST_BEYOND * beyond;
+  };
 }
 
 /**

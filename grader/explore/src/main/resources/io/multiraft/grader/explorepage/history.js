@@ -7,16 +7,35 @@ import { Lanes } from '../timeline/lanes.js';
 import { say } from '../timeline/messages.js';
 import { Rows } from '../timeline/rows.js';
 import { Run } from '../timeline/run.js';
-import { explained } from './controls.js';
 
 /**
- * @typedef {{node: string, kind: string, text: string, event: number, arrival: ?{from: string, method: string, sent: number}}} Effect
- * @typedef {{kind: string, name: string, number: number, count: number, node: string, marks: {kind: string}[], lane?: number, shade?: string, state?: {role: ?string}}} Row
+ * @typedef {{
+ *   node: string,
+ *   kind: string,
+ *   text: string,
+ *   event: number,
+ *   arrival: ?{from: string, method: string, sent: number},
+ * }} Effect
+ * @typedef {{
+ *   kind: string,
+ *   name: string,
+ *   number: number,
+ *   count: number,
+ *   node: string,
+ *   marks: {kind: string}[],
+ *   lane?: number,
+ *   shade?: string,
+ *   state?: {role: ?string},
+ * }} Row
  * @typedef {import('./texts.js').View} View
  */
 
 const SIZES = { rowHeight: 17, timeWidth: 0, networkWidth: 4 };
 const LANE_WIDTH = 15;
+const TEXT_MARGIN = 24;
+
+/** The lanes take at most this share of the width. */
+const MAX_LANE_SHARE = 0.45;
 
 /** In a system with more nodes, only those have a lane that have done something. */
 const MAX_IDLE_LANES = 5;
@@ -32,7 +51,7 @@ const BOLD = ['action', 'value', 'result', 'discard', 'leader', 'decision'];
 const words = new Intl.Segmenter(undefined, { granularity: 'word' });
 
 /** A run whose rows bring their own words. */
-class ToldRun extends Run {
+class DescribedRun extends Run {
   /** @param {number} index */
   outcome(index) {
     return BOLD.includes(this.events[index].marks[0].kind) ? this.events[index].name : '';
@@ -65,6 +84,81 @@ function wrapped(text, fits) {
   return lines.map((line) => line.trimEnd());
 }
 
+/** Collects the rows of the diagram, its arrows, and the times in which a server is down. */
+class HistoryRows {
+  /** @type {Row[]} */
+  events = [];
+  /** @type {object[]} */
+  messages = [];
+  /** @type {{lane?: number, kind: string, text: string, from: number, to?: number}[]} */
+  bands = [];
+
+  /**
+   * @param {import('./cards.js').SimNode[]} nodes those with a lane
+   * @param {(line: string, kind: string) => boolean} fits
+   * @param {number} performed how many actions are not undone
+   */
+  constructor(nodes, fits, performed) {
+    this.laneOf = new Map(nodes.map(({ name }, lane) => [name, lane]));
+    this.fits = fits;
+    this.performed = performed;
+  }
+
+  /**
+   * @param {string} text
+   * @param {number} count the number of the action
+   * @param {number} eventsBefore
+   */
+  addHeading(text, count, eventsBefore) {
+    const kind = count > this.performed ? 'undone' : 'action';
+    const event = eventsBefore + 0.5; // a heading stands between two events
+    this.add({ node: '', kind, text, event, arrival: null }, count, count === this.performed ? 'selected' : 'folded');
+  }
+
+  /**
+   * @param {Effect} effect
+   * @param {number} count the number of its action
+   * @param {string} [shade]
+   */
+  add(effect, count, shade) {
+    const { node, kind, text, event: number } = effect;
+    const lane = this.laneOf.get(node);
+    this.#addArrow(effect);
+    if (kind === 'crash') {
+      this.bands.push({ lane, kind, text, from: this.events.length });
+    } else if (kind === 'restart') {
+      for (const band of this.bands) {
+        if (band.lane === lane) band.to ??= this.events.length;
+      }
+    }
+    const [first, ...further] = wrapped(text, (line) => this.fits(`${node}    ${line}`, kind));
+    const row = { kind: 'step', name: first, number, node, count, shade, marks: [{ kind }] };
+    const state = kind in ROLES ? { role: ROLES[kind] } : undefined;
+    this.events.push(lane === undefined ? row : { ...row, kind: 'message', lane, state });
+    for (const line of further) this.events.push({ ...row, name: `    ${line}` });
+  }
+
+  /**
+   * The first row of an event gets an arrow from the last row before its message was sent.
+   *
+   * @param {Effect} effect
+   */
+  #addArrow({ node, event, arrival }) {
+    const { events, laneOf } = this;
+    if (!arrival || !laneOf.has(arrival.from) || events.at(-1)?.number === event) return;
+    let sent = Math.max(0, events.length - 1);
+    while (sent > 0 && (events[sent].number > arrival.sent || events[sent].marks[0].kind === 'remark')) sent--;
+    this.messages.push({
+      event: sent,
+      from: laneOf.get(arrival.from),
+      to: laneOf.get(node),
+      method: arrival.method,
+      fields: { entries: true },
+      handlingEvents: [events.length],
+    });
+  }
+}
+
 /**
  * The data of the diagram, in the format of the Java record `Timeline`.
  *
@@ -73,66 +167,25 @@ function wrapped(text, fits) {
  * @param {(line: string, kind: string) => boolean} fits
  */
 function timelineOf({ actions, position: { steps, origin }, task }, nodes, fits) {
-  const laneOf = new Map(nodes.map(({ name }, lane) => [name, lane]));
-  /** @type {Row[]} */
-  const events = [];
-  /** @type {object[]} */
-  const messages = [];
-  /** @type {{lane?: number, kind: string, text: string, from: number, to?: number}[]} */
-  const bands = [];
-  const add = (
-    /** @type {Effect} */ { node, kind, text, event: number, arrival },
-    /** @type {number} */ count,
-    /** @type {string | undefined} */ shade,
-  ) => {
-    const [lane, row] = [laneOf.get(node), events.length];
-    if (arrival && laneOf.has(arrival.from) && events.at(-1)?.number !== number) {
-      let sent = Math.max(0, row - 1);
-      while (sent > 0 && (events[sent].number > arrival.sent || events[sent].marks[0].kind === 'remark')) sent--;
-      messages.push({
-        event: sent,
-        from: laneOf.get(arrival.from),
-        to: lane,
-        method: arrival.method,
-        fields: { entries: true },
-        handlingEvents: [row],
-      });
-    }
-    if (kind === 'crash') bands.push({ lane, kind, text, from: row });
-    if (kind === 'restart') bands.filter((band) => band.lane === lane).forEach((band) => (band.to ??= row));
-    wrapped(text, (line) => fits(`${node}    ${line}`, kind)).forEach((line, at) => {
-      const dot =
-        at === 0 && lane !== undefined
-          ? { kind: 'message', lane, state: kind in ROLES ? { role: ROLES[kind] } : undefined }
-          : { kind: 'step' };
-      events.push({ ...dot, name: at ? `    ${line}` : line, number, node, count, shade, marks: [{ kind }] });
-    });
-  };
-  const heading = (/** @type {string} */ text, /** @type {number} */ count, /** @type {number} */ event) =>
-    add(
-      { node: '', kind: count > steps.length ? 'undone' : 'action', text, event: event + 0.5, arrival: null },
-      count,
-      count === steps.length ? 'selected' : 'folded',
-    );
-  origin?.before.forEach((effect) => add(effect, 0, undefined));
+  const rows = new HistoryRows(nodes, fits, steps.length);
+  const { events, messages, bands } = rows;
+  for (const effect of origin?.before ?? []) rows.add(effect, 0);
   const start = events.length;
-  heading(say(origin ? 'taken-over' : 'start'), 0, events.at(-1)?.number ?? 0);
-  actions.forEach(({ text }, index) => {
-    heading(`${index + 1}. ${explained(text)}`, index + 1, steps[index]?.event ?? Infinity);
-    const rows = task?.difference?.step === index ? task.difference.faulty : [];
-    if (index >= steps.length - ACTIONS_WITH_EFFECTS)
-      steps[index]?.effects.forEach((effect, at) => add(effect, index + 1, rows[at]?.differs ? 'end' : undefined));
-  });
-  const run = new ToldRun({
-    lanes: nodes.map(({ name, server }) => ({ name, role: server ? 'server' : 'client' })),
-    events,
-    messages,
-    bands,
-  });
-  nodes.forEach(
-    ({ firstRole }, lane) =>
-      (run.roles[lane] = [...run.roles[lane], { event: start, role: firstRole }].sort((a, b) => a.event - b.event)),
-  );
+  rows.addHeading(say(origin ? 'taken-over' : 'start'), 0, events.at(-1)?.number ?? 0);
+  for (const [index, { description }] of actions.entries()) {
+    const step = steps[index];
+    rows.addHeading(`${index + 1}. ${description}`, index + 1, step?.event ?? Infinity);
+    if (!step || index < steps.length - ACTIONS_WITH_EFFECTS) continue;
+    const compared = task?.difference?.step === index ? task.difference.faulty : [];
+    for (const [place, effect] of step.effects.entries()) {
+      rows.add(effect, index + 1, compared[place]?.differs ? 'end' : undefined);
+    }
+  }
+  const lanesOfNodes = nodes.map(({ name, server }) => ({ name, role: server ? 'server' : 'client' }));
+  const run = new DescribedRun({ lanes: lanesOfNodes, events, messages, bands });
+  for (const [lane, { firstRole }] of nodes.entries()) {
+    run.roles[lane] = [...run.roles[lane], { event: start, role: firstRole }].sort((a, b) => a.event - b.event);
+  }
   return run;
 }
 
@@ -148,18 +201,15 @@ export function drawHistory(view, goTo, showCode) {
   const scroller = part('diagram');
   const font = `11.5px ${getComputedStyle(scroller).fontFamily}`;
   const { nodes: all, steps, origin } = view.position;
-  const active = new Set(
-    [...(origin?.before ?? []), ...steps.flatMap(({ effects }) => effects)].flatMap(({ node, arrival }) => [
-      node,
-      arrival?.from,
-    ]),
-  );
+  const effects = [...(origin?.before ?? []), ...steps.flatMap((step) => step.effects)];
+  const active = new Set(effects.flatMap(({ node, arrival }) => [node, arrival?.from]));
   const nodes = all.filter(({ name }) => all.length <= MAX_IDLE_LANES || active.has(name));
-  const share = Math.min(0.45, (Math.max(nodes.length, MAX_IDLE_LANES) * LANE_WIDTH) / scroller.clientWidth);
+  const share = Math.min(MAX_LANE_SHARE, (Math.max(nodes.length, MAX_IDLE_LANES) * LANE_WIDTH) / scroller.clientWidth);
   const run = timelineOf(
     view,
     nodes,
-    (line, kind) => widthOf(line, BOLD.includes(kind) ? `600 ${font}` : font) < scroller.clientWidth * (1 - share) - 24,
+    (line, kind) =>
+      widthOf(line, BOLD.includes(kind) ? `600 ${font}` : font) < scroller.clientWidth * (1 - share) - TEXT_MARGIN,
   );
   const rows = new Rows(run, new Set());
   const toggle = (/** @type {number} */ lane) => {
@@ -185,7 +235,7 @@ export function drawHistory(view, goTo, showCode) {
 }
 
 /**
- * Marks the first row of the event whose code is shown. A routine event has no row.
+ * Marks the first row of the event whose code is shown. An event without main effects has no row.
  *
  * @param {{number: number, node: string} | undefined} event
  */

@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: Apache-2.0
 // Keeps the meaning of input that arrives while an earlier action still runs. A run file names a message by its position
 // on its link, and that position changes when an earlier message leaves.
 
@@ -14,6 +15,16 @@
  */
 export function identityOf({ id, from, to, text }) {
   return `${id} ${from} ${to} ${text}`;
+}
+
+/**
+ * An action on a message, with all that is needed to find the message again.
+ *
+ * @param {string} verb
+ * @param {Message} message
+ */
+export function messageAction(verb, message) {
+  return { line: `${verb} ${message.selector}`, verb, selector: message.selector, identity: identityOf(message) };
 }
 
 /**
@@ -38,9 +49,8 @@ export function findMessage(position, identity, selector) {
  */
 export function resolveAction(action, position) {
   if (action.identity) {
-    const [verb, ...selector] = String(action.line).split(' ');
-    const message = findMessage(position, String(action.identity), selector.join(' '));
-    return message && { action: action.action, line: `${verb} ${message.selector}` };
+    const message = findMessage(position, String(action.identity), String(action.selector));
+    return message && { action: action.action, line: `${action.verb} ${message.selector}` };
   }
   if (action.action === 'fork' && action.by) {
     const event = Number(action.by) < 0 ? position.origin?.previousEvent : position.origin?.next?.event;

@@ -11,6 +11,21 @@ import { say } from '../timeline/messages.js';
  * @typedef {Record<string, Box>} Boxes by the names of the nodes
  */
 
+/** The room between a card and the end of a link, and between a card and the outline of a partition; in pixels. */
+const LINK_GAP = 3;
+const PARTITION_GAP = 8;
+
+/** The width of a partition's area along a link, in pixels. */
+const PARTITION_WIDTH = 52;
+
+/** The cross on a link that is cut lies at this share of the way from the node that is cut off. */
+const CROSS_SHARE = 0.3;
+
+/** @param {SimNode} node */
+export function isInShardedSystem({ group }) {
+  return group === 'cfg' || group.startsWith('g');
+}
+
 /**
  * Where the line from the centre of a box to a point leaves the box.
  *
@@ -20,7 +35,7 @@ import { say } from '../timeline/messages.js';
  */
 export function edgeOf(box, towards) {
   const [dx, dy] = [towards.x - box.x, towards.y - box.y];
-  const share = Math.min(1, (box.width / 2 + 3) / Math.abs(dx), (box.height / 2 + 3) / Math.abs(dy));
+  const share = Math.min(1, (box.width / 2 + LINK_GAP) / Math.abs(dx), (box.height / 2 + LINK_GAP) / Math.abs(dy));
   return { x: box.x + dx * share, y: box.y + dy * share };
 }
 
@@ -56,46 +71,66 @@ function isCutOff({ unreachable }, all) {
 }
 
 /**
- * A fence around the nodes that are cut off, and around the links that remain between them.
+ * An outline around the nodes that are cut off, and around the links that remain between them.
  *
  * @param {SimNode[]} nodes
  * @param {Boxes} boxes
  */
-function fence(nodes, boxes) {
+function partitionOutline(nodes, boxes) {
   const inside = nodes.filter((node) => isCutOff(node, nodes));
-  const shapes = inside.flatMap(({ name, unreachable }, at) => {
-    const { x, y, width, height } = boxes[name];
-    const corridors = inside
-      .slice(at + 1)
-      .filter((other) => !unreachable.includes(other.name))
-      .map((other) => {
-        const [dx, dy] = [boxes[other.name].x - x, boxes[other.name].y - y];
-        return {
-          x,
-          y: y - 26,
-          width: Math.hypot(dx, dy),
-          height: 52,
-          transform: `rotate(${(Math.atan2(dy, dx) * 180) / Math.PI} ${x} ${y})`,
-        };
-      });
-    return [
-      { x: x - width / 2 - 8, y: y - height / 2 - 8, width: width + 16, height: height + 16, rx: 14 },
-      ...corridors,
-    ];
-  });
-  // the areas cover the inner parts of the outlines
-  return ['partition', 'island'].flatMap((looks) => shapes.map((shape) => svg('rect', { ...shape, class: looks })));
+  const shapes = [];
+  for (const [index, { name, unreachable }] of inside.entries()) {
+    const box = boxes[name];
+    const width = box.width + 2 * PARTITION_GAP;
+    const height = box.height + 2 * PARTITION_GAP;
+    shapes.push({ x: box.x - width / 2, y: box.y - height / 2, width, height, rx: 14 });
+    for (const other of inside.slice(index + 1)) {
+      if (!unreachable.includes(other.name)) shapes.push(rectangleBetween(box, boxes[other.name]));
+    }
+  }
+  const outlines = shapes.map((shape) => svg('rect', { ...shape, class: 'partition' }));
+  const areas = shapes.map((shape) => svg('rect', { ...shape, class: 'island' }));
+  return [...outlines, ...areas]; // the areas cover the inner parts of the outlines
+}
+
+/**
+ * @param {Point} from
+ * @param {Point} to
+ */
+function rectangleBetween({ x, y }, to) {
+  const width = Math.hypot(to.x - x, to.y - y);
+  const angle = (Math.atan2(to.y - y, to.x - x) * 180) / Math.PI;
+  return { x, y: y - PARTITION_WIDTH / 2, width, height: PARTITION_WIDTH, transform: `rotate(${angle} ${x} ${y})` };
+}
+
+/** @param {SimNode} node */
+function hasLinksOutsideGroup(node) {
+  return !isInShardedSystem(node) || node.scripted || node.state.role === 'leader';
 }
 
 /**
  * @param {SimNode} one
  * @param {SimNode} other
  */
-function talkTo(one, other) {
-  if ([one, other].some(({ name }) => name === 'admin')) return [one, other].some(({ group }) => group === 'cfg');
-  const speaksForGroup = (/** @type {SimNode} */ node) =>
-    !/^(g|cfg)/.test(node.group) || node.scripted || node.state.role === 'leader';
-  return (one.server || other.server) && (one.group === other.group || [one, other].every(speaksForGroup));
+function haveLink(one, other) {
+  if (one.name === 'admin' || other.name === 'admin') return one.group === 'cfg' || other.group === 'cfg';
+  if (!one.server && !other.server) return false;
+  return one.group === other.group || (hasLinksOutsideGroup(one) && hasLinksOutsideGroup(other));
+}
+
+/**
+ * @param {Box} from
+ * @param {Box} to
+ * @param {boolean} isCut
+ */
+function link(from, to, isCut) {
+  const start = edgeOf(from, to);
+  const end = edgeOf(to, from);
+  const line = svg('path', { class: isCut ? 'link broken' : 'link', d: `M${start.x},${start.y}L${end.x},${end.y}` });
+  if (!isCut) return [line];
+  const x = (1 - CROSS_SHARE) * start.x + CROSS_SHARE * end.x;
+  const y = (1 - CROSS_SHARE) * start.y + CROSS_SHARE * end.y;
+  return [line, svg('path', { class: 'cross', d: `M${x},${y}m-5,-5l10,10m0,-10l-10,10` })];
 }
 
 /**
@@ -105,29 +140,16 @@ function talkTo(one, other) {
  * @param {Boxes} boxes
  */
 export function links(nodes, boxes) {
-  const pairs = nodes.flatMap((one, at) => nodes.slice(at + 1).map((other) => [one, other]));
-  const isCut = (/** @type {SimNode[]} */ [one, other]) =>
-    one.unreachable.includes(other.name) || other.unreachable.includes(one.name);
-  const lines = pairs
-    .filter(([one, other]) => talkTo(one, other))
-    .flatMap((pair) => {
-      const [one, other] = (isCutOff(pair[0], nodes) ? pair : pair.reverse()).map(({ name }) => boxes[name]);
-      const [start, end] = [edgeOf(one, other), edgeOf(other, one)];
-      const line = svg('path', {
-        class: isCut(pair) ? 'link broken' : 'link',
-        d: `M${start.x},${start.y}L${end.x},${end.y}`,
-      });
-      return isCut(pair)
-        ? [
-            line,
-            svg('path', {
-              class: 'cross',
-              d: `M${0.7 * start.x + 0.3 * end.x},${0.7 * start.y + 0.3 * end.y}m-5,-5l10,10m0,-10l-10,10`,
-            }),
-          ]
-        : [line];
-    });
-  return [...fence(nodes, boxes), ...lines];
+  const shapes = partitionOutline(nodes, boxes);
+  for (const [index, one] of nodes.entries()) {
+    for (const other of nodes.slice(index + 1)) {
+      if (!haveLink(one, other)) continue;
+      const isCut = one.unreachable.includes(other.name) || other.unreachable.includes(one.name);
+      const [from, to] = isCutOff(one, nodes) ? [one, other] : [other, one];
+      shapes.push(...link(boxes[from.name], boxes[to.name], isCut));
+    }
+  }
+  return shapes;
 }
 
 /**
@@ -137,27 +159,32 @@ export function links(nodes, boxes) {
  * @param {Boxes} boxes
  */
 export function handovers(nodes, boxes) {
-  const speakers = [
-    ...new Map(
-      [...nodes, ...nodes.filter(({ state }) => state.role === 'leader')].map((node) => [node.group, node]),
-    ).values(),
-  ];
-  return speakers.flatMap((receiver) =>
-    speakers.flatMap((sender) => {
-      const awaited = (receiver.state.buckets ?? []).filter(
-        ({ status, from }) => status === 'pulling' && `g${from}` === sender.group,
-      );
-      if (!awaited.length || sender === receiver) return [];
-      const [from, to] = [boxes[sender.name], boxes[receiver.name]];
-      const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
-      const words = say('on-its-way', {
-        bucket: awaited.map(({ bucket }) => bucket).join(', '),
-        gid: receiver.group.slice(1),
-      });
-      return [
-        route(from, middle, to, 'moving'),
-        svg('text', { x: middle.x, y: middle.y + (from.x > to.x ? -48 : 56) }, words),
-      ];
-    }),
-  );
+  const serverOfGroup = new Map(nodes.map((node) => [node.group, node]));
+  for (const node of nodes) {
+    if (node.state.role === 'leader') serverOfGroup.set(node.group, node);
+  }
+  const shapes = [];
+  for (const receiver of serverOfGroup.values()) {
+    const pulled = (receiver.state.buckets ?? []).filter(({ status }) => status === 'pulling');
+    for (const sender of serverOfGroup.values()) {
+      const awaited = pulled.filter(({ from }) => `g${from}` === sender.group).map(({ bucket }) => bucket);
+      if (!awaited.length || sender === receiver) continue;
+      const words = say('on-its-way', { bucket: awaited.join(', '), gid: receiver.group.slice(1) });
+      shapes.push(...handoverArrow(boxes[sender.name], boxes[receiver.name], words));
+    }
+  }
+  return shapes;
+}
+
+/**
+ * The words stand above an arrow to the left, and below one to the right.
+ *
+ * @param {Box} from
+ * @param {Box} to
+ * @param {string} words
+ */
+function handoverArrow(from, to, words) {
+  const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
+  const offsetOfWords = from.x > to.x ? -48 : 56;
+  return [route(from, middle, to, 'moving'), svg('text', { x: middle.x, y: middle.y + offsetOfWords }, words)];
 }

@@ -18,6 +18,8 @@ import { drawFields, drawHeader, drawTexts } from './texts.js';
  * @typedef {{ok: boolean, message: string}} Reply
  */
 
+const ADMIN_COMMANDS = ['move', 'join', 'leave', 'query'];
+
 /** @type {import('./texts.js').View | undefined} */
 let view;
 /** @type {import('./picture.js').Position | undefined} the position before the last change */
@@ -38,35 +40,43 @@ function envelopes() {
   return /** @type {HTMLElement[]} */ ([...part('picture').querySelectorAll('.envelope > :first-child')]);
 }
 
+/**
+ * What the picture shows and offers. At first, a puzzle has only the controls that it needs.
+ *
+ * @param {import('./texts.js').View} current
+ * @returns {import('./controls.js').Scene}
+ */
+function sceneOf(current) {
+  const { task, position, actions } = current;
+  const needed = settings.all || !task?.controls.length ? undefined : ['deliver', ...task.controls];
+  const isNeeded = (/** @type {string} */ control) => !needed || needed.includes(control);
+  const hasAdmin = ADMIN_COMMANDS.some(isNeeded) || actions.some((action) => action.arguments.includes('admin'));
+  return {
+    view: current,
+    selected,
+    shows: ({ name }) => name !== 'admin' || hasAdmin,
+    offers: (control) => !position.end && !task?.correct && isNeeded(control),
+  };
+}
+
 function draw() {
   if (!view) return;
   const { task, position } = view;
-  const needed = settings.all || !task?.controls.length ? undefined : ['deliver', ...task.controls];
-  const hasAdmin =
-    (needed?.some((verb) => ['move', 'join', 'leave', 'query'].includes(verb)) ?? true) ||
-    view.actions.some(({ text }) => /admin/i.test(text));
-  const shows = (/** @type {{name: string}} */ { name }) => name !== 'admin' || hasAdmin;
-  const scene = {
-    view,
-    selected,
-    shows,
-    offers: (/** @type {string} */ control) => !position.end && !task?.correct && (needed?.includes(control) ?? true),
-  };
+  const scene = sceneOf(view);
   const focused = envelopes().findIndex((each) => each.parentElement?.contains(document.activeElement));
   const { identity = '', selector = '' } = envelopes()[focused]?.parentElement?.dataset ?? {};
-  document.body.className = task?.correct ? 'both' : task?.lesson ? 'is-solved' : '';
+  document.body.classList.toggle('both', Boolean(task?.correct));
+  document.body.classList.toggle('is-solved', Boolean(task?.lesson) && !task?.correct);
   part('fields').hidden = !settings.fields;
   part('code').hidden = !settings.code;
   drawHeader(view, settings);
   if (task) /** @type {HTMLSelectElement} */ (part('puzzle')).value = task.name;
   drawTexts(view, settings);
   drawTools(scene);
-  if (settings.fields)
-    drawFields(
-      position.nodes.filter(({ name }) => !selected.length || selected.includes(name)),
-      before?.nodes ?? [],
-      !task,
-    );
+  if (settings.fields) {
+    const nodes = position.nodes.filter(({ name }) => !selected.length || selected.includes(name));
+    drawFields(nodes, before?.nodes ?? [], !task);
+  }
   picture.draw(position, task?.correct ?? (task?.lesson ? undefined : before), scene);
   if (task?.correct) correctPicture.draw(task.correct, position, scene);
   else drawHistory(view, (count) => send({ action: 'go-to', count }), showCodeOf);
@@ -99,12 +109,10 @@ async function exchange(requested, onReply) {
     return;
   }
   const after = view?.position.steps.length ?? 0;
-  const line = String(action?.line ?? '');
   const body = JSON.stringify({ after, count: after + Number(action?.by ?? 0), ...action });
-  const [reply] = await Promise.all([
-    action ? request('/api/action', { method: 'POST', body }) : request('/api/view', {}),
-    picture.depart(line),
-  ]);
+  const reply = await (action ? request('/api/action', { method: 'POST', body }) : request('/api/view', {}));
+  const added = action?.action === 'add' ? reply.view?.actions.at(-1) : undefined;
+  if (added) await picture.depart(added);
   await endOfClick();
   onReply?.(reply);
   showNotice(String(reply.message), reply.ok);
@@ -112,16 +120,15 @@ async function exchange(requested, onReply) {
   if (reply.view) {
     const isOtherPuzzle = reply.view.task?.name !== view?.task?.name;
     if (isOtherPuzzle) settings.hints = 0;
-    if (isOtherPuzzle || line.startsWith('partition')) selected = [];
-    if (action)
-      before =
-        isOtherPuzzle || action.action === 'compare' || reply.view.position.events < (view?.position.events ?? 0)
-          ? undefined
-          : view?.position;
+    if (isOtherPuzzle || added?.verb === 'partition') selected = [];
+    if (action) {
+      const goesBack = reply.view.position.events < (view?.position.events ?? 0);
+      before = isOtherPuzzle || goesBack || action.action === 'compare' ? undefined : view?.position;
+    }
     view = reply.view;
   }
   draw();
-  if (line && reply.view) picture.replay(reply.view.position);
+  if (added) picture.replay(reply.view.position);
 }
 
 /**
@@ -181,11 +188,14 @@ const OWN_ACTIONS = {
     settings[setting] = !settings[setting];
   },
   'step-code': ({ by }) => openCode(() => code.step(Number(by))),
-  select: ({ name }) =>
-    (selected = selected.includes(String(name))
-      ? selected.filter((each) => each !== name)
-      : [...selected, String(name)]),
-  type: ({ line }) => Object.assign(input, { value: line }).focus(),
+  select: ({ name }) => {
+    if (selected.includes(String(name))) selected = selected.filter((each) => each !== name);
+    else selected = [...selected, String(name)];
+  },
+  type: ({ line }) => {
+    input.value = String(line);
+    input.focus();
+  },
 };
 
 document.addEventListener('click', ({ target }) => {
@@ -249,7 +259,7 @@ document.addEventListener('keydown', (event) => {
   const button = [...document.querySelectorAll('button')].find(
     (each) => each.getAttribute('aria-keyshortcuts') === event.key && each.offsetWidth,
   );
-  if (choice) send({ action: 'add', line: choice.line, identity: choice.identity ?? '' });
+  if (choice) send({ action: 'add', ...choice });
   else if (button) button.click();
   else if (isArrow) focusNext(['ArrowRight', 'ArrowDown'].includes(event.key) ? 1 : -1);
   else if (event.key === '/') input.focus();
@@ -258,7 +268,9 @@ document.addEventListener('keydown', (event) => {
 });
 
 // The user may come back from the editor, with other code.
-window.addEventListener('focus', () => view?.task || send());
+window.addEventListener('focus', () => {
+  if (!view?.task) send();
+});
 window.addEventListener('hashchange', () => location.reload());
 window.addEventListener('resize', draw);
 

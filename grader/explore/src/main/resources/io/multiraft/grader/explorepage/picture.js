@@ -6,8 +6,8 @@ import { html, svg } from '../timeline/elements.js';
 import { say } from '../timeline/messages.js';
 import { card } from './cards.js';
 import { menuButton } from './controls.js';
-import { FLIGHT_MILLIS, at, envelope, freePlace, icon, looksAlike, looksOf, move } from './envelopes.js';
-import { identityOf } from './input.js';
+import { FLIGHT_MILLIS, at, envelope, freePlace, icon, looksAlike, classesOf, move } from './envelopes.js';
+import { messageAction } from './input.js';
 import { edgeOf, handovers, links, route } from './links.js';
 
 /**
@@ -15,15 +15,28 @@ import { edgeOf, handovers, links, route } from './links.js';
  * @typedef {import('./links.js').Box} Box
  * @typedef {import('./history.js').Effect} Effect
  * @typedef {import('./controls.js').Scene} Scene
+ * @typedef {import('./envelopes.js').Message} Message
  * @typedef {{before: Effect[], previousEvent: number, next: ?Effect}} Origin
- * @typedef {{steps: {effects: Effect[], skipped: boolean, event: number}[], nodes: SimNode[], entries: Record<string, string>, messages: import('./envelopes.js').Message[], moreMessages: number, end: ?object, harmed: string[], origin: ?Origin, events: number, micros: number}} Position
+ * @typedef {{
+ *   steps: {effects: Effect[], skipped: boolean, event: number}[],
+ *   nodes: SimNode[],
+ *   entries: Record<string, string>,
+ *   messages: Message[],
+ *   moreMessages: number,
+ *   end: ?object,
+ *   harmed: string[],
+ *   origin: ?Origin,
+ *   events: number,
+ *   micros: number,
+ * }} Position
  */
 
 const MAX_ENVELOPES = 24;
 const MAX_REPLAYED = 6;
+const CHUNK_FLIGHT_MILLIS = 3 * FLIGHT_MILLIS;
 
 /** With more nodes, as in a randomized run, the data of a server is scrolled within its card. */
-const CROWD = 12;
+const MAX_NODES_AT_FULL_SIZE = 12;
 
 /** The picture is enlarged only as long as each node has this many square pixels, which leaves room for envelopes. */
 const AREA_PER_NODE = 90_000;
@@ -48,47 +61,62 @@ function ring(cards) {
  * @param {(node: SimNode) => HTMLElement} cardOf
  */
 function arrangement(nodes, cardOf) {
-  const cards = (/** @type {(node: SimNode) => boolean} */ isChosen) => nodes.filter(isChosen).map(cardOf);
-  const frame = (/** @type {string} */ title, /** @type {HTMLElement[]} */ content) =>
-    content.length ? html('div', { class: 'group' }, html('h3', {}, title), content) : undefined;
-  const clients = cards(({ server, name }) => !server && name !== 'admin');
+  const clients = nodes.filter(({ server, name }) => !server && name !== 'admin');
+  const clientCards = html('div', { class: 'clients' }, clients.map(cardOf));
   const groups = [...new Set(nodes.map(({ group }) => group))].filter((group) => group.startsWith('g'));
   if (!groups.length) {
-    const servers = ring(cards(({ server }) => server));
-    return clients.length
-      ? html('div', { class: 'served' }, html('div', { class: 'clients' }, clients), frame(say('servers'), servers))
-      : html('div', { class: 'ring' }, servers);
+    const servers = ring(nodes.filter(({ server }) => server).map(cardOf));
+    if (!clients.length) return html('div', { class: 'ring' }, servers);
+    return html('div', { class: 'served' }, clientCards, frame(say('servers'), servers));
   }
-  const side = (/** @type {number} */ half) =>
-    html(
-      'div',
-      { class: 'side' },
-      groups
-        .filter((name, number) => Math.floor((2 * number) / groups.length) === half)
-        .map((name) =>
-          frame(
-            say('group', { gid: name.slice(1) }),
-            cards(({ group }) => group === name),
-          ),
-        ),
-    );
-  const top = html(
-    'div',
-    { class: 'top' },
-    cards(({ name }) => name === 'admin'),
-    frame(
-      say('config-servers'),
-      cards(({ group }) => group === 'cfg'),
-    ),
-  );
+  const cardsOfGroup = (/** @type {string} */ name) => nodes.filter(({ group }) => group === name).map(cardOf);
+  const admin = nodes.filter(({ name }) => name === 'admin').map(cardOf);
+  const frames = groups.map((name) => frame(say('group', { gid: name.slice(1) }), cardsOfGroup(name)));
+  const half = Math.ceil(frames.length / 2);
   return html(
     'div',
-    { class: nodes.length > CROWD ? 'sharded crowded' : 'sharded' },
-    top,
-    side(0),
-    side(1),
-    html('div', { class: 'clients' }, clients),
+    { class: nodes.length > MAX_NODES_AT_FULL_SIZE ? 'sharded crowded' : 'sharded' },
+    html('div', { class: 'top' }, admin, frame(say('config-servers'), cardsOfGroup('cfg'))),
+    html('div', { class: 'side' }, frames.slice(0, half)),
+    html('div', { class: 'side' }, frames.slice(half)),
+    clientCards,
   );
+}
+
+/**
+ * @param {string} title
+ * @param {HTMLElement[]} content
+ */
+function frame(title, content) {
+  return content.length ? html('div', { class: 'group' }, html('h3', {}, title), content) : undefined;
+}
+
+/**
+ * @param {HTMLElement} element
+ * @returns {Box}
+ */
+function boxOf({ offsetLeft, offsetTop, offsetWidth: width, offsetHeight: height }) {
+  return { x: offsetLeft + width / 2, y: offsetTop + height / 2, width, height };
+}
+
+/**
+ * Whether an action takes a message out of the network.
+ *
+ * @param {import('./texts.js').Line} action
+ * @param {Message} message
+ */
+function removes({ verb, arguments: words }, { from, to, selector, held }) {
+  switch (verb) {
+    case 'deliver':
+    case 'drop':
+      return selector.toLowerCase() === words.join(' ');
+    case 'settle':
+      return !held && (!words.length || (words.includes(from) && words.includes(to)));
+    case 'run':
+      return !held;
+    default:
+      return false;
+  }
 }
 
 export class Picture {
@@ -96,15 +124,17 @@ export class Picture {
   #boxes = {};
   /** @type {Map<string, Box>} the envelopes by message and copy, so that each stays where it is */
   #places = new Map();
+  /** @type {Map<HTMLElement, Message>} the envelopes that are drawn */
+  #messages = new Map();
   #size = '';
 
   /** @param {string} id of the element that the picture fills */
   constructor(id) {
     this.id = id;
     this.wires = /** @type {SVGElement} */ (svg('svg', { class: 'wires', 'aria-hidden': 'true' }));
-    this.mail = /** @type {HTMLElement} */ (html('div', { role: 'group', 'aria-label': say('in-flight') }));
+    this.envelopes = /** @type {HTMLElement} */ (html('div', { role: 'group', 'aria-label': say('in-flight') }));
     this.stage = /** @type {HTMLElement} */ (
-      html('div', { class: 'stage' }, this.mail, html('div', { id: `${id}-nodes`, class: 'nodes' }), this.wires)
+      html('div', { class: 'stage' }, this.envelopes, html('div', { id: `${id}-nodes`, class: 'nodes' }), this.wires)
     );
     part(id).append(this.stage);
   }
@@ -143,24 +173,15 @@ export class Picture {
   #fit() {
     const { offsetWidth: width, offsetHeight: height } = part(this.id);
     const cards = /** @type {HTMLElement[]} */ ([...this.stage.querySelectorAll('.node')]);
-    const fits = SCALES.filter(
-      (scale) => scale <= 1 || cards.length * AREA_PER_NODE * scale ** 2 <= width * height,
-    ).some((scale) => {
+    let fits = false;
+    for (const scale of SCALES) {
+      if (scale > 1 && cards.length * AREA_PER_NODE * scale ** 2 > width * height) continue;
       this.stage.style.cssText = `min-width:${(width - 1) / scale}px;min-height:${(height - 1) / scale}px;scale:${scale}`;
-      return this.stage.offsetWidth * scale <= width && this.stage.offsetHeight * scale <= height;
-    });
+      fits = this.stage.offsetWidth * scale <= width && this.stage.offsetHeight * scale <= height;
+      if (fits) break;
+    }
     part(this.id).style.overflow = fits ? 'clip' : 'auto';
-    this.#boxes = Object.fromEntries(
-      cards.map((each) => [
-        each.dataset.node,
-        {
-          x: each.offsetLeft + each.offsetWidth / 2,
-          y: each.offsetTop + each.offsetHeight / 2,
-          width: each.offsetWidth,
-          height: each.offsetHeight,
-        },
-      ]),
-    );
+    this.#boxes = Object.fromEntries(cards.map((each) => [each.dataset.node, boxOf(each)]));
   }
 
   /**
@@ -169,61 +190,78 @@ export class Picture {
    * @param {Scene} scene
    */
   #drawEnvelopes({ messages, moreMessages }, other, { offers }) {
-    const [before, hasSameSize] = [this.#places, this.#size === this.stage.style.cssText];
-    [this.#places, this.#size] = [new Map(), this.stage.style.cssText];
-    const area = { width: this.stage.offsetWidth, height: this.stage.offsetHeight, cards: Object.values(this.#boxes) };
-    this.mail.replaceChildren();
-    const unplaced = messages.filter((message, number) => {
-      const [from, to] = [this.#boxes[message.from], this.#boxes[message.to]];
-      if (!from || !to || number >= MAX_ENVELOPES) return true;
-      const key = `${message.from} ${message.to} ${message.id} ${number - messages.findIndex(({ id }) => id === message.id)}`;
-      const element = this.mail.appendChild(envelope(message, offers));
+    const before = this.#places;
+    const hasSameSize = this.#size === this.stage.style.cssText;
+    this.#size = this.stage.style.cssText;
+    this.#places = new Map();
+    this.#messages.clear();
+    this.envelopes.replaceChildren();
+    const unplaced = [];
+    for (const [index, message] of messages.slice(0, MAX_ENVELOPES).entries()) {
+      const copy = index - messages.findIndex(({ id }) => id === message.id);
+      const key = `${message.from} ${message.to} ${message.id} ${copy}`;
+      const element = this.envelopes.appendChild(envelope(message, offers));
       if (other?.messages.every((each) => !looksAlike(each, message))) element.classList.add('changed');
-      const size = { width: element.offsetWidth, height: element.offsetHeight };
-      const place = freePlace(
-        size,
-        [from, to],
-        { ...area, envelopes: [...this.#places.values()] },
-        hasSameSize ? before.get(key) : undefined,
-      );
-      if (!place) return this.mail.removeChild(element);
-      this.#places.set(key, place);
-      Object.assign(element.style, at(place));
-      const path = this.wires.appendChild(route(from, place, to, looksOf(message)));
-      ['pointerenter', 'pointerleave', 'focusin', 'focusout'].forEach((type, order) =>
-        element.addEventListener(type, () => path.classList.toggle('pointed', order % 2 === 0)),
-      );
-      if (!before.has(key)) move(element, [{ ...at(edgeOf(from, place)), scale: 0.3, opacity: 0 }, {}]);
-      return false;
-    });
-    const choices = unplaced.map((message) => ({
+      const place = this.#findPlace(element, message, hasSameSize ? before.get(key) : undefined);
+      if (place) {
+        this.#places.set(key, place);
+        this.#showEnvelope(element, message, place, !before.has(key));
+      } else {
+        element.remove();
+        unplaced.push(message);
+      }
+    }
+    const choices = [...unplaced, ...messages.slice(MAX_ENVELOPES)].map((message) => ({
       label: `${message.from}→${message.to} ${message.label.title}`,
-      line: `deliver ${message.selector}`,
-      identity: identityOf(message),
+      ...messageAction('deliver', message),
     }));
-    this.mail.append(menuButton(choices, say('more-messages', { count: unplaced.length + moreMessages })) ?? '');
+    this.envelopes.append(menuButton(choices, say('more-messages', { count: choices.length + moreMessages })) ?? '');
+  }
+
+  /**
+   * @param {HTMLElement} element
+   * @param {Message} message
+   * @param {Box | undefined} previous
+   */
+  #findPlace(element, { from, to }, previous) {
+    if (!this.#boxes[from] || !this.#boxes[to]) return undefined;
+    const stage = { ...boxOf(this.stage), cards: Object.values(this.#boxes), envelopes: [...this.#places.values()] };
+    return freePlace(boxOf(element), [this.#boxes[from], this.#boxes[to]], stage, previous);
+  }
+
+  /**
+   * @param {HTMLElement} element
+   * @param {Message} message
+   * @param {Box} place
+   * @param {boolean} isNew
+   */
+  #showEnvelope(element, message, place, isNew) {
+    const from = this.#boxes[message.from];
+    this.#messages.set(element, message);
+    Object.assign(element.style, at(place));
+    const path = this.wires.appendChild(route(from, place, this.#boxes[message.to], classesOf(message)));
+    for (const type of ['pointerenter', 'focusin']) {
+      element.addEventListener(type, () => path.classList.add('pointed'));
+    }
+    for (const type of ['pointerleave', 'focusout']) {
+      element.addEventListener(type, () => path.classList.remove('pointed'));
+    }
+    if (isNew) move(element, [{ ...at(edgeOf(from, place)), scale: 0.3, opacity: 0 }, {}]);
   }
 
   /**
    * Lets the envelopes that an action delivers fly to their receivers, and one that it drops fall.
    *
-   * @param {string} line
+   * @param {import('./texts.js').Line} action
    */
-  async depart(line) {
-    const [verb, ...words] = line.split(' ');
-    const flights = [...this.mail.querySelectorAll('.envelope')].map((element) => {
-      const selector = element.getAttribute('data-selector') ?? '';
-      const [from, to] = selector.split(' ');
-      const isAmong =
-        verb === 'run' || (verb === 'settle' && (!words.length || (words.includes(from) && words.includes(to))));
-      const isNamed = ['deliver', 'drop'].includes(verb) && selector === words.join(' ');
-      if (!isNamed && !(isAmong && !element.matches('.held'))) return undefined;
-      const end =
-        verb === 'drop' || element.matches('.ineffective')
-          ? { marginTop: '50px', rotate: '20deg' }
-          : { ...at(this.#boxes[to]), scale: 0.4 };
-      return move(element, [{}, { opacity: 1, offset: 0.8 }, { ...end, opacity: 0 }], { fill: 'forwards' });
-    });
+  async depart(action) {
+    const flights = [];
+    for (const [element, message] of this.#messages) {
+      if (!removes(action, message)) continue;
+      const isLost = action.verb === 'drop' || message.ineffective;
+      const end = isLost ? { marginTop: '50px', rotate: '20deg' } : { ...at(this.#boxes[message.to]), scale: 0.4 };
+      flights.push(move(element, [{}, { opacity: 1, offset: 0.8 }, { ...end, opacity: 0 }], { fill: 'forwards' }));
+    }
     await Promise.all(flights);
   }
 
@@ -234,20 +272,18 @@ export class Picture {
    */
   replay({ steps }) {
     const { effects, event: start } = steps[steps.length - 1];
-    const arrivals = effects.filter(
-      ({ arrival, event }, number) => arrival && arrival.sent > start && event !== effects[number - 1]?.event,
-    );
-    arrivals
-      .filter(({ kind }, number) => number < MAX_REPLAYED || kind === 'chunk')
-      .forEach(({ node, kind, arrival }, number) => {
-        const [from, to] = [this.#boxes[arrival?.from ?? ''], this.#boxes[node]];
-        if (!from || !to) return;
-        const element = this.mail.appendChild(html('div', { class: `passing about-${kind}` }, icon(kind === 'chunk')));
-        const frames = [edgeOf(from, to), edgeOf(to, from)].map((point) => ({ ...at(point), opacity: 1 }));
-        move(element, frames, {
-          delay: (number * FLIGHT_MILLIS) / 2,
-          duration: FLIGHT_MILLIS * (kind === 'chunk' ? 3 : 1),
-        }).then(() => element.remove());
-      });
+    let count = 0;
+    for (const [index, { node, kind, event, arrival }] of effects.entries()) {
+      if (!arrival || arrival.sent <= start || event === effects[index - 1]?.event) continue;
+      const from = this.#boxes[arrival.from];
+      const to = this.#boxes[node];
+      const isChunk = kind === 'chunk';
+      if (!from || !to || (count >= MAX_REPLAYED && !isChunk)) continue;
+      const element = this.envelopes.appendChild(html('div', { class: `passing about-${kind}` }, icon(isChunk)));
+      const frames = [edgeOf(from, to), edgeOf(to, from)].map((point) => ({ ...at(point), opacity: 1 }));
+      const timing = { delay: (count * FLIGHT_MILLIS) / 2, duration: isChunk ? CHUNK_FLIGHT_MILLIS : FLIGHT_MILLIS };
+      move(element, frames, timing).then(() => element.remove());
+      count++;
+    }
   }
 }

@@ -6,16 +6,38 @@ import { html } from '../timeline/elements.js';
 import { say } from '../timeline/messages.js';
 import { legend } from '../timeline/notation.js';
 import { variableSection } from '../timeline/variables.js';
-import { disabledIf, explained, withKey } from './controls.js';
+import { disabledIf, withKey } from './controls.js';
 
 /**
  * @typedef {import('./picture.js').Position} Position
  * @typedef {import('./cards.js').SimNode} SimNode
  * @typedef {{words: string, differs: boolean}} Row
  * @typedef {{step: number, faulty: Row[], correct: Row[]}} Difference
- * @typedef {{name: string, fault: string, goal: string, hints: string[], controls: string[], brokenRule: ?string, verdict: string, lesson: ?string, difference: ?Difference, correct: ?Position, others: {name: string, label: string, solved: boolean}[]}} Task
+ * @typedef {{
+ *   name: string,
+ *   fault: string,
+ *   goal: string,
+ *   hints: string[],
+ *   controls: string[],
+ *   brokenRule: ?string,
+ *   verdict: string,
+ *   lesson: ?string,
+ *   difference: ?Difference,
+ *   correct: ?Position,
+ *   others: {name: string, label: string, solved: boolean}[],
+ * }} Task
  * @typedef {{heading: string, paragraphs: Record<string, string>}} Problem
- * @typedef {{system: string, code: string, actions: {number: number, text: string}[], position: Position, problem: ?Problem, task: ?Task, fork: ?{event: number, title: string, failure: ?string}, keys: string[]}} View
+ * @typedef {{verb: string, arguments: string[], description: string}} Line
+ * @typedef {{
+ *   system: string,
+ *   code: string,
+ *   actions: Line[],
+ *   position: Position,
+ *   problem: ?Problem,
+ *   task: ?Task,
+ *   fork: ?{event: number, title: string, failure: ?string},
+ *   keys: string[],
+ * }} View
  * @typedef {{code: boolean, fields: boolean, all: boolean, hints: number}} Settings
  */
 
@@ -75,14 +97,14 @@ export function drawHeader({ system, code, actions, position, task, fork }, sett
 }
 
 /**
- * @param {string} looks
+ * @param {string} className
  * @param {(Node | undefined)[]} paragraphs
  * @param {(Node | undefined)[]} buttons
  */
-function banner(looks, paragraphs, buttons) {
+function banner(className, paragraphs, buttons) {
   return html(
     'div',
-    { class: `banner ${looks}` },
+    { class: `banner ${className}` },
     html('div', {}, paragraphs),
     html('div', { class: 'buttons' }, buttons),
   );
@@ -136,15 +158,17 @@ function puzzleBanner(task, hints) {
 function testBanner({ fork, position: { origin, steps } }) {
   if (!fork) return undefined;
   const next = steps.length ? undefined : origin?.next;
-  const step = next
-    ? say('next-step', { step: next.node ? say('event-of', { actor: next.node, words: next.text }) : next.text })
-    : '';
+  let step = steps.length ? say('left-test') : '';
+  if (next) {
+    const words = next.node ? say('event-of', { actor: next.node, words: next.text }) : next.text;
+    step = say('next-step', { step: words });
+  }
   return banner(
     fork.failure ? 'failed' : '',
     [
       html('p', {}, say(fork.failure ? 'test-fails' : 'test-passes', { test: fork.title })),
       html('b', {}, fork.failure),
-      html('p', {}, steps.length ? say('left-test') : step),
+      html('p', {}, step),
     ],
     [
       withKey(
@@ -168,45 +192,67 @@ function testBanner({ fork, position: { origin, steps } }) {
  */
 function comparison({ actions, position }, { correct, lesson }, difference) {
   const step = correct ? position.steps.length - 1 : difference.step;
-  const told = [position, correct].map((each) =>
-    (each?.steps[step]?.effects ?? []).map(({ node, text }) => (node ? `${node}: ${text}` : text)),
-  );
-  const sides =
-    step === difference.step
-      ? [difference.faulty, difference.correct]
-      : told.map((own, side) => own.map((words) => ({ words, differs: !told[1 - side].includes(words) })));
-  const firstDifference = Math.min(
-    ...sides.map((rows) => [...rows, { differs: true }].findIndex(({ differs }) => differs)),
-  );
+  let sides = [difference.faulty, difference.correct];
+  if (correct && step !== difference.step) {
+    sides = [comparedRows(position, correct, step), comparedRows(correct, position, step)];
+  }
+  const equalRows = Math.min(...sides.map(rowsBeforeDifference));
   const isLong = sides.some((rows) => rows.length > MAX_COMPARED_ROWS);
-  const excerpt = (/** @type {Row[]} */ rows) =>
-    rows.filter(
-      ({ differs }, at) => !isLong || differs || rows[at + 1]?.differs || [at, at + 1].includes(firstDifference),
-    );
-  const column = (/** @type {string} */ name, /** @type {Row[]} */ rows) =>
-    html(
-      'div',
-      { class: name },
-      html('h3', {}, say(name)),
-      html(
-        'div',
-        { class: 'rows', tabindex: 0 },
-        excerpt(rows).map(({ words, differs }) => html('p', { class: differs ? 'differs' : '' }, words)),
-        rows.length > firstDifference ? undefined : html('p', { class: 'faint' }, say('nothing-more')),
-      ),
-    );
-  const title =
-    step < 0
-      ? say('start')
-      : say(step === difference.step ? 'differs' : 'step', { number: step + 1, action: explained(actions[step].text) });
+  let title = say('start');
+  if (step >= 0) {
+    title = say(step === difference.step ? 'differs' : 'step', { number: step + 1, action: actions[step].description });
+  }
   return html(
     'div',
     { class: 'comparison' },
     html('h2', {}, title, ' ', html('span', { class: 'faint' }, correct ? say('step-both') : '')),
-    column('faulty', sides[0]),
-    column('correct', sides[1]),
+    column('faulty', sides[0], equalRows, isLong),
+    column('correct', sides[1], equalRows, isLong),
     html('p', { class: 'lesson' }, html('b', {}, say('lesson')), ' ', lesson),
   );
+}
+
+/**
+ * @param {Position} position
+ * @param {number} step
+ */
+function wordsOfStep({ steps }, step) {
+  return (steps[step]?.effects ?? []).map(({ node, text }) => (node ? `${node}: ${text}` : text));
+}
+
+/**
+ * @param {Position} own
+ * @param {Position} other
+ * @param {number} step
+ */
+function comparedRows(own, other, step) {
+  const ofOther = wordsOfStep(other, step);
+  return wordsOfStep(own, step).map((words) => ({ words, differs: !ofOther.includes(words) }));
+}
+
+/** @param {Row[]} rows */
+function rowsBeforeDifference(rows) {
+  const index = rows.findIndex(({ differs }) => differs);
+  return index < 0 ? rows.length : index;
+}
+
+/**
+ * @param {'faulty' | 'correct'} system
+ * @param {Row[]} rows
+ * @param {number} equalRows how many rows at the beginning are the same in both systems
+ * @param {boolean} isLong whether only the differences and the rows directly before them are shown
+ */
+function column(system, rows, equalRows, isLong) {
+  const isDifference = (/** @type {number} */ index) => index === equalRows || rows[index]?.differs;
+  const paragraphs = [];
+  for (const [index, { words, differs }] of rows.entries()) {
+    if (!isLong || isDifference(index) || isDifference(index + 1)) {
+      paragraphs.push(html('p', { class: differs ? 'differs' : '' }, words));
+    }
+  }
+  if (rows.length <= equalRows) paragraphs.push(html('p', { class: 'faint' }, say('nothing-more')));
+  const content = html('div', { class: 'rows', tabindex: 0 }, paragraphs);
+  return html('div', { class: system }, html('h3', {}, say(system)), content);
 }
 
 /** @param {View} view */
@@ -235,12 +281,10 @@ function outcome(view) {
       html('dt', {}, label),
       html('dd', {}, text),
     ]);
-    return html(
-      'div',
-      { class: 'problem' },
-      html('b', {}, position.steps.length ? say('undo-advice') : view.fork ? say('fails-here') : problem.heading),
-      html('dl', {}, paragraphs),
-    );
+    let heading = problem.heading;
+    if (position.steps.length) heading = say('undo-advice');
+    else if (view.fork) heading = say('fails-here');
+    return html('div', { class: 'problem' }, html('b', {}, heading), html('dl', {}, paragraphs));
   }
   if (task?.difference) return comparison(view, task, task.difference);
   return task && position.end ? html('div', { class: 'problem' }, task.verdict) : undefined;

@@ -169,11 +169,14 @@ final class NodeState {
         }
     }
 
-    /** The whole state, with the keys of {@link Event#state}. */
+    /** The whole state, with the keys of {@link Event#state}. What is not known is left out. */
     Map<String, Object> current() {
         addChangedState(new Event());
         Map<String, Object> state = new TreeMap<>(Maps.filterValues(reportedState, Objects::nonNull));
         scriptedRaft().map(ScriptedRaftState::state).ifPresent(state::putAll);
+        if (!hasKnownVote()) {
+            state.remove("votedFor");
+        }
         return state;
     }
 

@@ -27,44 +27,58 @@ export function statusName(status) {
  * @returns {HTMLElement[]}
  */
 export function dataView(data, other, limit = Infinity) {
-  const [facts, buckets] = [data.facts ?? [], data.buckets ?? []];
-  const isNew = (/** @type {Fact} */ fact) =>
-    Boolean(other.facts?.every(({ id, text }) => id !== fact.id || text !== fact.text));
-  const list = (/** @type {Fact[]} */ all) => [
-    ...(all.length > limit ? [...all].sort((a, b) => Number(isNew(b)) - Number(isNew(a))) : all)
-      .slice(0, limit)
-      .map((fact) =>
-        html('div', { class: `fact ${fact.kind}${isNew(fact) ? ' changed' : ''}`, 'data-part': fact.id }, fact.text),
-      ),
-    ...(all.length > limit ? [html('div', { class: 'fact', title: all.map(({ text }) => text).join('\n') }, '…')] : []),
-  ];
-  const boxes = buckets.map(({ bucket, status, version, records }) => {
-    const own = facts.filter((fact) => fact.bucket === bucket);
-    const isChanged = other.buckets?.every((each) => each.bucket !== bucket || each.status !== status);
-    const decided = own
-      .filter(({ kind }) => ['primary', 'decision'].includes(kind))
-      .map(({ id }) => id.split(':').at(-1));
-    const primary = decided.length
-      ? html('b', { class: 'primary' }, say('primary-of', { names: decided.join(', ') }))
-      : undefined;
-    return html(
-      'div',
-      { class: `bucket-box ${status}`, 'data-part': `bucket:${bucket}`, title: say('since-version', { version }) },
-      html(
-        'div',
-        { class: 'lid' },
-        html('b', {}, say('bucket', { bucket })),
-        primary,
-        ' ',
-        html('span', { class: isChanged ? 'changed' : '' }, statusName(status)),
-      ),
-      records && own.every(({ kind }) => kind === 'session')
-        ? html('div', { class: 'fact' }, say('keys', { count: records }))
-        : undefined,
-      records || own.length ? list(own) : html('div', { class: 'fact none' }, say('empty')),
-    );
-  });
-  return [...boxes, ...list(facts.filter((fact) => !buckets.some(({ bucket }) => bucket === fact.bucket)))];
+  const facts = data.facts ?? [];
+  const buckets = data.buckets ?? [];
+  const boxes = buckets.map((bucket) => bucketBox(bucket, facts, other, limit));
+  const outside = facts.filter((fact) => !buckets.some(({ bucket }) => bucket === fact.bucket));
+  return [...boxes, ...factViews(outside, other, limit)];
+}
+
+/**
+ * If there are too many facts, those that have changed come first.
+ *
+ * @param {Fact[]} facts
+ * @param {Data} other
+ * @param {number} limit
+ */
+function factViews(facts, other, limit) {
+  const changed = facts.filter((fact) => other.facts?.every(({ id, text }) => id !== fact.id || text !== fact.text));
+  const ordered = facts.length > limit ? [...new Set([...changed, ...facts])] : facts;
+  const views = [];
+  for (const fact of ordered.slice(0, limit)) {
+    const classes = changed.includes(fact) ? `fact ${fact.kind} changed` : `fact ${fact.kind}`;
+    views.push(html('div', { class: classes, 'data-part': fact.id }, fact.text));
+  }
+  if (facts.length > limit) {
+    views.push(html('div', { class: 'fact', title: facts.map(({ text }) => text).join('\n') }, '…'));
+  }
+  return views;
+}
+
+/**
+ * @param {Bucket} bucket
+ * @param {Fact[]} facts of the whole server
+ * @param {Data} other
+ * @param {number} limit
+ */
+function bucketBox({ bucket, status, version, records }, facts, other, limit) {
+  const own = facts.filter((fact) => fact.bucket === bucket);
+  const heading = html('div', { class: 'lid' }, html('b', {}, say('bucket', { bucket })));
+  const asPrimary = own.filter(({ kind }) => kind === 'primary' || kind === 'decision');
+  if (asPrimary.length) {
+    const names = asPrimary.map(({ id }) => id.split(':').at(-1)).join(', ');
+    heading.append(html('b', { class: 'primary' }, say('primary-of', { names })));
+  }
+  const isChanged = other.buckets?.every((each) => each.bucket !== bucket || each.status !== status);
+  heading.append(' ', html('span', { class: isChanged ? 'changed' : '' }, statusName(status)));
+
+  const content = factViews(own, other, limit);
+  if (records && own.every(({ kind }) => kind === 'session')) {
+    content.unshift(html('div', { class: 'fact' }, say('keys', { count: records })));
+  }
+  if (!content.length) content.push(html('div', { class: 'fact none' }, say('empty')));
+  const title = say('since-version', { version });
+  return html('div', { class: `bucket-box ${status}`, 'data-part': `bucket:${bucket}`, title }, heading, content);
 }
 
 /** @param {string} name */
