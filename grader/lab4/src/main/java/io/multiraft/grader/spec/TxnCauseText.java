@@ -10,7 +10,6 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnReply.Status;
 import io.multiraft.txn.rpc.TxnRequest;
-import io.multiraft.txn.rpc.TxnRequest.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +39,7 @@ final class TxnCauseText {
         }
         List<TxnCause> causes = TxnCauses.find(requests, request -> StateChange.UNKNOWN);
         for (TxnCause cause : causes) {
-            if (cause.kind() != TxnCause.Kind.DISCARDED_PART || !cause.request().is(Type.FINISH)) {
+            if (cause.kind() != TxnCause.Kind.DISCARDED_PART || !cause.request().is(TxnRequest.Type.FINISH)) {
                 continue;
             }
             List<ExecutedRequest> commits = decisions(cause.attempt(), Status.COMMITTED);
@@ -79,7 +78,7 @@ final class TxnCauseText {
 
     private List<ExecutedRequest> decisions(long attempt, Status status) {
         return requests.stream()
-                .filter(each -> each.attempt() == attempt && each.is(Type.DECIDE) && each.status() == status)
+                .filter(each -> each.attempt() == attempt && each.is(TxnRequest.Type.DECIDE) && each.status() == status)
                 .toList();
     }
 }

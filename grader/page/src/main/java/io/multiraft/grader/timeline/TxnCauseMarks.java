@@ -21,7 +21,6 @@ import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnReply.Status;
 import io.multiraft.txn.rpc.TxnRequest;
-import io.multiraft.txn.rpc.TxnRequest.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -128,7 +127,7 @@ final class TxnCauseMarks {
         if (cause.kind() == TxnCause.Kind.DISCARDED_PART && cause.operations().isEmpty()) {
             return false;
         }
-        boolean hasNoAttempt = cause.request().is(Type.RUN) && cause.kind() != TxnCause.Kind.PASSED_LOCK;
+        boolean hasNoAttempt = cause.request().is(TxnRequest.Type.RUN) && cause.kind() != TxnCause.Kind.PASSED_LOCK;
         return named.isEmpty() || hasNoAttempt || names.isAttemptOf(cause.attempt(), named);
     }
 

@@ -3,7 +3,6 @@ package io.multiraft.grader.check.txn;
 
 import io.multiraft.txn.rpc.TxnReply.Status;
 import io.multiraft.txn.rpc.TxnRequest;
-import io.multiraft.txn.rpc.TxnRequest.Type;
 
 /**
  * A request of a transaction that a bucket has executed. A plain command counts as a {@code RUN}.
@@ -17,19 +16,19 @@ public record ExecutedRequest(long event, String bucket, TxnRequest request, Sta
         return request.getId();
     }
 
-    public boolean is(Type type) {
+    public boolean is(TxnRequest.Type type) {
         return request.getType() == type;
     }
 
     boolean prepares() {
-        return is(Type.PREPARE) && status == Status.OK;
+        return is(TxnRequest.Type.PREPARE) && status == Status.OK;
     }
 
     public boolean commits() {
-        return status == Status.COMMITTED || (is(Type.FINISH) && request.getCommit());
+        return status == Status.COMMITTED || (is(TxnRequest.Type.FINISH) && request.getCommit());
     }
 
     public boolean aborts() {
-        return status == Status.ABORTED || (is(Type.FINISH) && !request.getCommit());
+        return status == Status.ABORTED || (is(TxnRequest.Type.FINISH) && !request.getCommit());
     }
 }

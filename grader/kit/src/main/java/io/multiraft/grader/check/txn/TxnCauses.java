@@ -10,7 +10,7 @@ import com.google.common.collect.Table;
 import io.multiraft.grader.check.txn.TxnCause.Kind;
 import io.multiraft.txn.rpc.TxnOperation;
 import io.multiraft.txn.rpc.TxnReply.Status;
-import io.multiraft.txn.rpc.TxnRequest.Type;
+import io.multiraft.txn.rpc.TxnRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,7 +75,7 @@ public final class TxnCauses {
 
     /** An undecided attempt may release a bucket while it waits for another one, and prepare it again later. */
     private boolean isRelease(ExecutedRequest finish) {
-        if (!finish.is(Type.FINISH) || finish.commits() || isDecided(finish.attempt())) {
+        if (!finish.is(TxnRequest.Type.FINISH) || finish.commits() || isDecided(finish.attempt())) {
             return false;
         }
         for (ExecutedRequest other : byAttempt.get(finish.attempt())) {
@@ -96,12 +96,13 @@ public final class TxnCauses {
         if (discards && prepared.contains(attempt, request.bucket()) && everCommitted.contains(attempt)) {
             add(Kind.DISCARDED_PART, request);
         }
-        boolean finishesEarly = request.is(Type.FINISH) && request.commits() && !committed.contains(attempt);
+        boolean finishesEarly = request.is(TxnRequest.Type.FINISH) && request.commits() && !committed.contains(attempt);
         if (finishesEarly && !preparedWrites(request).isEmpty()) {
             add(Kind.EXPOSED_WRITE, request);
         }
-        boolean mayWrite =
-                request.commits() || request.is(Type.OTHER) || (request.is(Type.RUN) && request.status() == Status.OK);
+        boolean mayWrite = request.commits()
+                || request.is(TxnRequest.Type.OTHER)
+                || (request.is(TxnRequest.Type.RUN) && request.status() == Status.OK);
         if (change.changesValue() && !mayWrite) {
             add(Kind.WRITE_WITHOUT_COMMIT, request);
         }
@@ -111,7 +112,7 @@ public final class TxnCauses {
         long attempt = request.attempt();
         boolean isCommitNeeded = committed.contains(attempt) && prepared.containsRow(attempt);
         boolean lacksBuckets = prepared.row(attempt).size() < bucketCounts.getOrDefault(attempt, 0);
-        if (isCommitNeeded && request.is(Type.FORGET)) {
+        if (isCommitNeeded && request.is(TxnRequest.Type.FORGET)) {
             add(Kind.EARLY_FORGET, request);
         } else if (isCommitNeeded && request.status() == Status.ABORTED) {
             add(Kind.DENIED_COMMIT, request);
@@ -143,7 +144,8 @@ public final class TxnCauses {
     /** Only a read that takes no lock itself may pass the lock of another read. */
     private static boolean conflicts(ExecutedRequest request, TxnOperation locked) {
         for (TxnOperation own : request.request().getOperationsList()) {
-            if (own.getKey().equals(locked.getKey()) && (writes(own) || writes(locked) || request.is(Type.PREPARE))) {
+            if (own.getKey().equals(locked.getKey())
+                    && (writes(own) || writes(locked) || request.is(TxnRequest.Type.PREPARE))) {
                 return true;
             }
         }
