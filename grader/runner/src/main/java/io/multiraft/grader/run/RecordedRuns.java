@@ -2,31 +2,12 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.code.CodeSummary;
-import io.multiraft.grader.files.TemporaryFolder;
-import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ShownSource;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /** Repeats runs with probes. The run without probes decides what has happened, so a recording must agree with it. */
-public final class RecordedRuns {
+final class RecordedRuns {
     private RecordedRuns() {}
-
-    /** The code of the marked events of a failed run; empty if the run has no page. Leaves no files. */
-    public static Optional<CodeSummary> codeOf(
-            Workers workers, TestMethod test, CompiledLayers classes, RunOutcome.FailedInRun failed) {
-        try (TemporaryFolder folder = new TemporaryFolder("lab-code")) {
-            Path trace = folder.path().resolve("run.trace.txt");
-            CodeRequest code = CodeRequest.of(ShownSource.REFERENCE, CodeRequest.MARKED_EVENTS);
-            repeat(
-                    workers,
-                    new RunRequest.TracedRun(
-                            test, classes, failed.run().input(), trace.toString(), Long.MAX_VALUE, code),
-                    failed);
-            return CodeSummary.readBeside(trace);
-        }
-    }
 
     /** Executes {@code request}. If it does not end like {@code original}, executes it again without probes. */
     static RunOutcome repeat(Workers workers, RunRequest.TracedRun request, RunOutcome original) {
