@@ -191,6 +191,7 @@ public final class Puzzles {
                 maxActions(name, listed.isPresent()));
     }
 
+    /** The assignment that has the name of {@code lab}, or else the last one with a step of it. */
     private Optional<Assignment> assignmentFor(String lab) {
         Optional<Assignment> named = course.find(lab);
         if (named.isPresent()) {
