@@ -11,11 +11,14 @@ import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.testing.RandomCourse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +91,8 @@ class TranscriptsTest {
     @Tag("release")
     void aRandomCourseHasTheSameMaximumEverywhere(RandomCourse course) throws IOException {
         Transcript term = begin();
-        term.play("write " + Course.PATH + "\n" + course.file().replaceAll("(?m)^", "| ") + "0$ course new ~/labs");
+        term.play("write " + Course.PATH + "\n" + course.file().replaceAll("(?m)^", "| ") + "0$ course new ~/labs\n"
+                + expectedWarnings(course));
         String checks = FileAccess.resource(TranscriptsTest.class, "/terms/same-maximum.txt");
         for (var each : course.maxima().entrySet()) {
             String shown = each.getValue() > 0 ? "MAX" : course.bonuses().get(each.getKey()) + " bonus";
@@ -98,6 +102,20 @@ class TranscriptsTest {
             List<JsonNode> points = Json.parse(export, JsonNode.class).findValues("max_score");
             assertThat(points.stream().mapToInt(JsonNode::asInt).sum()).isEqualTo(each.getValue());
         }
+    }
+
+    /** Lines that expect a warning for each step that has fewer points than tests. */
+    private static String expectedWarnings(RandomCourse course) {
+        StringBuilder lines = new StringBuilder();
+        Matcher setting = Pattern.compile("(?m)^(\\d[A-Z]) = (\\d+)$").matcher(course.file());
+        while (setting.find()) {
+            String step = setting.group(1);
+            if (Integer.parseInt(setting.group(2))
+                    < new TestCatalogue().select(List.of(step)).size()) {
+                lines.append("+ step " + step + " has too few points for its tests\n");
+            }
+        }
+        return lines.toString();
     }
 
     @TestFactory
