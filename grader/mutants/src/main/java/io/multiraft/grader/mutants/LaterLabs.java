@@ -106,6 +106,20 @@ public final class LaterLabs {
     }
 
     private StackResult grade(List<Design> stack) {
+        StackResult result = new StackResult(namesOf(stack), ArrayListMultimap.create());
+        for (LabDescription lab : LabDescription.ALL) {
+            // A design of a later lab stays out, because it may lack a step of this lab that its own lab does not need.
+            List<Design> below = stack.stream()
+                    .filter(design -> isBelow(design.entry(), lab))
+                    .toList();
+            if (!below.isEmpty()) {
+                grade(below, lab, result);
+            }
+        }
+        return result;
+    }
+
+    private void grade(List<Design> stack, LabDescription lab, StackResult result) {
         CompiledLayers classes = runner.original();
         for (Design design : stack) {
             for (CompiledPackage each : design.changed()) {
@@ -115,18 +129,12 @@ public final class LaterLabs {
         boolean changesStore = !classes.layers()
                 .get(Layer.KV)
                 .equals(runner.original().layers().get(Layer.KV));
-        StackResult result = new StackResult(namesOf(stack), ArrayListMultimap.create());
-        for (LabDescription lab : LabDescription.ALL) {
-            if (stack.stream().anyMatch(design -> isBelow(design.entry(), lab))) {
-                for (TestCase test :
-                        runner.tests(lab.name(), Iterables.getLast(lab.steps()).name())) {
-                    if (changesStore || !isSearch(test)) {
-                        grade(stack, test, classes, result);
-                    }
-                }
+        for (TestCase test :
+                runner.tests(lab.name(), Iterables.getLast(lab.steps()).name())) {
+            if (changesStore || !isSearch(test)) {
+                grade(stack, test, classes, result);
             }
         }
-        return result;
     }
 
     /** The complete searches of transactions take half of the time, and use no earlier lab except for the store. */
@@ -158,7 +166,7 @@ public final class LaterLabs {
             }
         }
         if (!failsAlone) {
-            FalseAlarm alarm = FalseAlarm.of(test, ofStack, " (only with all of " + result.names() + ")");
+            FalseAlarm alarm = FalseAlarm.of(test, ofStack, " (only with all of " + namesOf(stack) + ")");
             stack.forEach(design -> result.falseAlarms().put(design.entry(), alarm));
         }
     }
