@@ -47,6 +47,11 @@ public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
         return areCaughtUp(servers);
     }
 
+    /** Whether all servers have applied the entries that the current leader knows to be committed. */
+    boolean hasAppliedAnnouncedEntries() {
+        return servers.stream().allMatch(server -> monitor.appliedIndex(server) >= monitor.announcedIndex());
+    }
+
     boolean areCaughtUp(List<Address> someServers) {
         return someServers.stream().allMatch(server -> monitor.appliedIndex(server) >= monitor.committedIndex());
     }

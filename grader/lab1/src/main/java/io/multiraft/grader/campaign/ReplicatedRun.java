@@ -240,7 +240,11 @@ abstract class ReplicatedRun extends ScheduledRun {
     /** Waits until all servers have applied all committed entries of their group. */
     final void awaitAllApplied() {
         awaitWhileProgressing(
-                Text.of("raft.server-lags"), () -> groups().stream().allMatch(ReplicaGroup::isCaughtUp));
+                Text.of("raft.server-lags"), () -> groups().stream().allMatch(this::isCaughtUp));
+    }
+
+    boolean isCaughtUp(ReplicaGroup group) {
+        return group.isCaughtUp();
     }
 
     /**

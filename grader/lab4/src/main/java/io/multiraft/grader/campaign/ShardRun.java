@@ -217,6 +217,20 @@ public final class ShardRun extends StoreRun {
         super.checkFinalState();
     }
 
+    /**
+     * A group without buckets gets no command. So its leader may have no entry of its own term, without which it need
+     * not know which entries are committed (rule 1B.10).
+     */
+    @Override
+    boolean isCaughtUp(ReplicaGroup group) {
+        for (int bucket = 0; bucket < system.nBuckets(); bucket++) {
+            if (group.equals(system.groups().get(system.configs().ownerOf(bucket)))) {
+                return group.isCaughtUp();
+            }
+        }
+        return group.hasAppliedAnnouncedEntries();
+    }
+
     /** All groups restart during a handover. No command and no other configuration helps them to complete it. */
     private void restartInSilence() {
         SimRandom random = SimRandom.of(schedule.seed(), RANDOM_STREAM);

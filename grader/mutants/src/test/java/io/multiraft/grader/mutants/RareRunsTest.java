@@ -7,6 +7,7 @@ import io.multiraft.grader.mutants.PatchRepository.Entry;
 import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.run.RunRequest;
 import io.multiraft.grader.run.TestCase;
+import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.testing.PatchFixture;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,14 +42,33 @@ class RareRunsTest {
         assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
     }
 
+    @Test
+    void aLeaderMayStepDownWhileAReadWaitsForAMajority() throws Exception {
+        assertThat(run("leader-lease", "aLeaderConfirmsItsLeadershipForEachRead", 1))
+                .isInstanceOf(RunOutcome.Passed.class);
+        assertThat(run("leader-lease", "aNewLeaderServesReadsOnlyAfterItHasCommittedAnEntryOfItsTerm", 1))
+                .isInstanceOf(RunOutcome.Passed.class);
+    }
+
+    @Test
+    void aGroupWithoutBucketsNeedNotLearnItsCommitIndexAfterARestart() throws Exception {
+        RunOutcome outcome = run(
+                "commit-index-starts-at-zero",
+                "commandsTakeEffectOnceInTheOwningGroupUnderRandomFaults",
+                216025820922691L);
+
+        assertThat(outcome).isInstanceOf(RunOutcome.Passed.class);
+    }
+
     private static RunOutcome run(String variant, String testName, long seed) throws BadPatchException {
         Entry entry = PatchRepository.variants(HOME).select(List.of(variant)).get(0);
         PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.VARIANT);
         try (PatchRunner runner = new PatchRunner(HOME, 1, 0, 1)) {
-            TestCase test = runner.tests(entry, patch).stream()
-                    .filter(each -> each.name().equals(testName))
-                    .findFirst()
-                    .orElseThrow();
+            TestCase test = new TestCatalogue()
+                    .all().stream()
+                            .filter(each -> each.name().equals(testName))
+                            .findFirst()
+                            .orElseThrow();
             return runner.workers()
                     .execute(new RunRequest.Runs(test.method(), runner.compile(entry, patch), List.of(seed)));
         }

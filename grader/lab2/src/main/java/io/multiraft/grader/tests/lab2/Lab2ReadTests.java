@@ -93,6 +93,21 @@ final class Lab2ReadTests {
         return read;
     }
 
+    /** Rule 1A.13 lets a leader step down while no majority replies to it. It then rejects its reads. */
+    private static boolean hasSteppedDown(RaftNodeUnderTest n1, PendingResult<ReadIndex> read) {
+        return read.result().orElse(null) instanceof ReadIndex.NotLeader
+                && n1.propose("y").isEmpty();
+    }
+
+    /** Elects n1 again, and starts a read. This time, the peers up to {@code lastPeer} reply at once. */
+    private static PendingResult<ReadIndex> readInNewTerm(RaftNodeUnderTest n1, int lastPeer) {
+        n1.discardRequests();
+        n1.becomeLeader();
+        PendingResult<ReadIndex> read = startRead(n1);
+        replyToAppendEntries(n1, N2, lastPeer);
+        return read;
+    }
+
     private static void expectAtMostOneNoOpPerTerm(RaftNodeUnderTest n1) {
         n1.noOpsByTerm()
                 .forEach((term, count) -> n1.require(
@@ -128,6 +143,9 @@ final class Lab2ReadTests {
         replyToAppendEntries(n1, N2, N2);
         n1.require(!isReady(read), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-without-majority"));
         replyToAppendEntries(n1, N2, N3);
+        if (hasSteppedDown(n1, read)) {
+            read = readInNewTerm(n1, N3);
+        }
         n1.require(
                 isReady(read), LIVENESS, LEADERSHIP_RULE, Text.of("kv-tests.no-read-index-with-majority", read.text()));
         n1.require(
@@ -236,6 +254,9 @@ final class Lab2ReadTests {
         }
         n1.discardRequests();
         replyToAppendEntries(n1, N2, N5);
+        if (hasSteppedDown(n1, read)) {
+            read = readInNewTerm(n1, N5);
+        }
         n1.require(
                 isReady(read),
                 LIVENESS,
