@@ -35,7 +35,7 @@ class FlowControlTest {
     private static final KvCommand GET = KvCommands.command(Operation.GET, "k", "");
 
     private final Deque<Sent<KvReply>> commands = new ArrayDeque<>();
-    private final Deque<Sent<GroupView>> questions = new ArrayDeque<>();
+    private final Deque<Sent<GroupView>> describeRequests = new ArrayDeque<>();
     private final List<String> answered = new ArrayList<>();
     private long now;
 
@@ -57,7 +57,7 @@ class FlowControlTest {
             if (request instanceof KvRequest) {
                 commands.add(new Sent<>(peer, (Consumer<KvReply>) onReply));
             } else {
-                questions.add(new Sent<>(peer, (Consumer<GroupView>) onReply));
+                describeRequests.add(new Sent<>(peer, (Consumer<GroupView>) onReply));
             }
         }
     };
@@ -80,8 +80,8 @@ class FlowControlTest {
     }
 
     private void describe(String id, Address leader) {
-        while (!questions.isEmpty()) {
-            questions.remove().onReply().accept(view(id, leader));
+        while (!describeRequests.isEmpty()) {
+            describeRequests.remove().onReply().accept(view(id, leader));
         }
     }
 
@@ -120,7 +120,7 @@ class FlowControlTest {
     void aRequestLeavesASilentServerWhenAnotherOneLeads() {
         retry(A);
         retry(B);
-        questions.removeIf(question -> question.server().equals(A));
+        describeRequests.removeIf(request -> request.server().equals(A));
         describe("own", B);
         retry(B);
         assertThat(commands).map(Sent::server).containsExactly(A, B);
