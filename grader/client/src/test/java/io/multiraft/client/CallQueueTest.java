@@ -19,7 +19,7 @@ class CallQueueTest {
     private static final long SECOND = 1_000_000_000;
     private static final List<Long> OWNERS = List.of(1L, 1L, 1L, 2L);
 
-    /** With one place in each lane. */
+    /** Allows one command and one transaction in progress for each group. */
     private final CallQueue queue = new CallQueue(1, 3_000 * SECOND);
 
     private final List<Call<?>> dropped = new ArrayList<>();
@@ -96,6 +96,16 @@ class CallQueueTest {
         queue.remove(calls.get(1), late + 200 * SECOND);
         assertThat(queue.next(late, dropped::add)).isEmpty();
         assertThat(dropped).containsOnly(calls.get(2));
+    }
+
+    @Test
+    void aCallGetsNoNewTimeoutWhenItsTurnComes() {
+        Call<?> first = add(0);
+        Call<?> waiting = add(first.keys);
+        queue.remove(sendAll().get(0), first.submittedNanos);
+        assertThat(queue.next(waiting.submittedNanos + 3_000 * SECOND, dropped::add))
+                .isEmpty();
+        assertThat(dropped).containsOnly(waiting);
     }
 
     @Test

@@ -217,11 +217,13 @@ class KeyValueStoreTest {
     }
 
     @Test
-    void aCommandEndsEvenIfTheClientNeverGivesUp() {
+    void aCommandEndsEvenIfTheClientNeverGivesUpOrItsTurnNeverComes() {
         try (KeyValueStore store = open(Duration.ofMillis(100), command -> Optional.empty())) {
+            CompletableFuture<?> first = store.getAsync("k");
             assertThatThrownBy(() -> store.get("k"))
                     .isInstanceOf(CommandFailedException.class)
                     .hasMessageContaining("100 ms");
+            assertThatThrownBy(first::join).hasCauseInstanceOf(CommandFailedException.class);
         }
     }
 
