@@ -17,17 +17,18 @@ import java.util.function.ToLongFunction;
 
 /**
  * Completes the futures of a program, and thus runs its callbacks. Any callback may block, so a thread that leaves
- * results in the queue first calls another thread. Thread-safe.
+ * results in the queue first starts another thread. Thread-safe.
  */
 final class Callbacks {
     static final int MAX_THREADS = 256;
 
+    private static final int IDLE_THREAD_SECONDS = 5;
     private static final ThreadLocal<Callbacks> OF_THREAD = new ThreadLocal<>();
 
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
-            5,
+            IDLE_THREAD_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             new ThreadFactoryBuilder()
@@ -36,8 +37,8 @@ final class Callbacks {
                     .build());
     private final Deque<Delivery<?>> queue = new ArrayDeque<>();
 
-    /** The deliveries that are queued or running, and whose results are not shown early. */
-    private final Set<Delivery<?>> hidden = Sets.newIdentityHashSet();
+    /** The deliveries that are queued or running, and whose results are not {@linkplain ResultFuture published early}. */
+    private final Set<Delivery<?>> unpublished = Sets.newIdentityHashSet();
 
     private final long maxQueuedBytes;
     private long queuedBytes;
@@ -54,7 +55,7 @@ final class Callbacks {
             }
         }
 
-        void show() {
+        void publishEarly() {
             complete(future.early);
         }
 
@@ -79,22 +80,27 @@ final class Callbacks {
     <R, T> CompletableFuture<T> relay(CompletableFuture<R> source, Function<R, T> conversion, ToLongFunction<R> size) {
         CompletableFuture<T> converted = source.thenApply(conversion);
         ResultFuture<T> future = new ResultFuture<>();
+        // A result that is already there need not take room in a full queue: its future has no callbacks yet.
         Consumer<Delivery<T>> receiver = converted.isDone() && isFull() ? Delivery::run : this::add;
-        CompletableFuture<?> unused = converted.whenComplete((value, failure) -> receiver.accept(
-                failure == null
-                        ? new Delivery<>(future, value, null, Call.OVERHEAD_BYTES + size.applyAsLong(source.join()))
-                        : new Delivery<>(future, null, failure.getCause(), Call.OVERHEAD_BYTES)));
+        CompletableFuture<?> unused = converted.whenComplete((value, failure) -> {
+            if (failure == null) {
+                long bytes = Call.OVERHEAD_BYTES + size.applyAsLong(source.join());
+                receiver.accept(new Delivery<>(future, value, null, bytes));
+            } else {
+                receiver.accept(new Delivery<>(future, null, failure.getCause(), Call.OVERHEAD_BYTES));
+            }
+        });
         return future;
     }
 
     private synchronized void add(Delivery<?> delivery) {
         queue.add(delivery);
-        hidden.add(delivery);
+        unpublished.add(delivery);
         queuedBytes += delivery.bytes();
-        callThread();
+        startThreadIfNeeded();
     }
 
-    private void callThread() {
+    private void startThreadIfNeeded() {
         if (queue.isEmpty() || isThreadStarting) {
             return;
         }
@@ -103,13 +109,13 @@ final class Callbacks {
             isThreadStarting = true;
             threads.execute(this::work);
         } else {
-            showResults();
+            publishEarly();
         }
     }
 
-    private void showResults() {
-        hidden.forEach(Delivery::show);
-        hidden.clear();
+    private void publishEarly() {
+        unpublished.forEach(Delivery::publishEarly);
+        unpublished.clear();
     }
 
     private void work() {
@@ -120,8 +126,13 @@ final class Callbacks {
         }
     }
 
+    /** The next delivery for this thread, which ends if there is none. A new thread has not {@code finished} any. */
     private synchronized Optional<Delivery<?>> take(Optional<Delivery<?>> finished) {
-        finished.ifPresentOrElse(hidden::remove, () -> isThreadStarting = false);
+        if (finished.isPresent()) {
+            unpublished.remove(finished.get());
+        } else {
+            isThreadStarting = false;
+        }
         if (queue.isEmpty()) {
             threadCount--;
             notifyAll();
@@ -129,7 +140,7 @@ final class Callbacks {
         }
         Delivery<?> next = queue.remove();
         queuedBytes -= next.bytes();
-        callThread();
+        startThreadIfNeeded();
         return Optional.of(next);
     }
 
@@ -142,7 +153,7 @@ final class Callbacks {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        showResults();
+        publishEarly();
         threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS); // no shutdown, because later calls fail through futures
     }
 }

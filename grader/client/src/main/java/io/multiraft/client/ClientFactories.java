@@ -23,18 +23,22 @@ import java.util.ServiceLoader;
 final class ClientFactories {
     private static final String REFERENCE = "io.multiraft.solutions.";
 
-    private static final int CALLS_PER_LANE = 64;
+    private static final int CALLS_PER_GROUP = 64;
     private static final int MAX_SESSIONS = 4_096;
 
     /** A client gives up this much before the timeout, at most, so that its reason reaches the program in time. */
     private static final Duration MAX_MARGIN = Duration.ofMillis(250);
 
+    /** With a short timeout, the margin is only this part of it. */
+    private static final int MARGIN_PART = 20;
+
     private ClientFactories() {}
 
     static SessionPool open(ServerProbe.Group group, Duration timeout) {
-        KvClientOptions options =
-                KvClientOptions.DEFAULT.withDeadline(timeout.minus(Comparators.min(timeout.dividedBy(20), MAX_MARGIN)));
-        SessionPool.Limits limits = new SessionPool.Limits(1, CALLS_PER_LANE, MAX_SESSIONS, timeout, Duration.ZERO);
+        Duration margin = Comparators.min(timeout.dividedBy(MARGIN_PART), MAX_MARGIN);
+        KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout.minus(margin));
+        SessionPool.Limits limits =
+                new SessionPool.Limits(/* sessionsAtStart= */ 1, CALLS_PER_GROUP, MAX_SESSIONS, timeout, Duration.ZERO);
         if (group.kind().equals(KvLayers.KIND)) {
             KvClientFactory factory = find(KvClientFactory.class, REFERENCE + "lab2.ClientFactory");
             return new SessionPool(

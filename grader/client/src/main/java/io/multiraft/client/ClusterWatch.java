@@ -3,6 +3,7 @@ package io.multiraft.client;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import io.multiraft.config.Config;
 import io.multiraft.host.rpc.DescribeRequest;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.GroupView;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +28,7 @@ final class ClusterWatch implements Node {
     static final Duration INTERVAL = Duration.ofMillis(100);
 
     /** A group is silent after this time without a result, and a refusal is forgotten after this time. */
-    private static final long PATIENCE_MICROS = 500_000;
+    private static final long OBSERVATION_MICROS = 500_000;
 
     /** Each bucket or key that is known to wait frees a place for a further session, so their number is limited. */
     private static final int MAX_REFUSALS = 1_024;
@@ -49,7 +51,7 @@ final class ClusterWatch implements Node {
     ClusterWatch(Optional<ServerProbe.Group> group, Optional<SharedConfig> config) {
         this.group = group;
         this.config = config;
-        group.flatMap(ServerProbe.Group::view).ifPresent(this::isOwn);
+        group.flatMap(ServerProbe.Group::view).ifPresent(this::recognize);
     }
 
     Availability availability() {
@@ -71,45 +73,57 @@ final class ClusterWatch implements Node {
         context = nodeContext;
         config.ifPresent(shared -> shared.start(context, services));
         // the host follows the members of a group from the first call on
-        group.ifPresent(found -> found.members()
-                .forEach(member -> context.call(
-                        member,
-                        GroupServiceGrpc.getDescribeMethod(),
-                        DescribeRequest.getDefaultInstance(),
-                        CallOptions.DEFAULT,
-                        view -> {})));
+        for (Address member : group.map(ServerProbe.Group::members).orElse(List.of())) {
+            context.call(
+                    member,
+                    GroupServiceGrpc.getDescribeMethod(),
+                    DescribeRequest.getDefaultInstance(),
+                    CallOptions.DEFAULT,
+                    view -> {});
+        }
         publish();
     }
 
     private void publish() {
-        long cutoff = context.nowMicros() - PATIENCE_MICROS;
+        long cutoff = context.nowMicros() - OBSERVATION_MICROS;
         movingAtMicros.values().removeIf(micros -> micros < cutoff);
         lockedAtMicros.values().removeIf(micros -> micros < cutoff);
-        config.flatMap(SharedConfig::latest)
-                .ifPresent(latest -> availability = new Availability(
-                        latest.buckets(),
-                        Set.copyOf(Maps.filterValues(unservedSinceMicros, micros -> micros < cutoff)
-                                .keySet()),
-                        Set.copyOf(movingAtMicros.keySet()),
-                        Set.copyOf(lockedAtMicros.keySet())));
-        problem = isOwnByServer.keySet().stream()
-                .findAny()
-                .filter(server -> !isOwnByServer.containsValue(true))
-                .map(server -> "another cluster answers at " + server + ", and no server of this connection's cluster"
-                        + " does: start it with its own data, or connect again to use the other one");
+        Optional<Config> latest = config.flatMap(SharedConfig::latest);
+        if (latest.isPresent()) {
+            Set<Long> silentGids = Maps.filterValues(unservedSinceMicros, micros -> micros < cutoff)
+                    .keySet();
+            availability = new Availability(
+                    latest.get().buckets(),
+                    Set.copyOf(silentGids),
+                    Set.copyOf(movingAtMicros.keySet()),
+                    Set.copyOf(lockedAtMicros.keySet()));
+        }
+        problem = findProblem();
         context.setTimer("publish", INTERVAL, this::publish);
+    }
+
+    private Optional<String> findProblem() {
+        if (isOwnByServer.isEmpty() || isOwnByServer.containsValue(true)) {
+            return Optional.empty();
+        }
+        Address server = isOwnByServer.keySet().iterator().next();
+        return Optional.of("another cluster answers at " + server + ", and no server of this connection's cluster"
+                + " does: start it with its own data, or connect again to use the other one");
     }
 
     /** Takes note of how {@code server} describes itself, and returns whether it may get commands. */
     boolean admit(Address server, GroupView view) {
         if (checksServers() && view.hasGroup()) {
-            isOwnByServer.put(server, isOwn(view));
+            isOwnByServer.put(server, recognize(view));
         }
         return isOwnByServer.getOrDefault(server, !checksServers());
     }
 
-    /** A shard server belongs to the cluster of its config servers. */
-    private boolean isOwn(GroupView view) {
+    /**
+     * Returns whether a server belongs to this connection's cluster, and if so, remembers its ids. A shard server belongs
+     * to the cluster of its config servers.
+     */
+    private boolean recognize(GroupView view) {
         String kind = group.orElseThrow().kind();
         KnownGroup known = view.getName().equals(kind)
                 ? view.getGroup()

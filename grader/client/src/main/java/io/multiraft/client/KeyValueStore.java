@@ -237,7 +237,7 @@ public final class KeyValueStore implements AutoCloseable {
 
     /** Like {@link #execute(KvCommand)}, for a transaction: returns any {@link TxnResult}. */
     public CompletableFuture<TxnResult> execute(Transaction transaction) {
-        return forProgram(isHeldBack -> sessions.submit(transaction, isHeldBack), Function.identity());
+        return submitAsync(isHeldBack -> sessions.submit(transaction, isHeldBack), Function.identity());
     }
 
     /**
@@ -245,7 +245,7 @@ public final class KeyValueStore implements AutoCloseable {
      * {@link KvResult.GaveUp}. The future fails only if there is no such report.
      */
     public CompletableFuture<KvResult> execute(KvCommand command) {
-        return forProgram(isHeldBack -> sessions.submit(command, isHeldBack), Function.identity());
+        return submitAsync(isHeldBack -> sessions.submit(command, isHeldBack), Function.identity());
     }
 
     /**
@@ -265,18 +265,18 @@ public final class KeyValueStore implements AutoCloseable {
     }
 
     private <T> CompletableFuture<T> start(KvCommand command, Function<KvResult, T> conversion) {
-        return forProgram(
+        return submitAsync(
                 isHeldBack -> sessions.submit(command, isHeldBack),
                 (KvResult result) -> conversion.apply(requireExecuted(command, result)));
     }
 
     private <T> CompletableFuture<T> start(Transaction transaction, Function<TxnResult, T> conversion) {
-        return forProgram(
+        return submitAsync(
                 isHeldBack -> sessions.submit(transaction, isHeldBack),
                 (TxnResult result) -> conversion.apply(requireExecuted(transaction, result)));
     }
 
-    private <R, T> CompletableFuture<T> forProgram(
+    private <R, T> CompletableFuture<T> submitAsync(
             Function<BooleanSupplier, Call<R>> submit, Function<R, T> conversion) {
         Callbacks receiver = callbacks.runsThisThread() ? nestedCallbacks : callbacks;
         return receiver.relay(submit.apply(receiver::isFull).result, conversion, KeyValueStore::sizeOf);
@@ -323,9 +323,10 @@ public final class KeyValueStore implements AutoCloseable {
     }
 
     private static Transaction conditionalPut(byte[] key, Optional<byte[]> expected, byte[] value) {
-        return expected.map(bytes -> Transaction.EMPTY.expect(key, bytes))
-                .orElseGet(() -> Transaction.EMPTY.expectMissing(key))
-                .put(key, value);
+        if (expected.isEmpty()) {
+            return Transaction.EMPTY.expectMissing(key).put(key, value);
+        }
+        return Transaction.EMPTY.expect(key, expected.get()).put(key, value);
     }
 
     private static KvCommand command(Operation operation, byte[] key, byte[] value) {

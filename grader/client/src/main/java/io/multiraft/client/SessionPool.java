@@ -78,13 +78,13 @@ final class SessionPool {
     }
 
     /** {@code grace} is how long after the timeout a client may still give up by itself, and say why. */
-    record Limits(int sessionsAtStart, int callsPerLane, int maxSessions, Duration timeout, Duration grace) {}
+    record Limits(int sessionsAtStart, int callsPerGroup, int maxSessions, Duration timeout, Duration grace) {}
 
     SessionPool(Supplier<Session> newSession, Limits limits, ClusterWatch cluster) {
         this.newSession = newSession;
         this.limits = limits;
         this.cluster = cluster;
-        this.queue = new CallQueue(limits.callsPerLane(), limits.timeout().toNanos());
+        this.queue = new CallQueue(limits.callsPerGroup(), limits.timeout().toNanos());
         Stream.generate(newSession).limit(limits.sessionsAtStart()).forEach(idleSessions::add);
         this.hasTransactions = idleSessions.element().txnClient().isPresent();
         HostListener listener = new HostListener() {
@@ -128,8 +128,10 @@ final class SessionPool {
                         .execute(
                                 command,
                                 result -> onResult.accept(exceedsLogEntry(result) ? tooLarge(command) : result)));
-        return admit(
-                call, isHeldBack, call.bytes > MAX_COMMAND_BYTES ? Optional.of(tooLarge(command)) : Optional.empty());
+        if (call.bytes > MAX_COMMAND_BYTES) {
+            return admit(call, isHeldBack, Optional.of(tooLarge(command)));
+        }
+        return admit(call, isHeldBack, Optional.empty());
     }
 
     /** Raft refuses such a command before the store sees it, and names a limit that the store would not accept. */
@@ -166,8 +168,10 @@ final class SessionPool {
 
     private synchronized <R> Call<R> admit(Call<R> call, BooleanSupplier isHeldBack, Optional<R> immediateResult) {
         call.isHeldBack = isHeldBack;
-        if (!isClosed) {
-            immediateResult.ifPresentOrElse(call.result::complete, () -> awaitRoom(call));
+        if (!isClosed && immediateResult.isPresent()) {
+            call.result.complete(immediateResult.get());
+        } else {
+            awaitRoom(call);
         }
         if (isClosed) {
             abandon(call, "the connection is closed", null);
@@ -257,7 +261,9 @@ final class SessionPool {
     }
 
     private synchronized void fail(Throwable cause) {
-        clientFailure = clientFailure.or(() -> Optional.of(cause));
+        if (clientFailure.isEmpty()) {
+            clientFailure = Optional.of(cause);
+        }
         for (Call<?> call : queue.calls()) {
             abandonIfBroken(call);
             queue.remove(call, System.nanoTime());

@@ -74,14 +74,15 @@ final class SharedConfig implements Node {
                 if (result instanceof ConfigResult.Found found) {
                     adopt(found.config());
                 }
-                answer(latest.<ConfigResult>map(ConfigResult.Found::new).orElse(result));
+                answer(latest.isPresent() ? new ConfigResult.Found(latest.get()) : result);
             });
         }
     }
 
     private void adopt(Config found) {
-        latest.filter(previous -> !previous.equals(withOffset(found)))
-                .ifPresent(previous -> offset = Math.max(offset, previous.version() + 1 - found.version()));
+        if (latest.isPresent() && !latest.get().equals(withOffset(found))) {
+            offset = Math.max(offset, latest.get().version() + 1 - found.version());
+        }
         latest = Optional.of(withOffset(found));
     }
 

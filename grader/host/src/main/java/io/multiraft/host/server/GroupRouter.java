@@ -195,6 +195,19 @@ final class GroupRouter extends ForwardingNodeContext {
         return servers;
     }
 
+    /** After a silence, any leader is believed. Otherwise, only one that is not outdated counts as a sign of life. */
+    private void handleLeaderView(Group group, GroupView view) {
+        boolean hasKnownMembers = view.getGroup().getMembers().equals(group.known.getMembers());
+        if (isSilent(group)) {
+            group.isRestored |= !hasKnownMembers;
+            group.known = view.getGroup();
+            group.term = view.getTerm();
+            group.silentSinceMicros = Long.MAX_VALUE;
+        } else if (hasKnownMembers && view.getTerm() >= group.term) {
+            group.silentSinceMicros = Long.MAX_VALUE;
+        }
+    }
+
     private void handleView(Address asked, GroupView view) {
         if (!view.hasGroup()) {
             return;
@@ -202,16 +215,9 @@ final class GroupRouter extends ForwardingNodeContext {
         view.getOtherGroupsMap().values().forEach(this::learn);
         Group group = merge(view.getGroup(), false);
         assign(asked, group); // the node may know the server by another name
-        boolean leads = view.getLeader().equals(view.getAddress().isEmpty() ? asked.text() : view.getAddress());
-        if (leads && isSilent(group)) {
-            group.isRestored |= !view.getGroup().getMembers().equals(group.known.getMembers());
-            group.known = view.getGroup();
-            group.term = view.getTerm();
-        }
-        if (leads
-                && view.getTerm() >= group.term
-                && view.getGroup().getMembers().equals(group.known.getMembers())) {
-            group.silentSinceMicros = Long.MAX_VALUE;
+        String ownName = view.getAddress().isEmpty() ? asked.text() : view.getAddress();
+        if (view.getLeader().equals(ownName)) {
+            handleLeaderView(group, view);
         }
         if (view.getTerm() >= group.term && !view.getLeader().isEmpty()) {
             group.term = view.getTerm();

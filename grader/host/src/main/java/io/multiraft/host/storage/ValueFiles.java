@@ -40,9 +40,9 @@ final class ValueFiles {
     private final AtomicLong lastFileNumber = new AtomicLong();
 
     /** An iterator or a snapshot, which has no pointers into files after {@code lastFileNumber}. */
-    private record Reader(BooleanSupplier openness, long lastFileNumber) {
+    private record Reader(BooleanSupplier isOpen, long lastFileNumber) {
         boolean isClosed() {
-            return !openness.getAsBoolean();
+            return !isOpen.getAsBoolean();
         }
     }
 
@@ -114,9 +114,9 @@ final class ValueFiles {
         return snapshot;
     }
 
-    private void addReader(BooleanSupplier openness) {
+    private void addReader(BooleanSupplier isOpen) {
         readers.removeIf(Reader::isClosed);
-        readers.add(new Reader(openness, lastFileNumber.get()));
+        readers.add(new Reader(isOpen, lastFileNumber.get()));
     }
 
     /** The value for which LevelDB has {@code stored}. */

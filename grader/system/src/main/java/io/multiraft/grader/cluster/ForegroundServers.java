@@ -272,13 +272,16 @@ public final class ForegroundServers {
 
     /** Passes on the status of each server that replies promptly and has been admitted to its group. */
     void forEachStatus(BiConsumer<Address, StatusReply> action) {
-        servers.forEach(each -> each.server()
-                .status()
-                .orTimeout(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((status, failure) -> Optional.ofNullable(status))
-                .join()
-                .filter(status -> !status.getCluster().isEmpty())
-                .ifPresent(status -> action.accept(each.definition().address(), status)));
+        for (RunningServer each : servers) {
+            StatusReply status = each.server()
+                    .status()
+                    .orTimeout(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+                    .exceptionally(failure -> StatusReply.getDefaultInstance())
+                    .join();
+            if (!status.getCluster().isEmpty()) {
+                action.accept(each.definition().address(), status);
+            }
+        }
     }
 
     private Optional<RunningServer> find(Address address) {

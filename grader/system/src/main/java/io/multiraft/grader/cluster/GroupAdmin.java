@@ -157,10 +157,12 @@ public final class GroupAdmin implements AutoCloseable {
     /** The servers that have been removed from the group; none while a change is not committed. */
     public List<Address> formerMembers() {
         Leader leader = repeat(any -> DONE);
+        if (leader.isChanging()) {
+            return List.of();
+        }
         return leader.view().getGroup().getAddressesList().stream()
                 .map(Address::new)
-                .filter(server ->
-                        !leader.isChanging() && !leader.members().all().contains(server))
+                .filter(server -> !leader.members().all().contains(server))
                 .toList();
     }
 

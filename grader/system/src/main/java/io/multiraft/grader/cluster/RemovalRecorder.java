@@ -21,10 +21,14 @@ final class RemovalRecorder {
     /** A server that is about to join is no member either, so only one that was seen as a member counts as removed. */
     void observe(Address server, StatusReply status) {
         status.getMembersList().forEach(member -> lastSeen.merge(member, status.getMembersIndex(), Math::max));
-        if (status.getMembersIndex() > 0) {
-            file.groupOf(server).map(file::servers).orElse(List.of()).stream()
-                    .filter(other -> lastSeen.getOrDefault(other.text(), Long.MAX_VALUE) < status.getMembersIndex())
-                    .forEach(file::remove);
+        if (status.getMembersIndex() == 0) {
+            return; // the members have never changed
+        }
+        for (Address other : file.groupOf(server).map(file::servers).orElse(List.of())) {
+            Long seenAtIndex = lastSeen.get(other.text());
+            if (seenAtIndex != null && seenAtIndex < status.getMembersIndex()) {
+                file.remove(other);
+            }
         }
     }
 }

@@ -49,9 +49,12 @@ public sealed interface ExportTarget extends Closeable {
     /** Stops at a descriptor, because the file to which that leads must not be replaced. */
     private static Path followLinks(Path name) throws IOException {
         Path file = name;
-        for (int linksLeft = 40; Files.isSymbolicLink(file) && !isDescriptor(file); linksLeft--) {
-            // a cycle ends with the error of the operating system
-            file = linksLeft > 0 ? file.resolveSibling(Files.readSymbolicLink(file)) : file.toRealPath();
+        int maxLinks = 40; // as in Linux
+        for (int links = 0; Files.isSymbolicLink(file) && !isDescriptor(file); links++) {
+            if (links == maxLinks) {
+                return file.toRealPath(); // a cycle ends with the error of the operating system
+            }
+            file = file.resolveSibling(Files.readSymbolicLink(file));
         }
         return file;
     }

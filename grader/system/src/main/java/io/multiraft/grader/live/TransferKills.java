@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -73,26 +74,16 @@ final class TransferKills {
         group.process(follower).kill();
         long lastIndex =
                 replying(group).mapToLong(ServerStatus::lastIndex).max().orElse(0);
-        await(
-                "a compaction",
-                STATUS_POLL_MILLIS,
-                () -> replying(group)
-                                .filter(server -> server.firstIndex() > lastIndex + 1)
-                                .count()
-                        == others.size());
+        Predicate<ServerStatus> hasCompacted = server -> server.firstIndex() > lastIndex + 1;
+        await("a compaction", STATUS_POLL_MILLIS, () -> count(group, hasCompacted) == others.size());
         String target = victim == Victim.RECEIVER ? follower : leaderOf(group);
         Transfer snapshot = new Transfer("snapshot", others, List.of(follower), bytes);
         group.process(follower).start();
         snapshot.killAndRestart(group, target);
         long committed =
                 replying(group).mapToLong(ServerStatus::commitIndex).max().orElse(0);
-        await(
-                "the end of a snapshot",
-                STATUS_POLL_MILLIS,
-                () -> replying(group)
-                                .filter(server -> server.lastApplied() >= committed)
-                                .count()
-                        > others.size());
+        Predicate<ServerStatus> hasCaughtUp = server -> server.lastApplied() >= committed;
+        await("the end of a snapshot", STATUS_POLL_MILLIS, () -> count(group, hasCaughtUp) == others.size() + 1);
         recovery.compareData(group, eventLog); // now, because a later snapshot would hide the damage
     }
 
@@ -161,6 +152,10 @@ final class TransferKills {
 
     private static Stream<ServerStatus> replying(ProcessGroup group) {
         return group.status().stream().filter(ServerStatus::reachable);
+    }
+
+    private static long count(ProcessGroup group, Predicate<ServerStatus> condition) {
+        return replying(group).filter(condition).count();
     }
 
     private void await(String event, long pollMillis, BooleanSupplier hasHappened) throws InterruptedException {

@@ -32,6 +32,7 @@ public final class LibraryBenchmark {
     private static final int KEYS = 256;
     private static final Duration MIN_TIME = Duration.ofSeconds(3);
     private static final int ROUNDS = 3;
+    private static final double MAX_ANSWERS_PER_CALL = 1.1;
     private static final Pattern ANSWERS =
             Pattern.compile("multiraft_commands_total\\{operation=\"(?:get|put)\".* (\\S+)");
 
@@ -58,15 +59,15 @@ public final class LibraryBenchmark {
         System.setProperty("lab.impl", "reference");
         int port = LocalCluster.freePorts(1).get(0);
         URL metrics = URI.create("http://127.0.0.1:" + port + "/metrics").toURL();
-        boolean isCalm = true;
+        boolean hasPassed = true;
         try (TemporaryCluster cluster = new TemporaryCluster("library");
                 KeyValueStore store = KeyValueStore.connect(start(cluster, port, options), Duration.ofMinutes(5))) {
             System.out.println("call   bytes  outstanding  calls/s  against 1  failed  answers/call  slowest");
             for (int size : List.of(100, 500_000)) {
                 byte[] value = new byte[size];
                 new Random(1).nextBytes(value);
-                isCalm &= compare("put", size, metrics, key -> store.putAsync(key, value));
-                isCalm &= compare(
+                hasPassed &= compare("put", size, metrics, key -> store.putAsync(key, value));
+                hasPassed &= compare(
                         "get",
                         size,
                         metrics,
@@ -74,8 +75,8 @@ public final class LibraryBenchmark {
                                 .thenAccept(read -> Verify.verify(Arrays.equals(read.orElseThrow(), value))));
             }
         }
-        System.out.println(isCalm ? "ok" : "FAILED");
-        System.exit(isCalm ? 0 : 1);
+        System.out.println(hasPassed ? "ok" : "FAILED");
+        System.exit(hasPassed ? 0 : 1);
     }
 
     private static String start(TemporaryCluster cluster, int metricsPort, String[] options) {
@@ -92,7 +93,7 @@ public final class LibraryBenchmark {
 
     private static boolean compare(String name, int size, URL metrics, Function<byte[], CompletableFuture<?>> call)
             throws IOException {
-        boolean isCalm = run(KEYS, KEYS, metrics, call).failed() == 0; // warms up, and writes all keys
+        boolean hasPassed = run(KEYS, KEYS, metrics, call).failed() == 0; // warms up, and writes all keys
         Map<Integer, Run> totals = new TreeMap<>();
         for (int round = 0; round < ROUNDS; round++) {
             for (int outstanding : List.of(1, 16, 256, 4_096)) {
@@ -113,31 +114,33 @@ public final class LibraryBenchmark {
                     run.failed(),
                     answers,
                     run.slowestSeconds());
-            isCalm &= run.failed() == 0 && run.perSecond() >= alone && answers <= 1.1;
+            hasPassed &= run.failed() == 0 && run.perSecond() >= alone && answers <= MAX_ANSWERS_PER_CALL;
         }
-        return isCalm;
+        return hasPassed;
     }
 
     private static Run run(int outstanding, int minCalls, URL metrics, Function<byte[], CompletableFuture<?>> call)
             throws IOException {
         double answersBefore = countAnswers(metrics);
-        Semaphore places = new Semaphore(outstanding);
+        Semaphore permits = new Semaphore(outstanding);
         AtomicInteger failed = new AtomicInteger();
         AtomicLong slowestNanos = new AtomicLong();
         long start = System.nanoTime();
         int calls = 0;
         while (calls < minCalls || System.nanoTime() - start < MIN_TIME.toNanos()) {
-            places.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
             calls++;
             long called = System.nanoTime();
             CompletableFuture<?> unused = call.apply(Ints.toByteArray(nextKey++ % KEYS))
                     .whenComplete((done, failure) -> {
-                        failed.addAndGet(failure == null ? 0 : 1);
+                        if (failure != null) {
+                            failed.incrementAndGet();
+                        }
                         slowestNanos.accumulateAndGet(System.nanoTime() - called, Math::max);
-                        places.release();
+                        permits.release();
                     });
         }
-        places.acquireUninterruptibly(outstanding);
+        permits.acquireUninterruptibly(outstanding);
         double seconds = (System.nanoTime() - start) / 1e9;
         return new Run(calls, failed.get(), countAnswers(metrics) - answersBefore, seconds, slowestNanos.get() / 1e9);
     }
