@@ -2,6 +2,7 @@
 package io.multiraft.host.storage;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -116,6 +117,14 @@ final class Arena {
         return length == TOMBSTONE
                 ? Optional.empty()
                 : Optional.of(ByteString.copyFrom(block(address), valueOffset(address), length));
+    }
+
+    /** Like {@link #value}, but without a copy. Valid only until the entry is overwritten or the arena is recycled. */
+    Optional<ByteString> sharedValue(long address) {
+        int length = valueLength(address);
+        return length == TOMBSTONE
+                ? Optional.empty()
+                : Optional.of(UnsafeByteOperations.unsafeWrap(block(address), valueOffset(address), length));
     }
 
     /** Compares the end of a value without copying it; false for a tombstone. */

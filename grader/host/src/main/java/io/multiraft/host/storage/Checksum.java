@@ -20,6 +20,10 @@ final class Checksum {
     static int masked(ByteBuffer bytes, int offset, int length) {
         CRC32C sum = new CRC32C();
         sum.update(bytes.slice(offset, length));
+        return masked(sum);
+    }
+
+    static int masked(CRC32C sum) {
         return Integer.rotateRight((int) sum.getValue(), 15) + MASK_DELTA;
     }
 

@@ -25,6 +25,10 @@ final class IndexPage {
     }
 
     /** The value at {@code position}; absent if the key is deleted. */
+    Optional<ByteString> sharedValue(int position) {
+        return arena.sharedValue(addresses[position]);
+    }
+
     Optional<ByteString> value(int position) {
         return arena.value(addresses[position]);
     }

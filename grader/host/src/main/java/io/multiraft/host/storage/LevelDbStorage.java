@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
@@ -548,6 +549,7 @@ public final class LevelDbStorage implements DurableStorage {
         Background.await(flush); // if the previous flush has failed, its memtable and its segments must stay
         Memtable flushed = memtable;
         long checkpoint = log.segmentNumber();
+        RangeSet<PhysicalKey> knownEmpty = immutableMemtable.emptyRanges();
         // Only cursors and views can still need the oldest memtable, and each of them also reads LevelDB.
         memtable = db.hasReaders() ? new Memtable() : immutableMemtable.recycle();
         immutableMemtable = flushed;
@@ -557,7 +559,7 @@ public final class LevelDbStorage implements DurableStorage {
         flush = CompletableFuture.runAsync(
                 () -> {
                     new MemtableFlush(db, valueFiles, directory, limits, throttle, reclaimer)
-                            .write(flushed, checkpoint, policy);
+                            .write(flushed, knownEmpty, checkpoint, policy);
                     log.removeBefore(checkpoint, throttle);
                     reclaimer.run(throttle);
                 },

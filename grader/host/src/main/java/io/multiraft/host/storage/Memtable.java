@@ -164,8 +164,22 @@ final class Memtable {
         return !deletedRanges.isEmpty();
     }
 
-    List<KeyRange> deletedRanges() {
-        return deletedRanges.asRanges().stream()
+    /** The deleted ranges in which nothing was written afterwards. A flush leaves them empty in LevelDB. */
+    RangeSet<PhysicalKey> emptyRanges() {
+        RangeSet<PhysicalKey> empty = TreeRangeSet.create();
+        for (Range<PhysicalKey> range : deletedRanges.asRanges()) {
+            Map.Entry<PhysicalKey, Optional<ByteString>> next = ceilingEntry(range.lowerEndpoint());
+            if (next == null || !range.contains(next.getKey())) {
+                empty.add(range);
+            }
+        }
+        return empty;
+    }
+
+    List<KeyRange> deletedRangesOutside(RangeSet<PhysicalKey> excluded) {
+        RangeSet<PhysicalKey> remaining = TreeRangeSet.create(deletedRanges);
+        remaining.removeAll(excluded);
+        return remaining.asRanges().stream()
                 .map(range -> new KeyRange(range.lowerEndpoint(), range.upperEndpoint()))
                 .toList();
     }
@@ -181,11 +195,14 @@ final class Memtable {
         return nextBound == null ? null : ceilingEntry(nextBound);
     }
 
-    /** Visits the entries in key order. An absent value marks a deleted key. */
+    /**
+     * Visits the entries in key order. An absent value marks a deleted key. The values are not copied, so they are valid
+     * only until this memtable changes or is recycled.
+     */
     void forEachEntry(BiConsumer<PhysicalKey, Optional<ByteString>> visitor) {
         for (IndexPage page : pages.values()) {
             for (int position = 0; position < page.size(); position++) {
-                visitor.accept(page.key(position), page.value(position));
+                visitor.accept(page.key(position), page.sharedValue(position));
             }
         }
     }

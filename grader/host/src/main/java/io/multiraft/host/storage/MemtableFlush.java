@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import com.google.common.collect.RangeSet;
 import com.google.protobuf.ByteString;
 import io.multiraft.host.storage.RecordIterator.PhysicalRecord;
 import io.multiraft.storage.Keys;
@@ -61,9 +62,12 @@ final class MemtableFlush {
     /**
      * Writes {@code memtable}, and collects value files. Afterwards, the segments of the write-ahead log with a number
      * lower than {@code checkpoint} are obsolete.
+     *
+     * @param knownEmpty ranges in which LevelDB has no record. Raft deletes its log from the beginning each time, and a
+     *     search there would pass the tombstones of all earlier compactions.
      */
-    void write(Memtable memtable, long checkpoint, CollectionPolicy policy) {
-        memtable.deletedRanges().forEach(this::deleteRange);
+    void write(Memtable memtable, RangeSet<PhysicalKey> knownEmpty, long checkpoint, CollectionPolicy policy) {
+        memtable.deletedRangesOutside(knownEmpty).forEach(this::deleteRange);
         memtable.forEachEntry((key, value) -> {
             if (value.isPresent()) {
                 put(key, value.get());
@@ -81,8 +85,11 @@ final class MemtableFlush {
         // opened after a crash, it can silently drop a damaged last batch. So the last batch must not
         // contain data: append one more batch that only repeats the checkpoint.
         writeBatchWithCheckpoint(checkpoint);
-        collected.forEach(file -> valueFiles.markObsolete(file.fileNumber()));
         valueFiles.removeObsoleteFiles();
+        collected.forEach(file -> valueFiles.markObsolete(file.fileNumber()));
+        if (policy == CollectionPolicy.AT_REST) {
+            valueFiles.removeObsoleteFiles(); // under load, the next flush can reuse them
+        }
     }
 
     /** Stores the live values of {@code files} anew, and then deletes the records of their usage. */

@@ -7,55 +7,44 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.multiraft.host.storage.RecordIterator.PhysicalRecord;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
- * A file with large values of one keyspace, which never changes. The values are followed by an index, which has the key
- * and the {@link ValuePointer} of each. The file ends with a pointer to the index.
+ * A file with large values of one keyspace, which does not change while it has its number. The values are followed by
+ * an index, which has the key and the {@link ValuePointer} of each. The file ends with a pointer to the index.
  */
 record ValueFile(Path folder, long number) {
     static final String SUFFIX = ".values";
-
-    private static final int BUFFER_BYTES = 256 << 10;
 
     Path path() {
         return folder.resolve(Strings.padStart(Long.toString(number), 10, '0') + SUFFIX);
     }
 
-    /** Creates the file and syncs it. Returns its index: the same records, with pointers in place of their values. */
+    /** Writes the file and syncs it. Returns its index: the same records, with pointers in place of their values. */
     List<PhysicalRecord> write(List<PhysicalRecord> records) {
-        try (FileChannel file = FileChannel.open(path(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
+        try (FileChannel file = FileChannel.open(path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            ValueFileWriter writer = new ValueFileWriter(file, number);
             List<PhysicalRecord> index = new ArrayList<>();
-            int offset = 0;
             for (PhysicalRecord record : records) {
-                index.add(new PhysicalRecord(record.key(), append(out, offset, record.value())));
-                offset += record.value().size();
+                index.add(new PhysicalRecord(
+                        record.key(), writer.append(record.value()).encode()));
             }
-            append(out, offset, encodeIndex(index)).writeTo(out);
-            out.flush();
-            file.force(true);
+            ValuePointer toIndex = writer.append(encodeIndex(index));
+            writer.append(toIndex.encode());
+            writer.finish();
             return index;
         } catch (IOException e) {
             throw new StorageException("cannot write " + path(), e);
         }
-    }
-
-    /** Returns the encoded pointer to the bytes. */
-    private ByteString append(OutputStream out, int offset, ByteString value) throws IOException {
-        byte[] bytes = value.toByteArray();
-        out.write(bytes);
-        return new ValuePointer(number, offset, bytes.length, checksumOf(bytes)).encode();
     }
 
     private static int checksumOf(byte[] bytes) {
@@ -92,10 +81,14 @@ record ValueFile(Path folder, long number) {
         return UnsafeByteOperations.unsafeWrap(bytes);
     }
 
-    /** What {@link #write} has returned. */
-    List<PhysicalRecord> readIndex() {
+    /** Visits the keys and values whose entries in the index are {@code selected}. */
+    void forEachValue(Predicate<PhysicalRecord> selected, BiConsumer<PhysicalKey, ByteString> visitor) {
         try (RandomAccessFile file = open()) {
-            return readIndex(file);
+            for (PhysicalRecord entry : readIndex(file)) {
+                if (selected.test(entry)) {
+                    visitor.accept(entry.key(), read(file, ValuePointer.decode(entry.value())));
+                }
+            }
         } catch (IOException e) {
             throw new StorageException("cannot read " + path(), e);
         }

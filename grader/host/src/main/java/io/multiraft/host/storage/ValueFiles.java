@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -153,7 +154,24 @@ final class ValueFiles {
                 file.number(),
                 new ValueFileUsage(file.number(), records.get(0).key().keyspaceNumber(), bytes, 0));
         // Once the database is closed, the directory may belong to another storage.
-        return db.withLock("cannot store large values", () -> file.write(records));
+        return db.withLock("cannot store large values", () -> {
+            reuseObsoleteFile(file, bytes);
+            return file.write(records);
+        });
+    }
+
+    /**
+     * Gives the name of {@code file} to the removable file with the most similar size. Overwriting blocks is much cheaper
+     * than freeing them and allocating others.
+     */
+    private void reuseObsoleteFile(ValueFile file, int bytes) {
+        Optional<ValueFile> similar = removableFiles().stream()
+                .min(Comparator.comparingLong(
+                        old -> Math.abs(old.path().toFile().length() - bytes)));
+        if (similar.isPresent()
+                && similar.get().path().toFile().renameTo(file.path().toFile())) {
+            obsoleteFiles.remove(similar.get());
+        }
     }
 
     /** Writes a batch to LevelDB, together with the usage of the files whose pointers it adds or replaces. */
@@ -188,11 +206,7 @@ final class ValueFiles {
 
     /** Visits the keys and values of a file to which LevelDB still points. */
     void forEachLiveValue(ValueFileUsage usage, BiConsumer<PhysicalKey, ByteString> visitor) {
-        for (PhysicalRecord entry : file(usage.fileNumber()).readIndex()) {
-            if (db.get(entry.key()).equals(Optional.of(entry.value()))) {
-                visitor.accept(entry.key(), resolve(entry.value()));
-            }
-        }
+        file(usage.fileNumber()).forEachValue(entry -> db.get(entry.key()).equals(Optional.of(entry.value())), visitor);
     }
 
     /** Records that LevelDB durably has neither a pointer into a file, nor the record of its usage. */

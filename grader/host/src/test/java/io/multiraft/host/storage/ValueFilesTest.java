@@ -70,13 +70,14 @@ class ValueFilesTest {
     }
 
     @Test
-    void overwritesTakeAtMostTwiceTheSpaceAndAViewKeepsOnlyItsOwnFiles() throws Exception {
+    void overwritesTakeAboutThreeTimesTheSpaceAndAViewKeepsOnlyItsOwnFiles() throws Exception {
         reopen();
         Random random = new Random(1);
         try (StorageView view = storage.view()) {
-            for (int version = 1; version < 40; version++) {
+            for (int version = 1; version < 80; version++) {
                 put(random.longs(15, 0, KEYS), version);
-                assertThat(storedValues()).isLessThanOrEqualTo(3 * KEYS);
+                // the files of the view, three times the live values, and the files that wait to be reused
+                assertThat(storedValues()).isLessThanOrEqualTo(KEYS + 3 * KEYS + KEYS / 2);
             }
             for (long key = 0; key < KEYS; key++) {
                 assertThat(view.get("data", Keys.ofLong(key))).contains(value(key, 0));
@@ -96,6 +97,30 @@ class ValueFilesTest {
 
         assertThat(storedValues()).isOne();
         assertThat(storage.get("data", Keys.ofLong(0))).contains(value(0, 0));
+    }
+
+    @Test
+    void reusedFilesOfOtherSizesHaveOnlyTheirNewValues() throws Exception {
+        for (int version = 1; version <= 12; version++) {
+            put(LongStream.range(0, KEYS - version % 4), version);
+        }
+        reopen();
+        for (long key = 0; key < KEYS; key++) {
+            assertThat(storage.get("data", Keys.ofLong(key))).contains(value(key, 12));
+        }
+    }
+
+    @Test
+    void aRangeIsDeletedAgainIfItWasWrittenAfterItsLastDeletion() throws Exception {
+        WriteBatch deletion = WriteBatch.builder()
+                .deleteRange("data", Keys.ofLong(0), Keys.ofLong(50))
+                .build();
+        storage.write(Durability.DURABLE, deletion);
+        put(LongStream.range(20, 40), 1);
+        storage.write(Durability.DURABLE, deletion);
+        put(LongStream.range(60, 80), 1);
+        reopen();
+        assertThat(storage.get("data", Keys.ofLong(30))).isEmpty();
     }
 
     @Test
