@@ -13,6 +13,9 @@ final class ValueFileWriter {
     private static final ThreadLocal<ByteBuffer> BUFFERS =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BUFFER_BYTES));
 
+    /** A commit waits for the disk while a piece is synced. A single sync of the whole file would stall it for long. */
+    private static final int PIECE_BYTES = 4 * BUFFER_BYTES;
+
     private final ByteBuffer buffer = BUFFERS.get().clear();
     private final FileChannel file;
     private final long fileNumber;
@@ -33,6 +36,9 @@ final class ValueFileWriter {
             copied += length;
             if (!buffer.hasRemaining()) {
                 writeBuffer();
+                if (file.position() % PIECE_BYTES == 0) {
+                    file.force(false);
+                }
             }
         }
         ValuePointer pointer = new ValuePointer(fileNumber, size, value.size(), Checksum.masked(checksum));
