@@ -3,6 +3,7 @@ package io.multiraft.host.membership;
 
 import static io.multiraft.host.membership.Identities.CONFIG_GROUP;
 
+import com.google.common.collect.Comparators;
 import io.multiraft.host.membership.Network.Answer;
 import io.multiraft.host.membership.Network.NoReply;
 import io.multiraft.host.membership.Network.Replied;
@@ -26,6 +27,11 @@ import java.util.stream.Collectors;
  */
 final class ConfigServerCheck {
     private static final String WAITING = "config servers";
+
+    /** After a round without a confirmation, the pause is this multiple of the time that the round has taken. */
+    private static final int BACKOFF_FACTOR = 4;
+
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
     private final Member member;
     private final ConfigLink link;
@@ -69,6 +75,7 @@ final class ConfigServerCheck {
         hasClaimed = claim;
         announcedIndex = membersIndex;
         followChangedMembers();
+        Duration greetedAt = network.now();
         network.greetAll(
                 greets ? List.copyOf(servers) : List.of(),
                 address -> member.greeting().setTo(address).setClaim(claim).build(),
@@ -77,8 +84,17 @@ final class ConfigServerCheck {
                         handleAnswers(answers);
                     }
                     problems.set(WAITING, describeWait());
-                    network.schedule(Member.ROUND_INTERVAL, this::runRound);
+                    network.schedule(pauseAfter(network.now().minus(greetedAt)), this::runRound);
                 });
+    }
+
+    /** Each greeting opens a connection. Without a backoff, many groups that start together overload the config servers. */
+    private Duration pauseAfter(Duration round) {
+        if (isConfirmed) {
+            return Member.ROUND_INTERVAL;
+        }
+        Duration backoff = Comparators.min(round.multipliedBy(BACKOFF_FACTOR), MAX_BACKOFF);
+        return Comparators.max(Member.ROUND_INTERVAL, backoff);
     }
 
     /** Only the leader sees a configuration, and only once. Clients must find a changed group even if it has crashed then. */

@@ -328,7 +328,13 @@ public final class ForegroundServers {
 
     private void stop() {
         handOver();
-        servers.forEach(each -> each.server().stop());
+        for (RunningServer each : servers) {
+            try {
+                each.server().stop();
+            } catch (IllegalStateException e) {
+                printError(e.getMessage()); // it ends with the process, and the others must still be stopped
+            }
+        }
         servers.forEach(each -> printLine(Text.format("cluster.stopped", each.name())));
     }
 
