@@ -25,6 +25,8 @@ public final class FieldText {
     /** Maximum number of characters of a value, and of elements of a list. */
     private static final int MAX_SHOWN = 24;
 
+    private static final int MAX_ESCAPED = 12;
+
     /**
      * Maximum length of a value that {@link #fields} returns. Also the maximum number of bytes that {@link #textsIn}
      * searches.
@@ -102,6 +104,11 @@ public final class FieldText {
     /** The words of {@link #describe(ByteString)}. */
     public static String of(ByteString bytes) {
         return describe(bytes).toString();
+    }
+
+    /** A key or value of a client. If it is short, each of its bytes is shown, also one that is not printable. */
+    public static String ofData(ByteString bytes) {
+        return bytes.size() <= MAX_ESCAPED ? escaped(bytes) : of(bytes);
     }
 
     /** The first printable texts in bytes of an unknown format: names, keys and addresses usually explain enough. */

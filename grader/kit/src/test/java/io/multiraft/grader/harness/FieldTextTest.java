@@ -24,6 +24,12 @@ class FieldTextTest {
     }
 
     @Test
+    void shortDataOfAClientIsShownByteByByte() {
+        assertThat(FieldText.ofData(ByteString.fromHex("41ff"))).isEqualTo("\"A\\xff\"");
+        assertThat(FieldText.ofData(ByteString.copyFrom(new byte[100]))).isEqualTo("100 bytes");
+    }
+
+    @Test
     void bytesOfAnUnknownFormatAreDescribedByTheTextsInThem() {
         ByteString bytes = Keys.ofLong(7).concat(Keys.ofText("made:")).concat(Keys.ofLong(1));
         assertThat(FieldText.of(bytes)).isEqualTo("21 bytes with \"made:\"");

@@ -171,7 +171,10 @@ final class ScriptedClients {
         if (ScopedStore.changesScope(command)) {
             return ScopedStore.describe(command);
         }
-        String value = command.getValue().isEmpty() ? "" : " " + FieldText.of(command.getValue());
-        return Text.of("kv-spec.command", command.getOperation(), FieldText.of(command.getKey()), value);
+        boolean hasValue = command.getOperation() == Operation.PUT
+                || command.getOperation() == Operation.APPEND
+                || !command.getValue().isEmpty();
+        String value = hasValue ? " " + FieldText.ofData(command.getValue()) : "";
+        return Text.of("kv-spec.command", command.getOperation(), FieldText.ofData(command.getKey()), value);
     }
 }

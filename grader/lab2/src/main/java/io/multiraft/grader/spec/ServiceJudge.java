@@ -453,7 +453,7 @@ final class ServiceJudge {
 
     private static Text describeValue(KvReply reply) {
         return reply.getError() == ErrorCode.OK
-                ? Text.of("kv-spec.value", FieldText.of(reply.getValue()))
+                ? Text.of("kv-spec.value", FieldText.ofData(reply.getValue()))
                 : Text.of("kv-spec.no-value", reply.getError());
     }
 
