@@ -31,6 +31,8 @@ import java.util.List;
 
 /** Tests that previous owners delete the buckets that they have handed over, and nothing else. */
 final class Lab4GarbageTests {
+    /** So long after a deletion, the new owner must have learned of it. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
 
     @Graded(step = "4D", points = 3, rules = "4D.6", runs = 2)
     void theStorageDoesNotGrowHoweverOftenBucketsMove(ShardTrial trial) {
@@ -204,6 +206,19 @@ final class Lab4GarbageTests {
         cluster.group(1).restartAll();
         cluster.expectHandedOverDataDeleted(Text.of("shard-tests.running-again", 1));
         cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
+        checkDeletionWithSlowReplies(trial.cluster(2));
+    }
+
+    private static void checkDeletionWithSlowReplies(ShardCluster cluster) {
+        Text why = Lab4MigrationTests.moveWithSlowReplies(cluster, "Delete");
+        cluster.expectHandedOverDataDeleted(why);
+        cluster.run(CONFIRMATION_TIMEOUT);
+        long before = countDeletes(cluster);
+        cluster.runMillis(2_000);
+        cluster.require(
+                countDeletes(cluster) == before,
+                RPC_BUDGET,
+                Text.of("shard-tests.deletes-never-end", CONFIRMATION_TIMEOUT.toSeconds(), why));
     }
 
     @Graded(step = "4D", points = 2, rules = "4D.1", runs = 6)

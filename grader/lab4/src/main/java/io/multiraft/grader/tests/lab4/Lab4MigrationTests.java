@@ -42,6 +42,9 @@ final class Lab4MigrationTests {
     /** 30 chunks must arrive within this time. They would take 3 s if a leader requested only one chunk per poll. */
     private static final Duration CHUNKS_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Longer than the poll interval, and well below the transfer timeout. */
+    private static final long SLOW_REPLY_MILLIS = 300;
+
     private static final String CONFIG_METHOD =
             ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
@@ -376,6 +379,30 @@ final class Lab4MigrationTests {
         cluster.reconnectToConfigServers(1);
         cluster.awaitSettled();
         cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
+        moveWithSlowReplies(trial.cluster(2), "Pull", "Push");
+    }
+
+    /**
+     * Moves a bucket in a new {@code cluster}, in which the replies to these {@code methods} stay slow. Returns a clause that
+     * says so.
+     */
+    static Text moveWithSlowReplies(ShardCluster cluster, String... methods) {
+        cluster.join(1);
+        cluster.joinWithoutRebalance(2);
+        cluster.write(cluster.client(), cluster.keyOf(0), /* paddingBytes= */ 0);
+        List<String> groups = List.of("groups");
+        for (String method : methods) {
+            cluster.injectFault(
+                    600_000 * MS,
+                    Effect.Delay.ofReplies(groups, groups, method, Integer.MAX_VALUE, SLOW_REPLY_MILLIS * MS));
+        }
+        cluster.move(0, 2);
+        Text why = Text.of(
+                "shard-tests.slow-replies",
+                SLOW_REPLY_MILLIS,
+                ShardOptions.DEFAULT.transferTimeout().toMillis());
+        cluster.awaitSettled(why);
+        return why;
     }
 
     private static long countPolls(ShardCluster cluster) {
