@@ -27,8 +27,14 @@ record BrokenRule(Rule rule, List<String> alternatives) {
 
     private static final Rule RESTORE = new Rule("1C.2");
 
+    /** A server that goes on with a wrong number of buckets has either not stored the first number, or not compared it. */
+    private static final String STORE_BUCKET_COUNT = "3C.4";
+
+    private static final String STOP = "3C.5";
+
     /** The rule for a failure after a change of {@code method}; empty if the finding leaves it open. */
-    static Optional<BrokenRule> of(Finding finding, LabStep step, String method, List<String> rulesOfTest) {
+    static Optional<BrokenRule> of(
+            Finding finding, LabStep step, String method, StepCode.Purpose purpose, List<String> rulesOfTest) {
         if (finding.kind().equals(WRONG_STATUS)) {
             return Optional.empty();
         }
@@ -48,6 +54,9 @@ record BrokenRule(Rule rule, List<String> alternatives) {
         }
         if (ofStep.contains(SAVE.id())) {
             ofStep.remove(RESTORE.id());
+        }
+        if (ofStep.equals(List.of(STORE_BUCKET_COUNT, STOP)) && purpose != StepCode.Purpose.UNCLEAR) {
+            ofStep.remove(purpose == StepCode.Purpose.STORES ? STOP : STORE_BUCKET_COUNT);
         }
         Set<String> ofMethod = Hints.rulesByMethod(step).get(method);
         if (!Collections.disjoint(ofStep, ofMethod)) {

@@ -235,6 +235,7 @@ final class BugTrial {
                 failure.outcome().finding(),
                 context.step(),
                 change.method(),
+                context.code().purposeOf(change),
                 failure.test().rules());
     }
 

@@ -8,6 +8,8 @@ import com.github.javaparser.ast.expr.Expression;
 import com.github.javaparser.ast.expr.MethodCallExpr;
 import com.github.javaparser.ast.expr.MethodReferenceExpr;
 import com.github.javaparser.ast.stmt.ReturnStmt;
+import com.github.javaparser.ast.stmt.Statement;
+import com.github.javaparser.ast.stmt.ThrowStmt;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
@@ -145,6 +147,32 @@ final class StepCode {
     private static Optional<Expression> onlyResult(Node method) {
         List<ReturnStmt> results = method.findAll(ReturnStmt.class);
         return results.size() == 1 ? results.get(0).getExpression() : Optional.empty();
+    }
+
+    /** What a statement is there for, as far as its code tells. */
+    enum Purpose {
+        STORES,
+        THROWS,
+        UNCLEAR
+    }
+
+    /** The purpose of the changed statement, together with the student's methods that it calls. */
+    Purpose purposeOf(Edit change) {
+        Node statement = change.node();
+        while (!(statement instanceof Statement) && statement.hasParentNode()) {
+            statement = statement.getParentNode().orElseThrow();
+        }
+        List<Node> code = new ArrayList<>(List.of(statement));
+        for (String called : calledIn(statement).toList()) {
+            code.addAll(methods.get(called));
+        }
+        boolean stores = code.stream().anyMatch(node -> text(node).contains(".put("));
+        boolean throwsException =
+                code.stream().anyMatch(node -> node.findFirst(ThrowStmt.class).isPresent());
+        if (stores == throwsException) {
+            return Purpose.UNCLEAR;
+        }
+        return stores ? Purpose.STORES : Purpose.THROWS;
     }
 
     /** Whether the skeleton shows that the changed method belongs to the step. */

@@ -8,13 +8,21 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.text.Text;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class BrokenRuleTest {
     private static Optional<BrokenRule> ruleOf(Text facts, String step) {
-        return BrokenRule.of(new Finding(Property.PROTOCOL, facts), LabStep.named(step), "Own.method", List.of("1A.4"));
+        return BrokenRule.of(
+                new Finding(Property.PROTOCOL, facts),
+                LabStep.named(step),
+                "Own.method",
+                StepCode.Purpose.UNCLEAR,
+                List.of("1A.4"));
     }
 
     @Test
@@ -34,6 +42,34 @@ class BrokenRuleTest {
         assertThat(broken.isContradictedBy(
                         new Finding(Property.PROTOCOL, Text.of("raft-spec.vote-for-stale-log", "is long"))))
                 .isTrue();
+    }
+
+    @Test
+    void theChangedStatementTellsWhyAServerHasNotStopped() {
+        String source = """
+                class Own {
+                    void execute() {
+                        state.put(KEY, count);
+                        compare();
+                        apply();
+                    }
+                    void compare() {
+                        if (count != own) throw new WrongNumberOfBucketsException(count, own);
+                    }
+                }
+                """;
+        LabStep step = LabStep.named("3C");
+        StepCode code = new StepCode(
+                step, Map.of("lab3-configserver/Own.java", source.getBytes(StandardCharsets.UTF_8)), Map.of());
+        Finding continued = new Finding(Property.CONFIG_HISTORY, Text.of("config.server-continued", "restarts"));
+
+        Map<Integer, String> ruleByLine = new TreeMap<>();
+        for (SourceFile.Edit change : code.changes()) {
+            BrokenRule.of(continued, step, change.method(), code.purposeOf(change), List.of())
+                    .ifPresent(broken ->
+                            ruleByLine.put(change.line(), broken.rule().id()));
+        }
+        assertThat(ruleByLine).isEqualTo(Map.of(3, "3C.4", 4, "3C.5"));
     }
 
     @Test
