@@ -81,7 +81,8 @@ class PatchTest {
     @Test
     void aPatchOfTheEarlierClientsStillCompiles() throws Exception {
         Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/clients-1.3.0.patch");
-        assertThat(reference.compile(PatchFile.read(file, PatchFile.Kind.MUTANT), "lab4", folder)).hasSize(2);
+        assertThat(reference.compile(PatchFile.read(file, PatchFile.Kind.MUTANT), "lab4", folder))
+                .hasSize(2);
     }
 
     @Test
