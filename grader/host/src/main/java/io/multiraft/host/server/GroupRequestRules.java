@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusException;
 import io.multiraft.host.RequestRules;
 import io.multiraft.host.rpc.GroupServiceGrpc;
+import io.multiraft.host.rpc.StatusServiceGrpc;
 import io.multiraft.host.transport.Caller;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
@@ -51,6 +52,10 @@ final class GroupRequestRules {
                 .with(
                         RaftServiceGrpc.getTimeoutNowMethod(),
                         fromLeader(TimeoutNowRequest::getTerm, TimeoutNowRequest::getLeader))
+                .with(StatusServiceGrpc.getDigestMethod(), (request, caller) -> {
+                    RequestRules.require(request.getId() != 0 || request.getIndex() < 0, "id is missing");
+                    return request;
+                })
                 .with(GroupServiceGrpc.getTransferMethod(), (request, caller) -> {
                     requireAddress("target", request.getTarget());
                     return request;

@@ -65,7 +65,7 @@ public final class DataCheck {
     /** Polls until all servers have a result, or until it is clear that they will not. */
     private Map<Address, DigestReply> awaitDigests(long index) {
         DigestRequest request = DigestRequest.newBuilder()
-                .setId(ThreadLocalRandom.current().nextLong())
+                .setId(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
                 .setIndex(index)
                 .build();
         long askedNanos = calls.nanoTime();
