@@ -226,10 +226,13 @@ public final class Browser implements AutoCloseable {
     @Override
     public void close() {
         connection.abort();
+        List<ProcessHandle> children = process.descendants().toList();
         process.destroy();
         process.onExit()
                 .completeOnTimeout(process, TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join()
                 .destroyForcibly();
+        // They can outlive the browser, and write to the profile while the test deletes it.
+        children.forEach(ProcessHandle::destroyForcibly);
     }
 }
