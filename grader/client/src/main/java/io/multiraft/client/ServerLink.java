@@ -41,7 +41,7 @@ final class ServerLink {
     private long minRoundTripMicros = Long.MAX_VALUE;
     private boolean isClosed;
 
-    /** {@code onEnd} is told of each request just before it ends, with or without a reply. */
+    /** Calls {@code onEnd} just before each request ends, with or without a reply. */
     ServerLink(NodeContext network, Address server, ClusterWatch cluster, Consumer<PendingRequest> onEnd) {
         this.network = network;
         this.server = server;

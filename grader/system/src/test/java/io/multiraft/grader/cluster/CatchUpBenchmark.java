@@ -176,7 +176,7 @@ public final class CatchUpBenchmark {
                     return true;
                 }
             }
-            Thread.sleep(300);
+            Thread.sleep(300); // real servers can only be polled, and frequent polls would disturb them
         }
         return false;
     }

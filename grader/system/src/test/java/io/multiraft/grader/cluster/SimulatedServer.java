@@ -80,7 +80,7 @@ final class SimulatedServer {
         disk = emptyDisk();
     }
 
-    /** Changes the disk behind the back of the server. */
+    /** Changes the stored data without the server's knowledge. */
     void tamper(WriteBatch batch) {
         disk.write(Durability.DURABLE, batch);
     }
