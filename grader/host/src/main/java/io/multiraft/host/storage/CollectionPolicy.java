@@ -8,7 +8,7 @@ import java.util.List;
 /** Chooses the value files to collect. A flush stores their live values anew, and removes them. */
 enum CollectionPolicy {
     /** While clients write, more values become garbage by themselves, so it pays to wait. */
-    UNDER_LOAD(2.0 / 3, 2.0 / 3),
+    UNDER_LOAD(0.5, 0.5),
 
     AT_REST(1.0 / 32, 0.25);
 

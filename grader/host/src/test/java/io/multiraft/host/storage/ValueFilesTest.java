@@ -70,14 +70,14 @@ class ValueFilesTest {
     }
 
     @Test
-    void overwritesTakeAboutThreeTimesTheSpaceAndAViewKeepsOnlyItsOwnFiles() throws Exception {
+    void overwritesTakeAboutTwiceTheSpaceAndAViewKeepsOnlyItsOwnFiles() throws Exception {
         reopen();
         Random random = new Random(1);
         try (StorageView view = storage.view()) {
             for (int version = 1; version < 80; version++) {
                 put(random.longs(15, 0, KEYS), version);
-                // the files of the view, three times the live values, and the files that wait to be reused
-                assertThat(storedValues()).isLessThanOrEqualTo(KEYS + 3 * KEYS + KEYS / 2);
+                // the files of the view, twice the live values, and the files that wait to be reused
+                assertThat(storedValues()).isLessThanOrEqualTo(KEYS + 2 * KEYS + KEYS / 2);
             }
             for (long key = 0; key < KEYS; key++) {
                 assertThat(view.get("data", Keys.ofLong(key))).contains(value(key, 0));
