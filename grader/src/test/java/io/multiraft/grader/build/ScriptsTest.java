@@ -36,7 +36,7 @@ class ScriptsTest {
         assertThat(run(0, ".ci/release --list --part 1/2; .ci/release --list --part 2/2")
                         .lines())
                 .contains("counts", "tests", "mutants-lab1", "mutants-lab2", "variants-1", "variants-6")
-                .hasSize(10)
+                .hasSize(13)
                 .doesNotHaveDuplicates();
         run(0, ".ci/release mutants-lab{1,2} variants-{1..6}");
         assertThat(Files.readAllLines(folder.resolve("calls")))
@@ -68,6 +68,23 @@ class ScriptsTest {
         run(0, ".ci/release variants-{1..6}");
         assertThat(run(0, "touch grader/lab1/src/test/variants/new.patch; .ci/release variants-{1..6}"))
                 .containsOnlyOnce(": passed");
+    }
+
+    @Test
+    void aChangedTestRepeatsOnlyTheJobThatRunsIt() throws Exception {
+        run(0, """
+                touch .ci/install && cp lab .ci/no-skips
+                mkdir -p grader/src/test/resources/terms
+                """);
+        String all = "; .ci/release tests terms isolation servers | sed -n 's/: passed.*//p' | xargs";
+        assertThat(run(0, "true" + all)).isEqualTo("tests terms isolation servers\n");
+        assertThat(Files.readString(folder.resolve("calls")))
+                .contains("-Dtest=*Test,!", "!TranscriptsTest", "-Dtest=TranscriptsTest\n", "-Dtest=LiveTest,");
+
+        assertThat(run(0, "touch grader/src/test/resources/terms/a.txt" + all)).isEqualTo("terms\n");
+        assertThat(run(0, "touch grader/src/test/LiveTest.java" + all)).isEqualTo("servers\n");
+        assertThat(run(0, "touch grader/src/test/NewTest.java" + all)).isEqualTo("tests\n");
+        assertThat(run(0, "touch grader/src/test/Fixture.java" + all)).isEqualTo("tests terms isolation servers\n");
     }
 
     @Test
