@@ -2,6 +2,7 @@
 package io.multiraft.grader.compat;
 
 import com.google.common.reflect.ClassPath;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +90,7 @@ final class ApiJar {
     }
 
     static Path write(SortedMap<String, byte[]> classes, Path file) throws IOException {
-        try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file))) {
+        try (JarOutputStream jar = new JarOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
             for (Map.Entry<String, byte[]> type : classes.entrySet()) {
                 jar.putNextEntry(new ZipEntry(type.getKey() + ".class"));
                 jar.write(type.getValue());

@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +32,16 @@ class PublicApiTest {
     private static final String FIRST_RELEASE = "ebe42e8";
 
     @TempDir
-    Path folder;
+    static Path folder;
+
+    private static SortedMap<String, byte[]> classesOfToday;
+    private static Path jarOfToday;
+
+    @BeforeAll
+    static void collectTheClassesOfToday() throws IOException {
+        classesOfToday = ApiJar.allClasses();
+        jarOfToday = ApiJar.write(classesOfToday, folder.resolve("today.jar"));
+    }
 
     static List<String> laterReleases() throws IOException {
         return Releases.all().stream()
@@ -40,8 +51,8 @@ class PublicApiTest {
 
     @ParameterizedTest
     @MethodSource("laterReleases")
-    void codeThatWasWrittenAgainstAReleaseStillCompilesAndLinks(String release) throws IOException {
-        assertThat(incompatibleChanges(release, ApiJar.allClasses())).isEmpty();
+    void codeThatWasWrittenAgainstAReleaseStillCompilesAndLinks(String release) {
+        assertThat(incompatibleChanges(release, jarOfToday)).isEmpty();
     }
 
     @Test
@@ -52,22 +63,23 @@ class PublicApiTest {
                 .findFirst()
                 .orElseThrow()
                 .writeStubs(LayerCompiler.frameworkClassPath(), stubs);
-        SortedMap<String, byte[]> classes = ApiJar.allClasses();
+        SortedMap<String, byte[]> classes = new TreeMap<>(classesOfToday);
         FileAccess.filesIn(stubs)
                 .forEach(file -> classes.put(
                         FileAccess.relativePath(stubs, file).replace(".class", ""), FileAccess.readBytes(file)));
-        assertThat(incompatibleChanges(FIRST_RELEASE, classes)).isEmpty();
+        Path jar = ApiJar.write(classes, folder.resolve("with-stubs.jar"));
+        assertThat(incompatibleChanges(FIRST_RELEASE, jar)).isEmpty();
     }
 
     @Test
     void aMissingTypeIsFound() throws IOException {
-        SortedMap<String, byte[]> classes = ApiJar.allClasses();
+        SortedMap<String, byte[]> classes = new TreeMap<>(classesOfToday);
         classes.remove("io/multiraft/storage/Keys");
-        assertThat(incompatibleChanges("15bfc1c8", classes)).contains("io.multiraft.storage.Keys: CLASS_REMOVED");
+        Path jar = ApiJar.write(classes, folder.resolve("without-keys.jar"));
+        assertThat(incompatibleChanges("15bfc1c8", jar)).contains("io.multiraft.storage.Keys: CLASS_REMOVED");
     }
 
-    private List<String> incompatibleChanges(String release, SortedMap<String, byte[]> classes) throws IOException {
-        Path today = ApiJar.write(classes, folder.resolve("today.jar"));
+    private static List<String> incompatibleChanges(String release, Path today) {
         List<String> changes = new ArrayList<>();
         for (JApiClass type : new JarArchiveComparator(new JarArchiveComparatorOptions())
                 .compare(
