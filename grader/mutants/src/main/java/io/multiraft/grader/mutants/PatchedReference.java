@@ -77,15 +77,15 @@ public final class PatchedReference {
 
     private Build build(PatchFile patch, String lab, Path folder, BinaryOperator<String> edit)
             throws BadPatchException {
-        Map<Path, String> changed = changedFiles(patch, lab);
         try {
-            return new Build(compile(changed, lab, folder, edit), !matchesCurrentCode(patch, lab));
-        } catch (BadPatchException errors) {
-            try { // a patch of release 1.2.0 can still match, although it calls a method that has changed
+            Map<Path, String> current = changedFiles(patch, lab, /* asEarlier= */ false);
+            return new Build(compile(current, lab, folder, edit), /* usesEarlierCode= */ false);
+        } catch (BadPatchException problem) {
+            try { // a patch of release 1.2.0 may not match, or may match but call a method that has changed
                 Map<Path, String> earlier = changedFiles(patch, lab, /* asEarlier= */ true);
                 return new Build(compile(earlier, lab, folder, edit), /* usesEarlierCode= */ true);
             } catch (BadPatchException e) {
-                throw errors;
+                throw problem;
             }
         }
     }
