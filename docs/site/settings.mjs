@@ -20,5 +20,8 @@ export const OUTPUT = path.join(SITE, "target/site");
 /** The path under which the site is published, with a slash at both ends. */
 export const BASE = `/${process.env.SITE_BASE ?? ""}/`.replace(/\/+/g, "/");
 
-/** The address to which the path of a source file is appended. Without it, the site contains the linked files and the reference. */
+/**
+ * The address to which the path of a source file is appended. Without it, the site contains the linked files and the
+ * reference.
+ */
 export const SOURCE_URL = process.env.SITE_SOURCE_URL ? process.env.SITE_SOURCE_URL.replace(/\/*$/, "/") : undefined;

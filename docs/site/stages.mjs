@@ -9,7 +9,8 @@ import { HOME, STAGES } from "./settings.mjs";
 
 /**
  * @typedef {{ name: string, lab: string, handout: string, section: string, optional: boolean }} Step
- * @typedef {{ id: string, lines: string[], added: Set<number> }} Source A file such as lab1/RaftNode.java, with the indices of its new lines.
+ * @typedef {{ id: string, lines: string[], added: Set<number> }} Source A file such as lab1/RaftNode.java, with the
+ *   indices of its new lines.
  * @typedef {Step & { sources: Source[] }} Stage A step with the files that it changes.
  */
 
@@ -96,7 +97,8 @@ export function readStages() {
 }
 
 /**
- * Where a reader finds the plain version of a file, or of one of its members: in the last required step that changes it.
+ * Where a reader finds the plain version of a file, or of one of its members: in the last required step that
+ * changes it.
  * @param {Stage[]} stages
  * @param {string} id
  * @param {string | undefined} member

@@ -18,7 +18,8 @@ const ENGLISH = {
   title: "The reference after step ",
   optional: " (optional)",
   introduction:
-    "These are the files that this step changes, without their imports. The lines that it adds or changes are highlighted. " +
+    "These are the files that this step changes, without their imports. " +
+    "The lines that it adds or changes are highlighted. " +
     "A method with a TODO comment or a TodoException belongs to another step.",
   handout: "Read the handout of this step.",
   added: "highlighted lines: ",
@@ -44,6 +45,21 @@ const CHINESE = {
 
 const THEMES = { light: "github-light-default", dark: "github-dark-default" };
 
+/** A reader sees the next change without a link if it is at most so many lines away. */
+const VISIBLE_LINES = 20;
+
+/**
+ * The next added line after the added line `index`; undefined if there is none, or if it needs no link.
+ *
+ * @param {number} index
+ * @param {Set<number>} added
+ */
+function distantChangeAfter(index, added) {
+  if (!added.has(index) || added.has(index + 1)) return undefined;
+  const next = [...added].find((later) => later > index);
+  return next !== undefined && next > index + VISIBLE_LINES ? next : undefined;
+}
+
 /**
  * @param {Source} source
  * @param {string[]} coloured the HTML of each line
@@ -52,8 +68,8 @@ const THEMES = { light: "github-light-default", dark: "github-dark-default" };
 function section({ id, added }, coloured, words) {
   const lines = coloured.map((html, index) => {
     const tag = added.has(index) ? "ins" : "span";
-    const next = added.has(index) && !added.has(index + 1) && [...added].find((later) => later > index);
-    const link = next && next > index + 20 ? `<a href="#${id}-${next}">${words.next} ↓</a>` : "";
+    const next = distantChangeAfter(index, added);
+    const link = next === undefined ? "" : `<a href="#${id}-${next}">${words.next} ↓</a>`;
     return `<${tag} id="${id}-${index}">${link}${html}\n</${tag}>`;
   });
   const complete = `<a href="${BASE}${writeSource(REFERENCE + id)}">${words.complete}</a>`;
@@ -81,12 +97,14 @@ function page(stage, stages, coloured, words) {
     ({ id, added }) =>
       `<li><a href="#${id}-${Math.min(...added)}">${path.posix.basename(id)}</a> (${words.added}${added.size})</li>`,
   );
-  return `<!doctype html><html lang="${words.language}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+  const sections = stage.sources.map((source, index) => section(source, coloured[index], words));
+  return `<!doctype html><html lang="${words.language}"><meta charset="utf-8">
+<meta name="viewport" content="width=device-width">
 <title>${title}</title><link rel="icon" href="data:,"><link rel="stylesheet" href="${BASE}steps/steps.css">
 <nav><a href="${BASE}${words.folder}contents.html">${words.contents}</a>${steps.join("")}
 <a href="${BASE}${chinese ? "" : CHINESE.folder}steps/${stage.name}.html">${words.translation}</a></nav>
 <h1>${title}</h1><p>${words.introduction} <a href="${BASE}${handout}#${stage.section}">${words.handout}</a></p>
-<ul>${files.join("")}</ul>${stage.sources.map((source, index) => section(source, coloured[index], words)).join("\n")}</html>\n`;
+<ul>${files.join("")}</ul>${sections.join("\n")}</html>\n`;
 }
 
 /** @param {Stage[]} stages */

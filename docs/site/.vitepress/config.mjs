@@ -6,7 +6,10 @@ import { BASE, OUTPUT, PAGES, SOURCE_URL } from "../settings.mjs";
  * @typedef {{ info: string, content: string, attrSet(name: string, value: string): void }} Token
  * @typedef {(tokens: Token[], index: number, ...rest: unknown[]) => string} Rule
  * @typedef {{ relativePath: string, frontmatter?: { search?: boolean } }} Environment
- * @typedef {{ renderer: { rules: Record<string, Rule> }, render(source: string, environment: Environment): string }} Markdown
+ * @typedef {{
+ *   renderer: { rules: Record<string, Rule> },
+ *   render(source: string, environment: Environment): string,
+ * }} Markdown
  */
 
 /**

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The arrows over the picture: from the client to the leader of the followed key, and from group to group for handovers.
+// The arrows over the picture: from the client to the leader of the followed key, and from group to group for
+// handovers.
 
 import { part, redraw } from '../pageserver/redraw.js';
 import { svg } from '../timeline/elements.js';

@@ -76,7 +76,8 @@ export class ExploreCode {
   }
 
   /**
-   * Shows the last handler of a node up to an event. A message can leave later than its handler, when a disk has synced.
+   * Shows the last handler of a node up to an event. A message can leave later than its handler, when a disk has
+   * synced.
    *
    * @param {number} number
    * @param {string} node

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps the meaning of input that arrives while an earlier action still runs. A run file names a message by its position
-// on its link, and that position changes when an earlier message leaves.
+// Keeps the meaning of input that arrives while an earlier action still runs. A run file names a message by its
+// position on its link, and that position changes when an earlier message leaves.
 
 /**
  * @typedef {import('../pageserver/request.js').Action} Action

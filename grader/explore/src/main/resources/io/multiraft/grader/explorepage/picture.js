@@ -176,7 +176,8 @@ export class Picture {
     let fits = false;
     for (const scale of SCALES) {
       if (scale > 1 && cards.length * AREA_PER_NODE * scale ** 2 > width * height) continue;
-      this.stage.style.cssText = `min-width:${(width - 1) / scale}px;min-height:${(height - 1) / scale}px;scale:${scale}`;
+      const size = `min-width:${(width - 1) / scale}px;min-height:${(height - 1) / scale}px`;
+      this.stage.style.cssText = `${size};scale:${scale}`;
       fits = this.stage.offsetWidth * scale <= width && this.stage.offsetHeight * scale <= height;
       if (fits) break;
     }

@@ -5,7 +5,16 @@ import { html } from './elements.js';
 import { say } from './messages.js';
 import { variableSection } from './variables.js';
 
-/** @typedef {{lane: number, kind: string, number: number, name: string, marks: {text: string}[], prints?: string[]}} Call */
+/**
+ * @typedef {{
+ *   lane: number,
+ *   kind: string,
+ *   number: number,
+ *   name: string,
+ *   marks: {text: string}[],
+ *   prints?: string[],
+ * }} Call
+ */
 
 /** The calls before these last ones are folded. */
 const OPEN_CALLS = 4;

@@ -8,7 +8,17 @@ import { parseLog, progressOf } from './log-cell.js';
 
 /** @typedef {{name: string, type: string, value: string | number}} Argument */
 /** @typedef {{name: string, words: string}} Value */
-/** @typedef {{failed: boolean, property?: string, meaning?: string, facts?: string, title: string, story?: string[], evidence?: {arguments: Argument[], values: Value[], rules: string[]}}} Heading */
+/**
+ * @typedef {{
+ *   failed: boolean,
+ *   property?: string,
+ *   meaning?: string,
+ *   facts?: string,
+ *   title: string,
+ *   story?: string[],
+ *   evidence?: {arguments: Argument[], values: Value[], rules: string[]},
+ * }} Heading
+ */
 /** @typedef {{from: number, to: number, term: string}} Segment */
 /** @typedef {{index: number, term: string, command: string}} Entry */
 /** @typedef {{lane: number, segments: Segment[], commitIndex: number, lastApplied?: number}} Log */
@@ -22,7 +32,13 @@ import { parseLog, progressOf } from './log-cell.js';
  * @property {BucketChange[]} bucketChanges
  * @property {{version: number, bucket: number, gid: number}[]} owners
  * @property {() => number[]} orderedLanes
- * @property {(index: number) => {log?: string | null, commitIndex?: number, lastApplied?: number, lastIndex?: number, entries?: Entry[]}} stateAfter
+ * @property {(index: number) => {
+ *   log?: string | null,
+ *   commitIndex?: number,
+ *   lastApplied?: number,
+ *   lastIndex?: number,
+ *   entries?: Entry[],
+ * }} stateAfter
  */
 
 const PROPERTIES_OF_LOGS = ['LOG_MATCHING', 'LEADER_COMPLETENESS', 'STATE_MACHINE_SAFETY'];
@@ -97,7 +113,8 @@ export function logComparison(run, heading, index) {
   const differs = (/** @type {number} */ at) =>
     new Set(logs.map((log) => termAt(log, at) ?? '?').filter((term) => term !== '?')).size > 1;
   const firstDifference = Math.min(...segments.map(({ from }) => from).filter(differs));
-  if (firstDifference === Infinity && valuesOfType(heading, 'bucket').length) return undefined; // equal logs say nothing about a bucket
+  // equal logs say nothing about a bucket
+  if (firstDifference === Infinity && valuesOfType(heading, 'bucket').length) return undefined;
   const end = Math.max(...segments.map(({ to }) => to));
   const focus = Math.min(named[0] ?? firstDifference, end);
   const first = Math.max(1, Math.min(focus - COMPARED_ENTRIES / 2, end - COMPARED_ENTRIES + 1));

@@ -29,7 +29,8 @@ function variablesBefore(run, lane, end) {
 }
 
 /**
- * A table for each object, with the changed rows first and long constants last; undefined if the event's node has no fields to show.
+ * A table for each object, with the changed rows first and long constants last; undefined if the event's node has no
+ * fields to show.
  *
  * @param {RecordedRun} run
  * @param {number} index
