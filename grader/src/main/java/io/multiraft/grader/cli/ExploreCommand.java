@@ -90,15 +90,18 @@ final class ExploreCommand extends SteppingCommand {
     /** Opens the failure that the last report has named; if that is not possible, the newest failed randomized run. */
     private int forkLastFailure() throws InterruptedException {
         Optional<LastFailure> failure = new ProgressFile(LabHome.path()).lastFailure();
-        ImplementationChoice choice = failure.filter(any -> !layers.isSpecified())
-                .map(LastFailure::implementation)
-                .orElseGet(layers::choice);
-        String obstacle = failure.map(last -> Text.format("explore.no-network", last.test()))
-                .orElse(Text.format("explore.no-failure"));
+        if (failure.isEmpty()) {
+            return forkNewest(Text.format("explore.no-failure"), layers.choice());
+        }
+        LastFailure last = failure.get();
+        boolean usesCodeOfFailure = !layers.isSpecified() && last.implementation() != null;
+        ImplementationChoice choice = usesCodeOfFailure ? last.implementation() : layers.choice();
+        String obstacle = Text.format("explore.no-network", last.test());
+        if (!last.replayable()) {
+            return forkNewest(obstacle, choice);
+        }
         try {
-            return failure.filter(LastFailure::replayable).isPresent()
-                    ? fork(failure.get(), choice)
-                    : forkNewest(obstacle, choice);
+            return fork(last, choice);
         } catch (NoNetworkException e) {
             return forkNewest(obstacle, choice);
         }

@@ -98,8 +98,7 @@ final class GradeCommand extends Subcommand {
             err().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
             return ExitCode.FAILURE;
         }
-        GradeReport ofCode = report.get()
-                .withTests(test -> Optional.of(test).filter(each -> !PuzzleGrading.namesOnlyPuzzles(each.step())));
+        GradeReport ofCode = report.get().filterTests(test -> !PuzzleGrading.namesOnlyPuzzles(test.step()));
         // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
         if (sandbox.isEmpty() && !tests.isEmpty()) {
             savedProgress.recordFailure(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import com.google.common.collect.Streams;
+import com.google.common.collect.Lists;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
@@ -110,12 +110,19 @@ final class HintCommand implements Callable<Integer> {
 
     /** The step that the student is working on, or the last one if all are complete. */
     private static String currentStep(ProgressFile progress, TestCatalogue catalogue) {
-        return HuntFolder.current()
-                .map(hunt -> hunt.step().name())
-                .or(() -> progress.currentStep(catalogue.all()).map(StepProgress::step))
-                .or(() -> Streams.findLast(progress.steps(catalogue.all()).stream()
-                        .filter(step -> step.assignment() != null)
-                        .map(StepProgress::step)))
-                .orElseThrow(() -> new IllegalArgumentException(Text.format("cli.only-puzzles", Course.PATH)));
+        Optional<HuntFolder> hunt = HuntFolder.current();
+        if (hunt.isPresent()) {
+            return hunt.get().step().name();
+        }
+        Optional<StepProgress> current = progress.currentStep(catalogue.all());
+        if (current.isPresent()) {
+            return current.get().step();
+        }
+        for (StepProgress step : Lists.reverse(progress.steps(catalogue.all()))) {
+            if (step.assignment() != null) {
+                return step.step();
+            }
+        }
+        throw new IllegalArgumentException(Text.format("cli.only-puzzles", Course.PATH));
     }
 }

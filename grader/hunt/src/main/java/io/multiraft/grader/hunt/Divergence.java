@@ -75,12 +75,15 @@ public record Divergence(String event, List<String> original, List<String> chang
         if (first == changed.size() && (isCutOff || !outputsDiffer)) {
             return Optional.of(new Divergence(event, List.of(), List.of(), followsRestart));
         }
-        // otherwise different events follow, for example because only one version has set a timer
-        List<String> left = outputsDiffer && !hasOutputAt(original, first) ? List.of() : reaction(original, first);
-        List<String> right = outputsDiffer && !hasOutputAt(changed, first) ? List.of() : reaction(changed, first);
-        int common = left.isEmpty() || right.isEmpty()
-                ? 0
-                : Strings.commonPrefix(left.get(0), right.get(0)).length();
+        // If no output differs, different events follow, for example because only one version has set a timer.
+        boolean showsOriginal = !outputsDiffer || hasOutputAt(original, first);
+        boolean showsChanged = !outputsDiffer || hasOutputAt(changed, first);
+        List<String> left = showsOriginal ? reaction(original, first) : List.of();
+        List<String> right = showsChanged ? reaction(changed, first) : List.of();
+        int common = 0;
+        if (!left.isEmpty() && !right.isEmpty()) {
+            common = Strings.commonPrefix(left.get(0), right.get(0)).length();
+        }
         return Optional.of(new Divergence(event, shortened(left, common), shortened(right, common), followsRestart));
     }
 

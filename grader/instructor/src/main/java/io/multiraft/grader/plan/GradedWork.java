@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -91,7 +90,7 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
             grading.skipBrokenLabs(problems::add);
         }
         GradeReport ofCode = grading.grade(tests, schedules, brief)
-                .withTests(test -> Optional.of(catalogue.course().isBonus(test.step()) ? test.asBonus() : test));
+                .mapTests(test -> catalogue.course().isBonus(test.step()) ? test.asBonus() : test);
         GradeReport report = puzzles.addTo(ofCode, implementation);
         boolean ranNothing = report.allSteps().allMatch(step -> step.status() == GradeReport.Status.INCONCLUSIVE);
         for (ImplementationException problem : problems) {

@@ -13,6 +13,7 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,10 +38,16 @@ record StudentCourse(Path home, TestCatalogue catalogue) {
         }
         List<Puzzle> puzzles = PuzzleGrading.of(home, List.of("all")).selected();
         text.append("\n[points]\n").append(pointsOfTests(Course.PATH));
-        puzzles.forEach(puzzle -> text.append(puzzle.name() + " = " + puzzle.points() + "\n"));
+        for (Puzzle puzzle : puzzles) {
+            text.append(puzzle.name() + " = " + puzzle.points() + "\n");
+        }
         text.append("\n[max-actions]\n");
-        puzzles.forEach(puzzle ->
-                puzzle.scoring().maxActions().ifPresent(limit -> text.append(puzzle.name() + " = " + limit + "\n")));
+        for (Puzzle puzzle : puzzles) {
+            OptionalInt limit = puzzle.scoring().maxActions();
+            if (limit.isPresent()) {
+                text.append(puzzle.name() + " = " + limit.getAsInt() + "\n");
+            }
+        }
         return text.toString();
     }
 

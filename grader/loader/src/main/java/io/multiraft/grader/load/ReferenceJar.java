@@ -66,11 +66,14 @@ public record ReferenceJar(Path file, String packageName) {
 
     /** The names of the steps that the package lacks. */
     List<String> withheld() {
-        return read(zip -> Stream.ofNullable(zip.getEntry(prefix() + WITHHELD))
-                .map(entry ->
-                        FileAccess.unchecked(() -> zip.getInputStream(entry).readAllBytes()))
-                .flatMap(list -> new String(list, StandardCharsets.UTF_8).lines())
-                .toList());
+        return read(zip -> {
+            ZipEntry entry = zip.getEntry(prefix() + WITHHELD);
+            if (entry == null) {
+                return List.of();
+            }
+            byte[] list = FileAccess.unchecked(() -> zip.getInputStream(entry).readAllBytes());
+            return new String(list, StandardCharsets.UTF_8).lines().toList();
+        });
     }
 
     private <T> T read(Function<ZipFile, T> query) {

@@ -20,10 +20,13 @@ public enum ShownSource {
 
     /** The packages among {@code classes} whose source may be shown. */
     public List<CompiledPackage> packagesIn(CompiledLayers classes) {
+        if (this == NONE) {
+            return List.of();
+        }
         Collection<CompiledPackage> packages = classes.layers().values();
         boolean showsReference = this == REFERENCE && packages.stream().allMatch(CompiledPackage::belongsToReference);
         return packages.stream()
-                .filter(each -> this != NONE && !each.wasPublished())
+                .filter(each -> !each.wasPublished())
                 .filter(each -> showsReference || !each.belongsToReference())
                 .distinct()
                 .toList();

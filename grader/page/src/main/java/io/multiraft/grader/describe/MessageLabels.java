@@ -247,13 +247,12 @@ public final class MessageLabels {
         boolean isRefusal = !Set.of(TxnReply.Status.OK, TxnReply.Status.COMMITTED, TxnReply.Status.ABORTED)
                 .contains(reply.getStatus());
         String attempt = request.getType() == TxnRequest.Type.RUN ? "" : names.attempt(request.getId()) + " ";
-        return isRefusal
-                ? new Label(
-                        Topic.TRANSACTION, Text.format("describe.code." + reply.getStatus()), reply.getReason(), true)
-                : Label.of(
-                        Topic.TRANSACTION,
-                        attempt + reply.getStatus(),
-                        Text.list(reads).shown());
+        if (isRefusal) {
+            String reason = Text.format("describe.code." + reply.getStatus());
+            return new Label(Topic.TRANSACTION, reason, reply.getReason(), /* refusal= */ true);
+        }
+        return Label.of(
+                Topic.TRANSACTION, attempt + reply.getStatus(), Text.list(reads).shown());
     }
 
     private Label ofReply(ConfigCommand command, ConfigReply reply) {

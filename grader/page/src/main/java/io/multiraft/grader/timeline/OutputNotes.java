@@ -64,13 +64,13 @@ final class OutputNotes {
                             content(call.method(), /* isReply= */ false, call.payload())));
         } else if (effect instanceof NodeEffect.Reply reply) {
             Message request = requests.get(new RequestKey(node.address(), reply.requestId()));
-            return request == null
-                    ? Optional.empty()
-                    : note(
-                            output,
-                            Kind.MESSAGE,
-                            () -> Text.format(
-                                    "code.replies", request.from(), contentOfReply(request, reply.payload())));
+            if (request == null) {
+                return Optional.empty();
+            }
+            return note(
+                    output,
+                    Kind.MESSAGE,
+                    () -> Text.format("code.replies", request.from(), contentOfReply(request, reply.payload())));
         } else if (effect instanceof NodeEffect.Write write
                 && !write.batch().operations().isEmpty()) {
             return note(output, Kind.WRITE, () -> describe(write));

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -64,17 +64,24 @@ public record GradeReport(
                 score + step.score, max + step.max, seed, layers, notes, List.copyOf(all.values()), noteTexts);
     }
 
-    /** This report, in which {@code change} has replaced or removed each test. A step without tests is removed. */
-    public GradeReport withTests(Function<Test, Optional<Test>> change) {
+    /** This report with only the tests that meet {@code condition}. A step without tests is removed. */
+    public GradeReport filterTests(Predicate<Test> condition) {
+        return withTestsOfSteps(tests -> tests.stream().filter(condition).toList());
+    }
+
+    /** This report, in which {@code change} has replaced each test. */
+    public GradeReport mapTests(UnaryOperator<Test> change) {
+        return withTestsOfSteps(tests -> tests.stream().map(change).toList());
+    }
+
+    private GradeReport withTestsOfSteps(UnaryOperator<List<Test>> change) {
         List<Lab> empty = labs.stream()
                 .map(lab -> new Lab(lab.lab, 0, 0, lab.layers, List.of()))
                 .toList();
         GradeReport changed = new GradeReport(0, 0, seed, layers, notes, empty, noteTexts);
         for (Lab lab : labs) {
             for (Step step : lab.steps) {
-                List<Test> tests = step.tests.stream()
-                        .flatMap(test -> change.apply(test).stream())
-                        .toList();
+                List<Test> tests = change.apply(step.tests);
                 if (!tests.isEmpty()) {
                     changed = changed.with(lab.lab, Step.of(step.step, step.status, tests, step.unwrittenMethods));
                 }

@@ -138,9 +138,7 @@ final class EarlierLabResults {
             Set<String> hidden = catalogue.get().hiddenNames();
             Results result = new Results(
                     summarize(report, hidden),
-                    summarize(
-                            report.withTests(test -> Optional.of(test).filter(each -> counting.contains(each.name()))),
-                            hidden));
+                    summarize(report.filterTests(test -> counting.contains(test.name())), hidden));
             Json.writeDurably(file, result);
             return result;
         }

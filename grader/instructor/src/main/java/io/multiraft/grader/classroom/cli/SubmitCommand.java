@@ -125,15 +125,22 @@ public final class SubmitCommand extends Subcommand {
     }
 
     private String lastStartedLab() {
-        return LabDescription.ALL.stream()
-                .map(each -> each.steps().get(0))
-                .filter(step -> !filesOf(step.lab()).isEmpty())
-                .filter(step -> !new LayerCompiler(home)
-                        .unfinishedSteps(ImplementationChoice.all("mine"), Layer.firstOf(step.lab()))
-                        .contains(step.name()))
-                .map(LabStep::lab)
-                .reduce((first, second) -> second)
-                .orElse(LabDescription.ALL.get(0).name());
+        String started = LabDescription.ALL.get(0).name();
+        for (LabDescription lab : LabDescription.ALL) {
+            if (isWritten(lab.steps().get(0))) {
+                started = lab.name();
+            }
+        }
+        return started;
+    }
+
+    private boolean isWritten(LabStep step) {
+        if (filesOf(step.lab()).isEmpty()) {
+            return false;
+        }
+        return !new LayerCompiler(home)
+                .unfinishedSteps(ImplementationChoice.all("mine"), Layer.firstOf(step.lab()))
+                .contains(step.name());
     }
 
     private int grade(String chosen, GradedWork work, Path code, Path archive) {

@@ -9,6 +9,7 @@ import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -36,12 +37,23 @@ final class AnswerFinder {
         Map<String, List<String>> byPuzzle =
                 runs.keySet().stream().collect(Collectors.groupingBy(path -> puzzleOf(path, names)));
         for (Puzzle puzzle : puzzles) {
-            byPuzzle.getOrDefault(puzzle.name(), List.of()).stream()
-                    .min(Comparator.comparing((String path) -> !path.equals(root + puzzle.answerPath()))
-                            .thenComparing(path -> PackageFinder.isBackup(path.substring(0, path.lastIndexOf('/') + 1)))
-                            .thenComparing(path -> !baseName(path).equals(puzzle.name())))
-                    .ifPresent(path -> answers.put(puzzle.answerPath(), runs.get(path)));
+            if (byPuzzle.containsKey(puzzle.name())) {
+                String path = Collections.min(byPuzzle.get(puzzle.name()), preferredFirst(puzzle, root));
+                answers.put(puzzle.answerPath(), runs.get(path));
+            }
         }
+    }
+
+    private static Comparator<String> preferredFirst(Puzzle puzzle, String root) {
+        Comparator<String> inUsualPlace = Comparator.comparing(path -> !path.equals(root + puzzle.answerPath()));
+        Comparator<String> outsideBackups = Comparator.comparing(path -> PackageFinder.isBackup(folderOf(path)));
+        Comparator<String> withUsualName =
+                Comparator.comparing(path -> !baseName(path).equals(puzzle.name()));
+        return inUsualPlace.thenComparing(outsideBackups).thenComparing(withUsualName);
+    }
+
+    private static String folderOf(String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
     }
 
     /** The exact name of the file decides, then its first line, and then a part of its name. */

@@ -103,11 +103,13 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
             notes.accept("no column is certainly that of " + each + "; to fill one, add --lab " + each
                     + choices.replace("; name", " and name"));
         }
-        GradeColumn.scoreTitles(roster).stream()
-                .filter(score -> column == null && graded.isEmpty())
-                .forEach(score -> notes.accept(each + " is in a new column, and the roster's column " + score
+        if (column == null && graded.isEmpty()) {
+            for (String score : GradeColumn.scoreTitles(roster)) {
+                notes.accept(each + " is in a new column, and the roster's column " + score
                         + " is not filled; if the platform reads that one, add --lab " + each + " --column \"" + score
-                        + "\""));
+                        + "\"");
+            }
+        }
         String title = Objects.requireNonNullElse(column, each);
         boolean needsSuffix =
                 roster.header().contains(Gradebook.END_OF_BRIGHTSPACE) && !title.endsWith(" Points Grade");

@@ -25,7 +25,7 @@ final class HuntGrades {
         byRow = sheets.byStudent(keys, notes::add);
     }
 
-    /** Whoever is excused from the {@code assignment} and has no marks is also excused from its hunt. */
+    /** A student who is excused from the {@code assignment} and has no marks is also excused from its hunt. */
     LabGrade of(String key, LabGrade assignment, Optional<String> excuse) {
         Marks marks = byRow.get(key);
         if (excuse.isPresent()) {
