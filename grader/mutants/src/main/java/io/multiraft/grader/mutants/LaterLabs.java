@@ -42,7 +42,13 @@ public final class LaterLabs {
         }
     }
 
-    private record StackResult(String names, ListMultimap<PatchRepository.Entry, FalseAlarm> falseAlarms) {}
+    /** A test that fails on a stack, but on none of its designs alone. */
+    private record JointFailure(List<Design> stack, TestCase test) {}
+
+    private record StackResult(
+            String names,
+            ListMultimap<PatchRepository.Entry, FalseAlarm> falseAlarms,
+            List<JointFailure> jointFailures) {}
 
     private final PatchRunner runner;
     private final Set<String> searches = ConcurrentHashMap.newKeySet();
@@ -106,7 +112,7 @@ public final class LaterLabs {
     }
 
     private StackResult grade(List<Design> stack) {
-        StackResult result = new StackResult(namesOf(stack), ArrayListMultimap.create());
+        StackResult result = new StackResult(namesOf(stack), ArrayListMultimap.create(), new ArrayList<>());
         for (LabDescription lab : LabDescription.ALL) {
             // A design of a later lab stays out, because it may lack a step of this lab that its own lab does not need.
             List<Design> below = stack.stream()
@@ -116,16 +122,22 @@ public final class LaterLabs {
                 grade(below, lab, result);
             }
         }
+        blameForJointFailures(result);
         return result;
     }
 
-    private void grade(List<Design> stack, LabDescription lab, StackResult result) {
+    private CompiledLayers classesOf(List<Design> stack) {
         CompiledLayers classes = runner.original();
         for (Design design : stack) {
             for (CompiledPackage each : design.changed()) {
                 classes = classes.with(each);
             }
         }
+        return classes;
+    }
+
+    private void grade(List<Design> stack, LabDescription lab, StackResult result) {
+        CompiledLayers classes = classesOf(stack);
         boolean changesStore = !classes.layers()
                 .get(Layer.KV)
                 .equals(runner.original().layers().get(Layer.KV));
@@ -146,7 +158,7 @@ public final class LaterLabs {
         return runner.run(test, 0, test.hasRandomRuns() ? Math.min(RANDOM_RUNS, test.runs()) : 1, classes);
     }
 
-    /** If {@code test} fails, blames the designs on which it also fails alone; if there are none, the whole stack. */
+    /** If {@code test} fails, blames the designs on which it also fails alone, or notes a joint failure. */
     private void grade(List<Design> stack, TestCase test, CompiledLayers classes, StackResult result) {
         RunOutcome ofStack = run(test, classes);
         if (ofStack.totals().coverage().containsKey("searchedRuns")) {
@@ -166,8 +178,25 @@ public final class LaterLabs {
             }
         }
         if (!failsAlone) {
-            FalseAlarm alarm = FalseAlarm.of(test, ofStack, " (only with all of " + namesOf(stack) + ")");
-            stack.forEach(design -> result.falseAlarms().put(design.entry(), alarm));
+            result.jointFailures().add(new JointFailure(stack, test));
+        }
+    }
+
+    /**
+     * A correct design changes the course of a run, and can thereby reveal the bug of another one in a further test. So
+     * a joint failure counts only if it remains without the designs that are already known to be faulty.
+     */
+    private void blameForJointFailures(StackResult result) {
+        Set<PatchRepository.Entry> faulty = Set.copyOf(result.falseAlarms().keySet());
+        for (JointFailure failure : result.jointFailures()) {
+            List<Design> suspects = new ArrayList<>(failure.stack());
+            suspects.removeIf(design -> faulty.contains(design.entry()));
+            RunOutcome outcome = run(failure.test(), classesOf(suspects));
+            if (!outcome.hasPassed()) {
+                String remark = " (only with all of " + namesOf(suspects) + ")";
+                FalseAlarm alarm = FalseAlarm.of(failure.test(), outcome, remark);
+                suspects.forEach(design -> result.falseAlarms().put(design.entry(), alarm));
+            }
         }
     }
 
