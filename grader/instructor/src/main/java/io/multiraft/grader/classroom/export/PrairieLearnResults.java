@@ -44,10 +44,15 @@ record PrairieLearnResults(
         List<Test> tests = report.steps().stream()
                 .flatMap(step -> step.tests().stream().map(test -> test(report, step.step(), test)))
                 .toList();
+        boolean isOnlyBonus = grades.max() == 0 && grades.bonus() > 0;
+        String message = Text.english(
+                isOnlyBonus ? "feedback.bonus-points" : "feedback.points",
+                report.score().toPlainString(),
+                report.outOf());
         return Json.toIndentedText(new PrairieLearnResults(
                         true,
                         Math.min(1, report.score().doubleValue() / Math.max(1, report.outOf())),
-                        Text.english("feedback.points", report.score().toPlainString(), grades.max()),
+                        message,
                         null,
                         tests))
                 + "\n";
