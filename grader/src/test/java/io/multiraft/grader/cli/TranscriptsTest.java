@@ -93,7 +93,8 @@ class TranscriptsTest {
         Transcript term = begin();
         term.play("write " + Course.PATH + "\n" + course.file().replaceAll("(?m)^", "| ") + "0$ course new ~/labs\n"
                 + expectedWarnings(course));
-        String checks = FileAccess.resource(TranscriptsTest.class, "/terms/same-maximum.txt");
+        String checks = FileAccess.resource(TranscriptsTest.class, "/terms/same-maximum.txt")
+                .replace("\nWARNINGS\n", "\n" + expectedWarnings(course));
         for (var each : course.maxima().entrySet()) {
             String shown = each.getValue() > 0 ? "MAX" : course.bonuses().get(each.getKey()) + " bonus";
             String export = term.play(checks.replace("SHOWN", shown)
