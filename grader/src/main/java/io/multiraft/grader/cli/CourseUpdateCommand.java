@@ -86,9 +86,9 @@ final class CourseUpdateCommand extends Subcommand {
                     && labs.contains(step.lab())
                     && course.assignmentOf(step.name()).isPresent()
                     && !prepared.contains(step.name())) {
-                printLine(
-                        "warning: step " + step.name() + " counts, but the skeleton in " + folder
-                                + " has no methods for it; give your students the files of today's skeleton that are missing there");
+                printLine("warning: step " + step.name() + " counts, but the skeleton in " + folder
+                        + " has no methods for it;"
+                        + " give your students the files of today's skeleton that are missing there");
             }
         }
     }

@@ -22,7 +22,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Compares a student's code with the skeletons: that in the repository {@code home} and those of all releases, in any language. */
+/**
+ * Compares a student's code with the skeletons: that in the repository {@code home} and those of all releases, in any
+ * language.
+ */
 public record Skeletons(Path home) {
     private static final Pattern DECLARED = Pattern.compile("\\b(?:class|record|enum|interface) (\\w+)");
     private static final Pattern FACTORY = Pattern.compile("implements (\\w+Factory)");
