@@ -314,8 +314,9 @@ final class LogFile {
     }
 
     private boolean isZero(int from, int to) {
+        byte[] content = bytes.array();
         for (int i = from; i < to; i++) {
-            if (bytes.get(i) != 0) {
+            if (content[i] != 0) {
                 return false;
             }
         }

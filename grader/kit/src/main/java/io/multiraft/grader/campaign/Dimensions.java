@@ -172,6 +172,9 @@ public final class Dimensions {
 
     /** Adds a pair to {@code row}; empty if no situation has all these values. */
     private Optional<Map<String, Object>> extend(Map<String, Object> row, List<Value> pair) {
+        if (!fits(row, pair.get(0)) || !fits(row, pair.get(1))) {
+            return Optional.empty(); // the usual case, which needs no copy of the row
+        }
         Map<String, Object> extended = row;
         for (Value value : pair) {
             if (!fits(extended, value)) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,13 +11,17 @@ import java.util.regex.Pattern;
 public final class JavaTokens {
     /**
      * Comments and literals match even if they are not closed. Otherwise, the repeated search for their end would take
-     * quadratic time.
+     * quadratic time. Names and punctuation come first, because they are the most frequent tokens.
      */
     private static final Pattern TOKEN = Pattern.compile(
-            "(?<space>\\s*+)(?<text>//[^\n]*+|/\\*.*?(?:\\*/|\\z)|\"\"\"(?:[^\"\\\\]|\\\\.|\"(?!\"\"))*+(?:\"\"\")?"
+            "(\\s*+)(\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*+|[^/\"'\\d]"
+                    + "|//[^\n]*+|/\\*.*?(?:\\*/|\\z)|\"\"\"(?:[^\"\\\\]|\\\\.|\"(?!\"\"))*+(?:\"\"\")?"
                     + "|\"(?:[^\"\\\\\n]|\\\\.)*+\"?"
-                    + "|'(?:[^'\\\\\n]|\\\\.)*+'?|\\d[\\w.]*+|\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*+|.)?",
+                    + "|'(?:[^'\\\\\n]|\\\\.)*+'?|\\d[\\w.]*+|.)?",
             Pattern.DOTALL);
+
+    private static final int SPACE_GROUP = 1;
+    private static final int TEXT_GROUP = 2;
 
     /**
      * A token or a comment.
@@ -57,8 +60,8 @@ public final class JavaTokens {
         Matcher token = TOKEN.matcher(source);
         int line = 0;
         while (token.lookingAt()) {
-            String text = Strings.nullToEmpty(token.group("text"));
-            String space = token.group("space");
+            String text = Strings.nullToEmpty(token.group(TEXT_GROUP));
+            String space = token.group(SPACE_GROUP);
             line += lineBreaks(space);
             tokens.add(new Token(line, space, text));
             line += lineBreaks(text);
@@ -71,7 +74,11 @@ public final class JavaTokens {
     }
 
     private static int lineBreaks(String text) {
-        return CharMatcher.is('\n').countIn(text);
+        int count = 0;
+        for (int index = text.indexOf('\n'); index >= 0; index = text.indexOf('\n', index + 1)) {
+            count++;
+        }
+        return count;
     }
 
     /** The source code that {@code tokens} were read from. */
