@@ -7,13 +7,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
@@ -53,13 +56,28 @@ final class ApiJar {
 
     /** The {@link #PUBLIC} types, and all types that their signatures lead to. */
     private static SortedMap<String, byte[]> publicPartOf(Map<String, byte[]> classes) {
-        SortedMap<String, byte[]> stubs = new TreeMap<>();
-        Deque<String> pending = new ArrayDeque<>();
+        List<String> names = new ArrayList<>();
         classes.forEach((name, classFile) -> {
             if (PUBLIC.matcher(name).matches() && (new ClassReader(classFile).getAccess() & VISIBLE) != 0) {
-                pending.add(name);
+                names.add(name);
             }
         });
+        return signaturesOf(names, classes);
+    }
+
+    /** The internal names of the types in {@code jar}. */
+    static List<String> namesIn(Path jar) throws IOException {
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            return zip.stream()
+                    .map(entry -> entry.getName().replace(".class", ""))
+                    .toList();
+        }
+    }
+
+    /** Those of {@code classes} that have these {@code names}, and all types that their signatures lead to. */
+    static SortedMap<String, byte[]> signaturesOf(List<String> names, Map<String, byte[]> classes) {
+        SortedMap<String, byte[]> stubs = new TreeMap<>();
+        Deque<String> pending = new ArrayDeque<>(names);
         while (!pending.isEmpty()) {
             String name = pending.remove();
             if (classes.containsKey(name) && !stubs.containsKey(name)) {

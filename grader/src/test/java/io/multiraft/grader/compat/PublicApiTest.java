@@ -3,6 +3,7 @@ package io.multiraft.grader.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.testing.Releases;
@@ -15,9 +16,11 @@ import japicmp.model.JApiCompatibilityChange;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiMethod;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,12 +38,10 @@ class PublicApiTest {
     static Path folder;
 
     private static SortedMap<String, byte[]> classesOfToday;
-    private static Path jarOfToday;
 
     @BeforeAll
     static void collectTheClassesOfToday() throws IOException {
         classesOfToday = ApiJar.allClasses();
-        jarOfToday = ApiJar.write(classesOfToday, folder.resolve("today.jar"));
     }
 
     static List<String> laterReleases() throws IOException {
@@ -51,8 +52,8 @@ class PublicApiTest {
 
     @ParameterizedTest
     @MethodSource("laterReleases")
-    void codeThatWasWrittenAgainstAReleaseStillCompilesAndLinks(String release) {
-        assertThat(incompatibleChanges(release, jarOfToday)).isEmpty();
+    void codeThatWasWrittenAgainstAReleaseStillCompilesAndLinks(String release) throws IOException {
+        assertThat(incompatibleChanges(release, classesOfToday)).isEmpty();
     }
 
     @Test
@@ -67,24 +68,27 @@ class PublicApiTest {
         FileAccess.filesIn(stubs)
                 .forEach(file -> classes.put(
                         FileAccess.relativePath(stubs, file).replace(".class", ""), FileAccess.readBytes(file)));
-        Path jar = ApiJar.write(classes, folder.resolve("with-stubs.jar"));
-        assertThat(incompatibleChanges(FIRST_RELEASE, jar)).isEmpty();
+        assertThat(incompatibleChanges(FIRST_RELEASE, classes)).isEmpty();
     }
 
     @Test
     void aMissingTypeIsFound() throws IOException {
         SortedMap<String, byte[]> classes = new TreeMap<>(classesOfToday);
         classes.remove("io/multiraft/storage/Keys");
-        Path jar = ApiJar.write(classes, folder.resolve("without-keys.jar"));
-        assertThat(incompatibleChanges("15bfc1c8", jar)).contains("io.multiraft.storage.Keys: CLASS_REMOVED");
+        assertThat(incompatibleChanges("15bfc1c8", classes)).contains("io.multiraft.storage.Keys: CLASS_REMOVED");
     }
 
-    private static List<String> incompatibleChanges(String release, Path today) {
+    private static List<String> incompatibleChanges(String release, SortedMap<String, byte[]> classes)
+            throws IOException {
+        Path released = Releases.file(release, "api.jar");
+        // japicmp would spend most of its time on the classes that no type of the release leads to
+        Set<String> reachable =
+                ApiJar.signaturesOf(ApiJar.namesIn(released), classes).keySet();
+        Path today = ApiJar.write(
+                Maps.filterKeys(classes, reachable::contains), Files.createTempFile(folder, "today", ".jar"));
         List<String> changes = new ArrayList<>();
         for (JApiClass type : new JarArchiveComparator(new JarArchiveComparatorOptions())
-                .compare(
-                        new JApiCmpArchive(Releases.file(release, "api.jar").toFile(), release),
-                        new JApiCmpArchive(today.toFile(), "today"))) {
+                .compare(new JApiCmpArchive(released.toFile(), release), new JApiCmpArchive(today.toFile(), "today"))) {
             if (type.getOldClass().isPresent()) {
                 String name = type.getFullyQualifiedName();
                 add(changes, name, type);

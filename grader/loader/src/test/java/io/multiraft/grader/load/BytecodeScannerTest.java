@@ -6,26 +6,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BytecodeScannerTest {
+    private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+
+    /** Shared, because opening the jars of the class path takes longer than compiling one class. */
+    private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
+
     @TempDir
     private Path folder;
+
+    @AfterAll
+    static void closeTheJars() throws IOException {
+        FILES.close();
+    }
 
     /** Compiles and scans a class {@code A} whose body is {@code members}, starting at line 3. */
     private BytecodeScanner.Findings scan(String members) throws IOException {
         Path source = folder.resolve("A.java");
         Files.writeString(source, "import java.util.*;\nclass A {\n" + members + "\n}\n");
         Path classes = Files.createDirectories(folder.resolve("classes"));
-        int result = ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-g", "-nowarn", "-proc:none", "-d", classes.toString(), source.toString());
-        assertThat(result).isZero();
+        List<String> options = List.of("-g", "-nowarn", "-proc:none", "-d", classes.toString());
+        boolean compiled = COMPILER.getTask(null, FILES, null, options, null, FILES.getJavaFileObjects(source))
+                .call();
+        assertThat(compiled).isTrue();
         return BytecodeScanner.scan(classes, "");
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.history;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,21 +16,18 @@ import java.util.Set;
  */
 final class BruteForce<S, I, O> {
     private final Model<S, I, O> model;
-    private final List<Operation<I, O>> history;
     /** If present, the search collects the states in which this operation can be executed, ignoring its output. */
     private final Optional<Operation<I, O>> offendingOperation;
 
     private final Set<S> possibleStates = new HashSet<>();
 
-    private BruteForce(
-            Model<S, I, O> model, List<Operation<I, O>> history, Optional<Operation<I, O>> offendingOperation) {
+    private BruteForce(Model<S, I, O> model, Optional<Operation<I, O>> offendingOperation) {
         this.model = model;
-        this.history = history;
         this.offendingOperation = offendingOperation;
     }
 
     static <S, I, O> boolean isLinearizable(Model<S, I, O> model, List<Operation<I, O>> history) {
-        return new BruteForce<>(model, history, Optional.empty()).search(new HashSet<>(), Map.of(), Optional.empty());
+        return new BruteForce<>(model, Optional.empty()).search(history, Map.of(), Optional.empty());
     }
 
     /** The first operation whose return makes the history non-linearizable. */
@@ -45,9 +43,8 @@ final class BruteForce<S, I, O> {
     /** The states in which {@code offending} could have been executed, if the history ends with its return. */
     static <S, I, O> Set<S> possibleStates(
             Model<S, I, O> model, List<Operation<I, O>> history, Operation<I, O> offending) {
-        BruteForce<S, I, O> search =
-                new BruteForce<>(model, prefixBefore(history, offending.returnIndex() + 1), Optional.of(offending));
-        search.search(new HashSet<>(), Map.of(), Optional.empty());
+        BruteForce<S, I, O> search = new BruteForce<>(model, Optional.of(offending));
+        search.search(prefixBefore(history, offending.returnIndex() + 1), Map.of(), Optional.empty());
         return search.possibleStates;
     }
 
@@ -58,22 +55,20 @@ final class BruteForce<S, I, O> {
                 .toList();
     }
 
-    private boolean search(Set<Operation<I, O>> linearized, Map<Object, S> states, Optional<S> stateBeforeOffending) {
-        long firstReturnIndex = history.stream()
-                .filter(each -> !linearized.contains(each))
-                .mapToLong(Operation::returnIndex)
-                .min()
-                .orElse(Operation.PENDING);
+    private boolean search(List<Operation<I, O>> remaining, Map<Object, S> states, Optional<S> stateBeforeOffending) {
+        long firstReturnIndex = Operation.PENDING;
+        for (Operation<I, O> each : remaining) {
+            firstReturnIndex = Math.min(firstReturnIndex, each.returnIndex());
+        }
         if (firstReturnIndex == Operation.PENDING) {
             stateBeforeOffending.ifPresent(possibleStates::add);
             if (offendingOperation.isEmpty()) {
                 return true;
             }
         }
-        for (Operation<I, O> each : history) {
-            if (!linearized.contains(each)
-                    && each.callIndex() < firstReturnIndex
-                    && linearize(each, linearized, states, stateBeforeOffending)) {
+        for (int position = 0; position < remaining.size(); position++) {
+            if (remaining.get(position).callIndex() < firstReturnIndex
+                    && linearize(position, remaining, states, stateBeforeOffending)) {
                 return true;
             }
         }
@@ -81,10 +76,8 @@ final class BruteForce<S, I, O> {
     }
 
     private boolean linearize(
-            Operation<I, O> operation,
-            Set<Operation<I, O>> linearized,
-            Map<Object, S> states,
-            Optional<S> stateBeforeOffending) {
+            int position, List<Operation<I, O>> remaining, Map<Object, S> states, Optional<S> stateBeforeOffending) {
+        Operation<I, O> operation = remaining.get(position);
         Object partition = model.partition(operation.input());
         S state = states.getOrDefault(partition, model.initial());
         boolean isOffending =
@@ -93,10 +86,10 @@ final class BruteForce<S, I, O> {
         if (after.isEmpty()) {
             return false;
         }
-        Set<Operation<I, O>> nextLinearized = new HashSet<>(linearized);
-        nextLinearized.add(operation);
+        List<Operation<I, O>> nextRemaining = new ArrayList<>(remaining);
+        nextRemaining.remove(position);
         Map<Object, S> nextStates = new LinkedHashMap<>(states);
         nextStates.put(partition, after.get());
-        return search(nextLinearized, nextStates, isOffending ? Optional.of(state) : stateBeforeOffending);
+        return search(nextRemaining, nextStates, isOffending ? Optional.of(state) : stateBeforeOffending);
     }
 }
