@@ -54,6 +54,8 @@
     <lab.build.directory>target</lab.build.directory>
     <!-- The tests of most modules end before the optimising compiler pays off. -->
     <lab.test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</lab.test.jit>
+    <!-- options for the JVMs of tests that only some operating systems accept -->
+    <lab.test.system></lab.test.system>
     <!-- not for students -->
     <!-- The first level of tests; the profiles "ci" and "release" choose the others. -->
     <lab.test.tags>!ci &amp; !release</lab.test.tags>
@@ -412,7 +414,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m ${lab.test.jit} -Djqwik.database=</argLine>
+            <argLine>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m ${lab.test.jit} ${lab.test.system} -Djqwik.database=</argLine>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <lab.home>${maven.multiModuleProjectDirectory}</lab.home>
@@ -603,6 +605,18 @@
       <modules>
         <module>solutions</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- Huge pages save page faults, as in the launcher. Where they are switched off, Java would print a warning. -->
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <lab.test.system>-XX:+UseTransparentHugePages -XX:-PrintWarnings -Xlog:disable</lab.test.system>
+      </properties>
     </profile>
     <profile>
       <id>has-tests</id>

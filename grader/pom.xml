@@ -293,7 +293,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <argLine>-Xmx1g -XX:+UseSerialGC ${lab.test.jit} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
+              <argLine>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m ${lab.test.jit} ${lab.test.system} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
               <classesDirectory>${project.build.directory}/${lab.test.program}</classesDirectory>
               <!-- so that the longest tests, those of the package "run", begin first -->
               <runOrder>reversealphabetical</runOrder>
