@@ -72,12 +72,12 @@
     <!-- end -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.1</protobuf.version>
-    <!-- the version that this gRPC is built with -->
-    <netty.version>4.2.15.Final</netty.version>
-    <junit.version>5.14.4</junit.version>
+    <!-- the latest patch release of the version that this gRPC is built with -->
+    <netty.version>4.2.22.Final</netty.version>
+    <junit.version>5.14.5</junit.version>
     <!-- Never newer: from 1.10 on, its authors ask that coding agents do not use it, and every run says so. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.16</java-diff-utils.version>
     <javaparser.version>3.28.2</javaparser.version>
@@ -142,13 +142,10 @@
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
-        <artifactId>netty-common</artifactId>
+        <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-transport</artifactId>
-        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>
