@@ -2,24 +2,17 @@
 package io.multiraft.grader.load;
 
 import com.sun.source.tree.ClassTree;
-import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
-import com.sun.source.util.JavacTask;
-import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
-import com.sun.source.util.Trees;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import javax.tools.ToolProvider;
 
 /**
  * A method of a source file, followed by the methods and constants of its class that it uses.
@@ -31,29 +24,16 @@ public record MethodExcerpt(long line, String text) {
     /** The excerpt for the method {@code name}; empty if no top-level class of {@code file} declares it. */
     public static Optional<MethodExcerpt> of(Path file, String name) {
         String source = TextFile.read(file);
-        JavacTask task = (JavacTask) ToolProvider.getSystemJavaCompiler()
-                .getTask(
-                        null,
-                        null,
-                        error -> {},
-                        List.of("-proc:none"),
-                        null,
-                        List.of(Javac.inMemory(Map.entry(file, source))));
-        CompilationUnitTree unit = FileAccess.unchecked(task::parse).iterator().next();
-        SourcePositions positions = Trees.instance(task).getSourcePositions();
-        List<Tree> members = unit.getTypeDecls().stream()
+        ParsedSource parsed = ParsedSource.of(source);
+        List<Tree> members = parsed.unit().getTypeDecls().stream()
                 .filter(ClassTree.class::isInstance)
                 .<Tree>flatMap(type -> ((ClassTree) type).getMembers().stream())
                 .toList();
         List<Tree> used = usedMembers(members, name);
         String text = used.stream()
-                .map(member -> withComment(source, (int) positions.getStartPosition(unit, member), (int)
-                        positions.getEndPosition(unit, member)))
+                .map(member -> withComment(source, parsed.startOf(member), parsed.endOf(member)))
                 .collect(Collectors.joining("\n\n"));
-        return used.stream()
-                .findFirst()
-                .map(method -> new MethodExcerpt(
-                        unit.getLineMap().getLineNumber(positions.getStartPosition(unit, method)), text));
+        return used.stream().findFirst().map(method -> new MethodExcerpt(parsed.lineAt(parsed.startOf(method)), text));
     }
 
     private static List<Tree> usedMembers(List<Tree> members, String first) {

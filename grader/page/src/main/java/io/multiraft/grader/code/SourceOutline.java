@@ -1,62 +1,77 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.code;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Multimap;
+import com.sun.source.tree.IdentifierTree;
+import com.sun.source.tree.LambdaExpressionTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
+import com.sun.source.util.TreeScanner;
 import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.load.JavaTokens.Token;
+import io.multiraft.grader.load.ParsedSource;
 import io.multiraft.grader.probe.ProbedMethod;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
+import javax.lang.model.element.Modifier;
 
 /**
  * Finds where the methods and lambdas of a source file begin and end. A class file knows only the lines that have
- * instructions. The file has been compiled, so its brackets match.
+ * instructions.
  */
 final class SourceOutline {
-    private static final Set<String> OPENING = Set.of("(", "{", "[");
-    private static final Set<String> CLOSING = Set.of(")", "}", "]");
     private static final Set<String> STATEMENT_ENDS = Set.of(";", "{", "}", ":");
-    private static final Set<String> BEFORE_TYPE_NAMES =
-            Set.of("new", "class", "record", "enum", "extends", "implements");
+
+    /** Stands for the name of a lambda. */
+    private static final String LAMBDA = "->";
 
     /** The lines from {@code first} up to and including {@code last}. */
-    record Span(int first, int last) {}
+    record Span(int first, int last) {
+        boolean contains(int line) {
+            return first <= line && line <= last;
+        }
+    }
+
+    private record Declaration(String name, Span span) {}
 
     private final List<String> lines;
-    private final List<Token> tokens = new ArrayList<>();
 
-    /** For the position of each opening bracket, that of the closing one. */
-    private final Map<Integer, Integer> closingBrackets = new HashMap<>();
+    /** A method or lambda comes before those inside it. */
+    private final List<Declaration> methods = new ArrayList<>();
 
+    private final List<Declaration> constants = new ArrayList<>();
+    private final Multimap<String, Integer> linesByIdentifier = HashMultimap.create();
     private final BitSet continuationLines = new BitSet();
 
     SourceOutline(String text) {
         lines = text.lines().toList();
-        Deque<Integer> open = new ArrayDeque<>();
-        for (Token token : JavaTokens.of(String.join("\n", lines))) {
-            if (token.isComment()) {
-                continue;
-            }
-            int position = tokens.size();
-            tokens.add(token);
-            if (OPENING.contains(token.text())) {
-                open.push(position);
-            } else if (CLOSING.contains(token.text()) && !open.isEmpty()) {
-                closingBrackets.put(open.pop(), position);
-            }
-            if (position > 0
-                    && !STATEMENT_ENDS.contains(textAt(position - 1))
-                    && !textAt(position).equals("{")) {
-                continuationLines.set(lineAt(position - 1) + 1, lineAt(position) + 1);
+        String source = String.join("\n", lines);
+        findContinuationLines(source);
+        try {
+            ParsedSource parsed = ParsedSource.of(source);
+            new DeclarationScanner(parsed).scan(parsed.unit(), null);
+        } catch (IllegalStateException | StackOverflowError e) {
+            // the code is nested too deeply for this thread, so the page shows only the lines with instructions
+            methods.clear();
+        }
+    }
+
+    private void findContinuationLines(String source) {
+        List<Token> code = JavaTokens.of(source).stream()
+                .filter(token -> !token.isComment())
+                .toList();
+        for (int i = 1; i < code.size(); i++) {
+            Token previous = code.get(i - 1);
+            Token token = code.get(i);
+            if (!STATEMENT_ENDS.contains(previous.text()) && !token.text().equals("{")) {
+                // the lines after that of the previous token; tokens count their lines from 0
+                continuationLines.set(previous.line() + 2, token.line() + 2);
             }
         }
     }
@@ -71,32 +86,11 @@ final class SourceOutline {
 
     /** The declarations of the constants of this file that {@code method} names, except for strings. */
     List<Span> constantsIn(Span method) {
-        Set<String> names = new HashSet<>();
-        for (int position = 0; position < tokens.size(); position++) {
-            if (lineAt(position) >= method.first()
-                    && lineAt(position) <= method.last()
-                    && !textAt(position - 1).equals(".")) {
-                names.add(textAt(position));
-            }
-        }
-        List<Span> constants = new ArrayList<>();
-        for (int name = 0; name < tokens.size(); name++) {
-            if (declaresConstant(name) && names.contains(textAt(name))) {
-                int end = name;
-                while (end < tokens.size() - 1 && !textAt(end).equals(";")) {
-                    end = after(end);
-                }
-                constants.add(new Span(lineAt(name), lineAt(end)));
-            }
-        }
-        return constants;
-    }
-
-    private boolean declaresConstant(int name) {
-        return textAt(name + 1).equals("=")
-                && textAt(name - 3).equals("static")
-                && textAt(name - 2).equals("final")
-                && !textAt(name - 1).equals("String");
+        return constants.stream()
+                .filter(constant ->
+                        linesByIdentifier.get(constant.name()).stream().anyMatch(method::contains))
+                .map(Declaration::span)
+                .toList();
     }
 
     /** Whether the line continues a statement of the line before it. */
@@ -106,60 +100,57 @@ final class SourceOutline {
 
     /** The innermost declaration that fits {@code method}; empty if the compiler has generated the method. */
     Optional<Span> find(ProbedMethod method) {
-        String name = method.declaredName();
+        String name = method.isLambda() ? LAMBDA : method.name();
         int firstLine = method.lines().get(0);
         int lastLine = Iterables.getLast(method.lines());
-        Span found = null;
-        for (int position = 0; position < tokens.size() && lineAt(position) <= firstLine; position++) {
-            OptionalInt end = method.isLambda() ? endOfLambda(position) : endOfMethod(position, name);
-            if (end.isPresent() && lineAt(end.getAsInt()) >= lastLine) {
-                found = new Span(lineAt(position), lineAt(end.getAsInt()));
+        return methods.stream()
+                .filter(declared -> declared.name().equals(name))
+                .map(Declaration::span)
+                .filter(span -> span.contains(firstLine) && span.last() >= lastLine)
+                .reduce((outer, inner) -> inner);
+    }
+
+    private final class DeclarationScanner extends TreeScanner<Void, Void> {
+        private final ParsedSource parsed;
+
+        DeclarationScanner(ParsedSource parsed) {
+            this.parsed = parsed;
+        }
+
+        @Override
+        public Void visitMethod(MethodTree method, Void unused) {
+            if (method.getBody() != null) {
+                Tree first = method.getReturnType() == null ? method : method.getReturnType();
+                methods.add(new Declaration(method.getName().toString(), span(first, method.getBody())));
             }
+            return super.visitMethod(method, null);
         }
-        return Optional.ofNullable(found);
-    }
 
-    private OptionalInt endOfMethod(int start, String name) {
-        if (!textAt(start).equals(name) || BEFORE_TYPE_NAMES.contains(textAt(start - 1))) {
-            return OptionalInt.empty();
+        @Override
+        public Void visitLambdaExpression(LambdaExpressionTree lambda, Void unused) {
+            methods.add(new Declaration(LAMBDA, span(lambda, lambda)));
+            return super.visitLambdaExpression(lambda, null);
         }
-        int position = start + 1;
-        if (textAt(position).equals("(")) { // the compact constructor of a record has no parameters
-            position = after(position);
-        }
-        if (textAt(position).equals("throws")) {
-            while (position < tokens.size() && !STATEMENT_ENDS.contains(textAt(position))) {
-                position++;
+
+        @Override
+        public Void visitVariable(VariableTree variable, Void unused) {
+            boolean isConstant = variable.getModifiers().getFlags().containsAll(Set.of(Modifier.STATIC, Modifier.FINAL))
+                    && variable.getInitializer() != null
+                    && parsed.endOf(variable.getModifiers()) >= 0; // the modifiers of an enum's constant have no text
+            if (isConstant && !variable.getType().toString().equals("String")) {
+                constants.add(new Declaration(variable.getName().toString(), span(variable.getType(), variable)));
             }
+            return super.visitVariable(variable, null);
         }
-        return textAt(position).equals("{") ? OptionalInt.of(after(position) - 1) : OptionalInt.empty();
-    }
 
-    private OptionalInt endOfLambda(int start) {
-        if (!textAt(start).equals("-") || !textAt(start + 1).equals(">")) {
-            return OptionalInt.empty();
+        @Override
+        public Void visitIdentifier(IdentifierTree identifier, Void unused) {
+            linesByIdentifier.put(identifier.getName().toString(), parsed.lineAt(parsed.startOf(identifier)));
+            return null;
         }
-        int position = start;
-        while (position < tokens.size() && !endsExpression(textAt(position))) {
-            position = after(position);
+
+        private Span span(Tree first, Tree last) {
+            return new Span(parsed.lineAt(parsed.startOf(first)), parsed.lineAt(parsed.endOf(last) - 1));
         }
-        return OptionalInt.of(position - 1);
-    }
-
-    private static boolean endsExpression(String token) {
-        return token.equals(",") || token.equals(";") || CLOSING.contains(token);
-    }
-
-    /** The position after a token; for an opening bracket, after the closing one. */
-    private int after(int position) {
-        return closingBrackets.getOrDefault(position, position) + 1;
-    }
-
-    private String textAt(int position) {
-        return position >= 0 && position < tokens.size() ? tokens.get(position).text() : "";
-    }
-
-    private int lineAt(int position) {
-        return tokens.get(position).line() + 1;
     }
 }
