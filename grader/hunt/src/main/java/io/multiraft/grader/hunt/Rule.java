@@ -16,7 +16,8 @@ import java.nio.file.Path;
  * @param id for example {@code 1A.9}
  */
 public record Rule(String id) {
-    private LabStep step() {
+    /** The step whose handout has the rule. */
+    public LabStep step() {
         return LabStep.named(id.substring(0, id.indexOf('.')));
     }
 

@@ -19,25 +19,10 @@ import java.util.Set;
  * @param alternatives rules of other steps that can cause the same finding, and still have to be ruled out
  */
 record BrokenRule(Rule rule, List<String> alternatives) {
-    /** No rule explains why a server reports the leader in its status. */
-    private static final String WRONG_STATUS = "raft-spec.wrong-leader-in-status";
-
-    /** A lost term or vote looks the same whether it was not saved or not restored. Only the story tells which. */
-    private static final Rule SAVE = new Rule("1C.1");
-
-    private static final Rule RESTORE = new Rule("1C.2");
-
-    /** A server that goes on with a wrong number of buckets has either not stored the first number, or not compared it. */
-    private static final String STORE_BUCKET_COUNT = "3C.4";
-
-    private static final String STOP = "3C.5";
 
     /** The rule for a failure after a change of {@code method}; empty if the finding leaves it open. */
     static Optional<BrokenRule> of(
             Finding finding, LabStep step, String method, StepCode.Purpose purpose, List<String> rulesOfTest) {
-        if (finding.kind().equals(WRONG_STATUS)) {
-            return Optional.empty();
-        }
         List<String> ofStep = new ArrayList<>();
         List<String> alternatives = new ArrayList<>();
         // a hint can tell more from the arguments of the finding
@@ -49,15 +34,7 @@ record BrokenRule(Rule rule, List<String> alternatives) {
                 ofStep.add(rule);
             }
         }
-        if (finding.facts().has("shard.not-requested") || finding.facts().has("shard.others-not-requested")) {
-            ofStep.remove("4C.2"); // this rule is about buckets that have arrived
-        }
-        if (ofStep.contains(SAVE.id())) {
-            ofStep.remove(RESTORE.id());
-        }
-        if (ofStep.equals(List.of(STORE_BUCKET_COUNT, STOP)) && purpose != StepCode.Purpose.UNCLEAR) {
-            ofStep.remove(purpose == StepCode.Purpose.STORES ? STOP : STORE_BUCKET_COUNT);
-        }
+        ofStep.retainAll(RuleChoices.of(step).narrow(ofStep, finding, purpose));
         Set<String> ofMethod = Hints.rulesByMethod(step).get(method);
         if (!Collections.disjoint(ofStep, ofMethod)) {
             ofStep.retainAll(ofMethod);
@@ -81,7 +58,9 @@ record BrokenRule(Rule rule, List<String> alternatives) {
 
     /** The rule, now that it is known where the change first shows. */
     Rule inViewOf(Divergence divergence) {
-        return rule.equals(SAVE) && divergence.followsRestart() ? RESTORE : rule;
+        return divergence.followsRestart()
+                ? new Rule(RuleChoices.of(rule.step()).afterRestart(rule.id()))
+                : rule;
     }
 
     /** Whether {@code other}, a finding for the same change, points to an alternative and not to this rule. */

@@ -82,6 +82,27 @@ class BrokenRuleTest {
     }
 
     @Test
+    void aLabCanExcludeRulesForAMessage() {
+        assertThat(ruleOf(Text.of("raft-spec.wrong-leader-in-status", 1, "n2", "n3"), "1A"))
+                .isEmpty();
+        Finding notRequested = new Finding(Property.AVAILABILITY, Text.of("shard.not-requested", 1));
+        assertThat(RuleChoices.of(LabStep.named("4C"))
+                        .narrow(List.of("4C.2", "4C.3"), notRequested, StepCode.Purpose.UNCLEAR))
+                .containsExactly("4C.3");
+    }
+
+    @Test
+    void theRuleAboutSavingStandsForThatAboutRestoringUntilARestart() {
+        RuleChoices choices = RuleChoices.of(LabStep.named("1C"));
+        Finding lost = new Finding(Property.DURABILITY, Text.EMPTY);
+
+        assertThat(choices.narrow(List.of("1C.1", "1C.2"), lost, StepCode.Purpose.UNCLEAR))
+                .containsExactly("1C.1");
+        assertThat(choices.afterRestart("1C.1")).isEqualTo("1C.2");
+        assertThat(choices.afterRestart("1C.3")).isEqualTo("1C.3");
+    }
+
+    @Test
     void aFindingWithSeveralRulesOfTheStepExplainsNothing() {
         assertThat(ruleOf(Text.of("raft-tests.must-count-majority"), "1A")).isEmpty();
     }
