@@ -40,7 +40,7 @@ public final class DirectoryCopy {
      * Opens a copy even if it is damaged, and removes from it what cannot be read. No server may use it afterwards.
      *
      * @param placeholder what a read returns for a key whose value is lost
-     * @param onDamage is told of each damaged file before this method returns
+     * @param onDamage is called for each damaged file before this method returns
      * @throws DataDirectoryException if the copy cannot be opened for another reason
      */
     public static LevelDbStorage open(

@@ -40,7 +40,7 @@ public final class PublishedReference {
      * The jar of each of the {@code publications}, with the faulty systems of the puzzles that can be played from then on.
      *
      * @param home root of the repository, which must contain the reference
-     * @param onWarning is told of each puzzle that is left out, because its patch does not fit the reference
+     * @param onWarning is called for each puzzle that is left out, because its patch does not fit the reference
      */
     public static Map<Publication, byte[]> jars(Path home, List<Publication> publications, Consumer<String> onWarning) {
         List<Puzzle> puzzles = new Puzzles(home).all();

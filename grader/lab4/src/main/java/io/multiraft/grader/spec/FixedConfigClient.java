@@ -24,31 +24,30 @@ import java.util.function.IntSupplier;
 final class FixedConfigClient implements ConfigClient {
     private static final Duration QUERY_TIME = Duration.ofMillis(2);
 
-    private final List<Config> history = new ArrayList<>(List.of(Config.initial(1)));
+    private final List<Config> history;
     private final IntSupplier latestVersion;
     private NodeContext context;
     private int queryCount;
     private boolean hasReplied;
 
+    /** The {@code history} begins with version 0. */
+    FixedConfigClient(List<Config> history, IntSupplier latestVersion) {
+        this.history = history;
+        this.latestVersion = latestVersion;
+    }
+
     FixedConfigClient(List<Address> servers) {
-        this(List.of(servers), () -> 1);
+        this(historyOf(List.of(servers)), () -> 1);
     }
 
     /** In version n, group n is the only group and owns the only bucket. */
-    FixedConfigClient(List<List<Address>> owners, IntSupplier latestVersion) {
-        this.latestVersion = latestVersion;
+    static List<Config> historyOf(List<List<Address>> owners) {
+        List<Config> history = new ArrayList<>(List.of(Config.initial(1)));
         for (List<Address> servers : owners) {
             long gid = history.size();
             history.add(new Config(history.size(), List.of(gid), new TreeMap<>(Map.of(gid, servers))));
         }
-    }
-
-    /** The {@code versions} begin with version 0. */
-    static FixedConfigClient of(List<Config> versions, IntSupplier latestVersion) {
-        FixedConfigClient client = new FixedConfigClient(List.of(), latestVersion);
-        client.history.clear();
-        client.history.addAll(versions);
-        return client;
+        return history;
     }
 
     boolean hasReplied() {

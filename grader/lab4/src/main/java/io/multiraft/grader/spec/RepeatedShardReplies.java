@@ -26,8 +26,10 @@ public final class RepeatedShardReplies {
     public static List<RandomSteps<?>> ofFormerOwner(ShardClientFactory factory, long seed) {
         List<List<Address>> owners = List.of(FAILING, SERVERS.subList(FAILING.size(), SERVERS.size()));
         return RepeatedReplyTest.of(
-                (options, hasFailed) ->
-                        factory.create(new FixedConfigClient(owners, () -> hasFailed.getAsBoolean() ? 2 : 1), options),
+                (options, hasFailed) -> factory.create(
+                        new FixedConfigClient(
+                                FixedConfigClient.historyOf(owners), () -> hasFailed.getAsBoolean() ? 2 : 1),
+                        options),
                 ANSWERS,
                 seed);
     }

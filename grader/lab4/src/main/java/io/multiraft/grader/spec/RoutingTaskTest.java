@@ -66,7 +66,7 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
     private final List<KvResult> results = new ArrayList<>();
     private Function<Address, Optional<KvReply>> replyOf = server -> Optional.empty();
     private int latestVersion = 1;
-    private final FixedConfigClient configClient = FixedConfigClient.of(
+    private final FixedConfigClient configClient = new FixedConfigClient(
             List.of(Config.initial(BUCKETS), config(1, FIRST_OWNER), config(2, NEXT_OWNER)), () -> latestVersion);
     private ClientNode<KvCommand, KvResult> client;
 
