@@ -18,7 +18,12 @@ final class OptionalSteps {
     final LeadershipTransfer transfer;
     final MembershipChanges membership;
 
+    private final RaftNode node;
+    private final NodeContext context;
+
     OptionalSteps(RaftNode node, NodeContext context, RaftConfig config, Services services) {
+        this.node = node;
+        this.context = context;
         MemberHistory history = new MemberHistory(context.storage(), Members.initial(config.members()));
         preVote = new PreVote(node, context, config.options(), history);
         checkQuorum = new CheckQuorum(node, context, config.options(), history);
@@ -40,5 +45,9 @@ final class OptionalSteps {
         checkQuorum.heardFrom(follower);
         transfer.sendTimeoutNowIfReady(follower);
         membership.finishChange();
+        // no rule demands this, but it saves disk space on real servers
+        if (node.role() instanceof RoleState.Leader leader) {
+            leader.endSnapshotsOfSilentFollowers(context.nowMicros());
+        }
     }
 }

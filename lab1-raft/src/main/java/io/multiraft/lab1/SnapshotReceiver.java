@@ -43,11 +43,6 @@ final class SnapshotReceiver {
         throw new TodoException("1D", "return the offset of the next chunk");
     }
 
-    /** Removes the partial snapshot if all entries that it includes have been committed here in the meantime. */
-    void discardIfCaughtUp(long commitIndex) {
-        // TODO 1D
-    }
-
     /** Removes the partial snapshot. */
     void discard() {
         throw new TodoException("1D", "remove the partial snapshot");

@@ -44,11 +44,6 @@ final class Progress {
 
     private Optional<SnapshotSender> snapshotSender = Optional.empty();
 
-    // region 1D
-    /** True from {@link #beginSnapshot} until all entries after the snapshot have been sent. */
-    private boolean catchingUp;
-    // endregion
-
     // region 1G
     private boolean removed;
     // endregion
@@ -140,7 +135,6 @@ final class Progress {
         state = State.SNAPSHOT;
         inflights.clear();
         snapshotSender = Optional.of(sender);
-        catchingUp = true;
         return sender;
         // endregion
     }
@@ -155,28 +149,6 @@ final class Progress {
         }
         // endregion
     }
-
-    // region 1D
-    /** Clears {@link #catchingUp} if all entries up to {@code leaderLastIndex} have been sent. */
-    void updateCatchingUp(long leaderLastIndex) {
-        catchingUp &= nextIndex <= leaderLastIndex;
-    }
-
-    /**
-     * The index up to which the leader may compact its log without delaying this follower. Only a follower that
-     * receives a snapshot, or catches up after it, sets a limit, because it needs the entries after the snapshot. If
-     * there is no limit, or if some of these entries are compacted already, the result is {@code Long.MAX_VALUE}.
-     *
-     * @param compactedIndex index up to which the leader's log is compacted
-     */
-    long compactableUpTo(long compactedIndex) {
-        // the follower has the entries up to this index, or will get them with the snapshot
-        long covered = Math.max(
-                matchIndex,
-                snapshotSender.map(SnapshotSender::lastIncludedIndex).orElse(0L));
-        return catchingUp && covered >= compactedIndex ? covered : Long.MAX_VALUE;
-    }
-    // endregion
 
     // region 1G
     /** Records that the follower has left the group. If it joins again, it gets a new object. */

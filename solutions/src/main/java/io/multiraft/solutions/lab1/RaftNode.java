@@ -31,8 +31,6 @@ import io.multiraft.solutions.lab1.RoleState.Candidate;
 import io.multiraft.solutions.lab1.RoleState.Follower;
 import io.multiraft.solutions.lab1.RoleState.Leader;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -50,11 +48,6 @@ import java.util.function.Consumer;
  * <p>The class is long, because all rules of Figure 2 and Figure 13 are together in one place.
  */
 final class RaftNode implements Raft {
-    // region 1D
-    /** If more compactions than this are deferred, the oldest one runs even if a follower needs the entries. */
-    private static final int MAX_DEFERRED_COMPACTIONS = 8;
-    // endregion
-
     private static final String ELECTION_TIMER = "election";
     private static final String HEARTBEAT_TIMER = "heartbeat";
 
@@ -89,11 +82,6 @@ final class RaftNode implements Raft {
      * applies an entry.
      */
     private boolean applying;
-
-    // region 1D
-    /** The indices of requested compactions that have not run yet, in ascending order. */
-    private final Deque<Long> deferredCompactions = new ArrayDeque<>();
-    // endregion
 
     private SnapshotReceiver snapshotReceiver;
 
@@ -221,7 +209,6 @@ final class RaftNode implements Raft {
         storeEntries(prevLogIndex, request.getEntriesList());
         // AppendEntries 5: advance commitIndex to leaderCommit, but not past the last new entry
         commitUpTo(Math.min(request.getLeaderCommit(), prevLogIndex + request.getEntriesCount()));
-        snapshotReceiver.discardIfCaughtUp(commitIndex); // 1D
         return Replies.appendEntries(currentTerm, true);
         // endregion
     }
@@ -467,7 +454,6 @@ final class RaftNode implements Raft {
         if (role instanceof Leader leader) {
             leader.followers().forEach(follower -> sendAppendEntries(follower, heartbeatTo(follower)));
             context.setTimer(HEARTBEAT_TIMER, options.heartbeatInterval(), this::sendHeartbeats);
-            leader.endSnapshotsOfSilentFollowers(context.nowMicros()); // 1D
         }
         // endregion
     }
@@ -679,38 +665,13 @@ final class RaftNode implements Raft {
             throw new IllegalArgumentException(
                     "cannot compact the log up to index " + index + ": lastApplied is " + lastApplied);
         }
-        if (index > (deferredCompactions.isEmpty() ? log.compactedIndex() : deferredCompactions.getLast())) {
-            deferredCompactions.add(index);
-        }
-        runDeferredCompactions();
-        // endregion
-    }
-
-    // region 1D
-    /**
-     * Compacts the log as requested by {@link #compact}. Deviation: a leader defers compaction while a follower
-     * receives a snapshot or catches up after it. If the entries after the snapshot were removed, the follower would
-     * need another snapshot.
-     */
-    private void runDeferredCompactions() {
-        if (deferredCompactions.isEmpty()) {
-            return;
-        }
-        long compactableUpTo =
-                role instanceof Leader leader ? leader.compactableUpTo(log.compactedIndex()) : log.lastIndex();
-        long index = log.compactedIndex();
-        while (!deferredCompactions.isEmpty()
-                && (deferredCompactions.element() <= compactableUpTo
-                        || deferredCompactions.size() > MAX_DEFERRED_COMPACTIONS)) {
-            index = deferredCompactions.remove();
-        }
         if (index > log.compactedIndex()) {
             log.compactTo(index);
             persistent.compactTo(index, log.compactedTerm());
             context.trace(new RaftEvent.Compacted(index));
         }
+        // endregion
     }
-    // endregion
 
     /**
      * Sends a snapshot if the follower needs entries that are compacted. Called only after a reply from the follower,
@@ -718,8 +679,6 @@ final class RaftNode implements Raft {
      */
     void sendSnapshotIfNeeded(Progress follower) {
         // region 1D (empty in the skeleton)
-        follower.updateCatchingUp(log.lastIndex());
-        runDeferredCompactions();
         Optional<SnapshotSender> sender = follower.snapshotSender();
         if (follower.nextIndex() > log.compactedIndex()) {
             follower.endSnapshot();

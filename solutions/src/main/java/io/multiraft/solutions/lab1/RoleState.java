@@ -86,13 +86,13 @@ sealed interface RoleState {
         }
 
         /**
-         * Closes each snapshot whose current chunk has been overdue for ten seconds, because an open snapshot keeps old
+         * Closes each snapshot of which no chunk has been sent for ten seconds, because an open snapshot keeps old
          * data on the disk. If the follower replies again, it gets a new snapshot.
          */
         void endSnapshotsOfSilentFollowers(long nowMicros) {
             for (Progress follower : followers) {
                 Optional<SnapshotSender> sender = follower.snapshotSender();
-                if (sender.isPresent() && sender.get().isOverdue(nowMicros - MAX_SILENCE_MICROS)) {
+                if (sender.isPresent() && nowMicros - sender.get().sentAtMicros() > MAX_SILENCE_MICROS) {
                     follower.endSnapshot();
                 }
             }
@@ -105,16 +105,6 @@ sealed interface RoleState {
                     .findFirst()
                     .orElseThrow();
         }
-
-        // region 1D
-        /** The index up to which the log may be compacted without delaying a follower, see {@link Progress}. */
-        long compactableUpTo(long compactedIndex) {
-            return followers.stream()
-                    .mapToLong(follower -> follower.compactableUpTo(compactedIndex))
-                    .min()
-                    .orElse(Long.MAX_VALUE);
-        }
-        // endregion
 
         /** The matchIndex of each voter, including the leader, whose own value is {@code lastIndex}. */
         long[] matchIndices(long lastIndex) {

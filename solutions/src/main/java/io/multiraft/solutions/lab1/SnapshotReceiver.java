@@ -67,15 +67,6 @@ final class SnapshotReceiver {
         // endregion
     }
 
-    /** Removes the partial snapshot if all entries that it includes have been committed here in the meantime. */
-    void discardIfCaughtUp(long commitIndex) {
-        // region 1D (empty in the skeleton)
-        if (currentSnapshot.isPresent() && currentSnapshot.get().lastIncludedIndex() <= commitIndex) {
-            discard();
-        }
-        // endregion
-    }
-
     /** Removes the partial snapshot. */
     void discard() {
         // region 1D: remove the partial snapshot

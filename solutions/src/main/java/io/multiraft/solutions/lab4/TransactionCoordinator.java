@@ -41,13 +41,38 @@ final class TransactionCoordinator implements TxnCoordinator {
      */
     record Call(Map<Integer, List<TxnOperation>> parts, long deadlineMicros, Consumer<TxnResult> onResult) {}
 
-    /**
-     * One run of two-phase commit.
-     *
-     * @param order the buckets, the primary first
-     * @param promises by bucket: the reply {@code OK} of each bucket that is prepared
-     */
-    record Attempt(Call call, long id, List<Integer> order, SortedMap<Integer, TxnReply> promises) {
+    /** One run of two-phase commit. It is not a record, because its promises change. */
+    static final class Attempt {
+        private final Call call;
+        private final long id;
+        private final List<Integer> order;
+        private final SortedMap<Integer, TxnReply> promises;
+
+        Attempt(Call call, long id, List<Integer> order, SortedMap<Integer, TxnReply> promises) {
+            this.call = call;
+            this.id = id;
+            this.order = order;
+            this.promises = promises;
+        }
+
+        Call call() {
+            return call;
+        }
+
+        long id() {
+            return id;
+        }
+
+        /** The buckets, the primary first. */
+        List<Integer> order() {
+            return order;
+        }
+
+        /** By bucket: the reply {@code OK} of each bucket that is prepared. The coordinator changes this map. */
+        SortedMap<Integer, TxnReply> promises() {
+            return promises;
+        }
+
         int primary() {
             return order.get(0);
         }

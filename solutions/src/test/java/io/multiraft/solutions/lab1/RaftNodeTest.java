@@ -302,7 +302,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void aFollowerNeedsOnlyOneSnapshotUnderLoad() {
+    void aFollowerCatchesUpIfTheEntriesAfterItsSnapshotAreCompacted() {
         TinyCluster cluster = clusterWithLaggingFollower(60, 100);
         int lagging = cluster.follower();
         cluster.boot(lagging);
@@ -310,11 +310,7 @@ class RaftNodeTest {
         cluster.run(1000);
 
         assertThat(cluster.commands(lagging)).isEqualTo(cluster.commands(cluster.leader()));
-        assertThat(indicesOfSentSnapshots(cluster)).hasSize(1);
-        compactAtLeader(cluster);
-        assertThat(logLength(cluster))
-                .as("length of the log when no follower needs it any more")
-                .isZero();
+        assertThat(indicesOfSentSnapshots(cluster)).hasSize(2);
     }
 
     @Test
@@ -325,35 +321,19 @@ class RaftNodeTest {
         cluster.boot(lagging);
         cluster.run(15_000);
         proposeAndCompact(cluster, 10);
-        assertThat(logLength(cluster))
-                .as("entries for a follower that replies to heartbeats")
-                .isEqualTo(10);
+        assertThat(snapshotsBeingSent(cluster))
+                .as("for a follower that replies to heartbeats")
+                .isOne();
 
         cluster.crash(lagging);
         cluster.run(11_000);
-        assertThat(logLength(cluster)).isZero();
+        assertThat(snapshotsBeingSent(cluster)).isZero();
 
         cluster.dropRequests(request -> false);
         cluster.boot(lagging);
         cluster.run(2000);
         assertThat(indicesOfSentSnapshots(cluster)).containsExactly(60L, 70L);
         assertThat(cluster.commands(lagging)).hasSize(70);
-    }
-
-    @Test
-    void aLeaderDefersAtMostEightCompactions() {
-        TinyCluster cluster = clusterWithLaggingFollower(60, 100);
-        cluster.boot(cluster.follower());
-        // the follower replies to heartbeats, but the snapshot makes no progress
-        cluster.dropRequests(request -> isChunk(request) && chunksSent(cluster) > 3);
-        List<Long> lengths = new ArrayList<>();
-        for (int i = 1; i <= 10; i++) {
-            proposeAndCompact(cluster, 10);
-            lengths.add(logLength(cluster));
-        }
-        // The ninth call runs the oldest deferred compaction, which removes entries after the snapshot. The follower
-        // now needs another snapshot anyway, so the leader stops deferring compactions.
-        assertThat(lengths).containsExactly(10L, 20L, 30L, 40L, 50L, 60L, 70L, 80L, 80L, 0L);
     }
 
     /**
@@ -397,10 +377,11 @@ class RaftNodeTest {
                 .toList();
     }
 
-    /** The number of entries in the leader's log. */
-    private static long logLength(TinyCluster cluster) {
-        RaftStatus status = cluster.raft(cluster.leader()).status();
-        return status.lastIndex() - status.firstIndex() + 1;
+    private static long snapshotsBeingSent(TinyCluster cluster) {
+        RoleState.Leader leader = (RoleState.Leader) ((RaftNode) cluster.raft(cluster.leader())).role();
+        return leader.followers().stream()
+                .filter(follower -> follower.snapshotSender().isPresent())
+                .count();
     }
 
     @Test

@@ -94,16 +94,6 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aPartialSnapshotIsDiscardedWhenTheLogHasCaughtUp() {
-        fill(List.of(50, 50));
-        receiver.addChunkAndCheckComplete(sender(7, 60).chunkToSend(NOW_MICROS));
-        receiver.discardIfCaughtUp(6);
-        assertThat(received()).hasSize(1);
-        receiver.discardIfCaughtUp(7);
-        assertThat(received()).isEmpty();
-    }
-
-    @Test
     void aSnapshotIsNotAffectedByLaterWrites() {
         fill(List.of(50, 50));
         SnapshotSender sender = sender(7, 60);

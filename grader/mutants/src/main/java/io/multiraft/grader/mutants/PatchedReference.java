@@ -33,10 +33,6 @@ public final class PatchedReference {
     private static final String JAVA_FOLDER = "src/main/java";
     private static final String SOURCES = "solutions/" + JAVA_FOLDER;
 
-    /** The patches in the first folder restore code of release 1.4.0. Those in the second one go on to 1.2.0. */
-    private static final List<String> EARLIER_FOLDERS =
-            List.of("solutions/src/main/earlier/1.4.0", "solutions/src/main/earlier");
-
     /**
      * A compiled patch.
      *
@@ -46,6 +42,7 @@ public final class PatchedReference {
 
     private final Path home;
     private final LayerCompiler compiler;
+    private final EarlierCode earlierCode;
 
     /** By their content; many patches change the same file. */
     private final Map<String, SourceText> originals = new ConcurrentHashMap<>();
@@ -54,6 +51,7 @@ public final class PatchedReference {
     public PatchedReference(Path home) {
         this.home = home;
         this.compiler = new LayerCompiler(home);
+        this.earlierCode = new EarlierCode(home);
     }
 
     /**
@@ -86,7 +84,7 @@ public final class PatchedReference {
                 compile(changedFiles(patch, lab, stepsBack), lab, folder, edit), /* usesEarlierCode= */ stepsBack > 0));
     }
 
-    /** Something that is tried on the code that so many of {@link #EARLIER_FOLDERS} restore. */
+    /** Something that is tried on the code that so many of {@link EarlierCode#FOLDERS} restore. */
     private interface Attempt<T> {
         T run(int stepsBack) throws BadPatchException;
     }
@@ -94,7 +92,7 @@ public final class PatchedReference {
     /** If no code fits, throws the problem with the current code. */
     private static <T> T withNewestCodeThatFits(Attempt<T> attempt) throws BadPatchException {
         List<BadPatchException> problems = new ArrayList<>();
-        for (int stepsBack = 0; stepsBack <= EARLIER_FOLDERS.size(); stepsBack++) {
+        for (int stepsBack = 0; stepsBack <= EarlierCode.FOLDERS.size(); stepsBack++) {
             try {
                 return attempt.run(stepsBack);
             } catch (BadPatchException problem) {
@@ -222,6 +220,7 @@ public final class PatchedReference {
     }
 
     private Map<Path, String> changedFiles(PatchFile patch, String lab, int stepsBack) throws BadPatchException {
+        Map<Path, String> earlier = earlierCode.restoreFor(patch, stepsBack);
         Map<Path, String> changed = new HashMap<>();
         for (UnifiedDiffFile diff : patch.changes()) {
             FileChange change = FileChange.of(diff);
@@ -232,7 +231,8 @@ public final class PatchedReference {
                         "changes " + change.name() + ", which " + (isNewFile ? "exists already" : "does not exist"));
             }
             String before = isNewFile ? "" : TextFile.read(file);
-            String after = apply(change, before, stepsBack).text();
+            SourceText original = originals.computeIfAbsent(earlier.getOrDefault(file, before), SourceText::of);
+            String after = change.inNotationOf(before).applyTo(original).text();
             if (after.equals(before)) {
                 throw new BadPatchException("changes nothing in " + change.name());
             }
@@ -240,22 +240,8 @@ public final class PatchedReference {
                 throw new BadPatchException("changes " + change.name() + " twice");
             }
         }
+        earlier.forEach(changed::putIfAbsent);
         return changed;
-    }
-
-    /** First takes the file back through so many of {@link #EARLIER_FOLDERS}. */
-    private SourceText apply(FileChange change, String source, int stepsBack) throws BadPatchException {
-        SourceText file = originals.computeIfAbsent(source, SourceText::of);
-        for (String earlier : EARLIER_FOLDERS.subList(0, stepsBack)) {
-            Path undo = home.resolve(earlier).resolve(Path.of(change.name()).getFileName() + ".patch");
-            if (Files.exists(undo)) {
-                file = FileChange.of(PatchFile.read(undo, PatchFile.Kind.VARIANT)
-                                .changes()
-                                .get(0))
-                        .applyTo(file);
-            }
-        }
-        return change.inNotationOf(source).applyTo(file);
     }
 
     private Path fileOf(String name, String lab) throws BadPatchException {

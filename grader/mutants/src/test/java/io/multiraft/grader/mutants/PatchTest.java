@@ -97,6 +97,16 @@ class PatchTest {
     }
 
     @Test
+    void aPatchOfTheDeferredCompactionOfRelease140GetsAllClassesThatTookPartInIt() throws Exception {
+        Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/progress-1.4.0.patch");
+        PatchFile patch = PatchFile.read(file, PatchFile.Kind.VARIANT);
+
+        assertThat(reference.changedFiles(patch, "lab1").values())
+                .anyMatch(text -> text.contains("runDeferredCompactions"));
+        assertThat(reference.compile(patch, "lab1", folder)).hasSize(1);
+    }
+
+    @Test
     void anIncompleteHeaderIsRejected() throws IOException {
         assertRejected(majorityDiff(), "has no header line \"bug:\"");
         assertRejected("bug: x\n" + majorityDiff(), "has no header line \"expected:\"");
