@@ -29,10 +29,20 @@ class ScriptsTest {
                 mkdir -p .ci target/surefire-reports grader/lab1/src/test/mutants grader/lab1/src/test/variants
                 cp "$0/.ci/release" "$0/.ci/no-skips" "$0/.ci/slowest" .ci
                 mkdir -p docs grader/{kit,lab2,system}/src/main
+                for n in 1 2; do
+                  course=grader/lab$n/src/main/resources/io/multiraft/grader/course
+                  mkdir -p $course && echo "classSchedules = ${n}00" >$course/lab.toml
+                done
                 touch grader/lab1/src/test/mutants/m{10..39}.patch grader/lab1/src/test/variants/v{10..29}.patch
                 echo '30 [mutants](docs/mutants.md) and 20 variants' | tee README.md README.zh-CN.md
                 echo 'printf "%s\\n" "$@" >>calls; [ ! -e broken ]' >lab && chmod +x lab
                 """);
+    }
+
+    @Test
+    void mutantsAreGradedWithTheRunsOfAClassAndNotWithTheDefaultSeed() throws Exception {
+        run(0, ".ci/release mutants-lab2");
+        assertThat(Files.readAllLines(folder.resolve("calls"))).containsSequence("--seed", "2", "--schedules", "200");
     }
 
     @Test
