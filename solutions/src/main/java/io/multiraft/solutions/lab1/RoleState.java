@@ -4,11 +4,12 @@ package io.multiraft.solutions.lab1;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Role;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.LongStream;
 
 /**
  * The role of a server in its current term, with the volatile state that belongs to the role: votes on candidates,
@@ -100,19 +101,27 @@ sealed interface RoleState {
 
         /** The progress of {@code peer}. */
         Progress follower(Address peer) {
-            return followers.stream()
-                    .filter(follower -> follower.peer().equals(peer))
-                    .findFirst()
-                    .orElseThrow();
+            for (Progress follower : followers) {
+                if (follower.peer().equals(peer)) {
+                    return follower;
+                }
+            }
+            throw new NoSuchElementException(peer + " is not a follower of " + self);
         }
 
         /** The matchIndex of each voter, including the leader, whose own value is {@code lastIndex}. */
         long[] matchIndices(long lastIndex) {
-            LongStream others = followers.stream()
-                    .filter(follower -> !nonVoters.contains(follower.peer()))
-                    .mapToLong(Progress::matchIndex);
-            LongStream own = nonVoters.contains(self) ? LongStream.empty() : LongStream.of(lastIndex);
-            return LongStream.concat(own, others).toArray();
+            long[] indices = new long[followers.size() + 1];
+            int count = 0;
+            if (!nonVoters.contains(self)) {
+                indices[count++] = lastIndex;
+            }
+            for (Progress follower : followers) {
+                if (!nonVoters.contains(follower.peer())) {
+                    indices[count++] = follower.matchIndex();
+                }
+            }
+            return Arrays.copyOf(indices, count);
         }
 
         // region 1G
