@@ -69,6 +69,8 @@
     <lab.test.queued>true</lab.test.queued>
     <!-- the number of JVMs for the tests of a module -->
     <lab.test.forks>1</lab.test.forks>
+    <!-- whether the tests begin while the archive of classes is still being written -->
+    <lab.test.archive.async>true</lab.test.archive.async>
     <!-- end -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.1</protobuf.version>
@@ -529,6 +531,7 @@
       <id>ci</id>
       <properties>
         <lab.test.tags>ci &amp; !release</lab.test.tags>
+        <lab.test.archive.async>false</lab.test.archive.async>
         <lab.test.phase>integration-test</lab.test.phase>
         <lab.test.program>grader.jar</lab.test.program>
         <lab.test.classes>queue/test-classes</lab.test.classes>
@@ -539,6 +542,7 @@
       <id>release</id>
       <properties>
         <lab.test.tags>release</lab.test.tags>
+        <lab.test.archive.async>false</lab.test.archive.async>
         <lab.test.phase>integration-test</lab.test.phase>
         <lab.test.program>grader.jar</lab.test.program>
         <lab.test.classes>queue/test-classes</lab.test.classes>

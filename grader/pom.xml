@@ -254,7 +254,7 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- The archive of classes for the processes that tests start. -->
+                <!-- The archive of classes for the processes that tests start. Java ignores it until it is whole. -->
                 <id>class-archive</id>
                 <phase>pre-integration-test</phase>
                 <goals>
@@ -263,6 +263,7 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <workingDirectory>${project.build.directory}</workingDirectory>
+                  <async>${lab.test.archive.async}</async>
                   <commandlineArgs>-Xshare:dump -Xlog:disable -XX:SharedClassListFile=classes.txt -XX:SharedArchiveFile=classes.jsa -cp "${project.build.directory}/grader.jar"</commandlineArgs>
                 </configuration>
               </execution>
@@ -332,9 +333,10 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <argLine>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=256m ${lab.test.jit} ${lab.test.system} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
+              <argLine>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:MaxTenuringThreshold=1 -XX:MetaspaceSize=256m ${lab.test.jit} ${lab.test.system} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
               <classesDirectory>${project.build.directory}/${lab.test.program}</classesDirectory>
               <testClassesDirectory>${project.build.directory}/${lab.test.classes}</testClassesDirectory>
+              <enablePropertiesElement>false</enablePropertiesElement>
               <runOrder>${lab.test.order}</runOrder>
               <runOrderStatisticsFileChecksum>times</runOrderStatisticsFileChecksum>
               <systemPropertyVariables>

@@ -46,6 +46,7 @@ public final class EarlierApi {
     record Member(String type, String name) {}
 
     private static final Pattern WORD = Pattern.compile("\\w+");
+    private static final List<String> GENERATED_SUFFIXES = List.of("$Builder", "OrBuilder", "$CommandCase");
 
     /** Today's name of each renamed type, by its old name. */
     final Map<String, String> types = new HashMap<>();
@@ -169,7 +170,12 @@ public final class EarlierApi {
 
     /** The type under which {@link #members} lists the members of {@code type}. */
     static String ownerOf(String type) {
-        return type.replaceFirst("(\\$Builder|OrBuilder|\\$CommandCase)$", "");
+        for (String suffix : GENERATED_SUFFIXES) {
+            if (type.endsWith(suffix)) {
+                return type.substring(0, type.length() - suffix.length());
+            }
+        }
+        return type;
     }
 
     /** The differences that remain after a {@link SourceTranslation}. */

@@ -4,9 +4,12 @@ package io.multiraft.grader.skeleton;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Cleans up a Java source file from which lines were removed: fixes its imports and deletes superfluous blank lines. It
@@ -18,6 +21,8 @@ final class SourceCleanup {
     /** A comment line that contains no Javadoc tag. The types that it mentions need no import. */
     private static final Pattern PROSE = Pattern.compile("(?m)^ *(?:/\\*\\*|\\*|//)(?!.*@).*$");
 
+    private static final Pattern WORD = Pattern.compile("\\w+");
+
     private SourceCleanup() {}
 
     /** Cleans up the source file that consists of {@code lines}, and returns its text. */
@@ -28,21 +33,16 @@ final class SourceCleanup {
             (line.startsWith("import ") ? imports : rest).add(line);
         }
         String code = PROSE.matcher(String.join("\n", rest)).replaceAll("");
-        if (mentions(code, "TodoException") && !code.contains("package io.multiraft.node;")) {
+        Set<String> words = WORD.matcher(code).results().map(MatchResult::group).collect(Collectors.toSet());
+        if (words.contains("TodoException") && !code.contains("package io.multiraft.node;")) {
             imports.add(TODO_EXCEPTION_IMPORT);
         }
-        imports.removeIf(line -> !mentions(code, simpleName(line)));
+        imports.removeIf(line -> !words.contains(simpleName(line)));
         return withoutExtraBlankLines(withImports(rest, imports));
     }
 
     private static String simpleName(String importLine) {
         return importLine.substring(importLine.lastIndexOf('.') + 1, importLine.length() - 1);
-    }
-
-    private static boolean mentions(String code, String name) {
-        return Pattern.compile("\\b" + Pattern.quote(name) + "\\b")
-                .matcher(code)
-                .find();
     }
 
     private static List<String> withImports(List<String> rest, SortedSet<String> imports) {
