@@ -445,6 +445,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.7.0</version>
+        <inherited>false</inherited>
         <executions>
           <execution>
             <id>tools</id>

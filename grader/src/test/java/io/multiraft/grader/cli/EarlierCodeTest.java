@@ -28,7 +28,7 @@ class EarlierCodeTest {
     void theSkeletonsCompile(String release) throws IOException {
         ImplementationChoice skeleton = ImplementationChoice.all(
                 Releases.unpack(release, "code", folder).resolve("skeleton").toString());
-        assertThat(new LayerCompiler(folder)
+        assertThat(new LayerCompiler(Releases.HOME)
                         .compile(skeleton, LabDescription.named("lab4").layers())
                         .layers())
                 .hasSameSizeAs(LabDescription.named("lab4").layers());

@@ -18,6 +18,8 @@ import org.junit.platform.launcher.LauncherSessionListener;
  * which commands keep their progress and failures.
  */
 public final class PackagedGrader implements LauncherSessionListener {
+    private static final String CACHE = ".lab/classes";
+
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         String copy = System.getProperty("lab.copy");
@@ -30,7 +32,7 @@ public final class PackagedGrader implements LauncherSessionListener {
             if (Files.exists(home)) {
                 MoreFiles.deleteRecursively(home, RecursiveDeleteOption.ALLOW_INSECURE);
             }
-            copy(Path.of(System.getProperty("lab.home")), home);
+            copyRepository(Path.of(System.getProperty("lab.home")), home);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -38,6 +40,19 @@ public final class PackagedGrader implements LauncherSessionListener {
         System.setProperty(
                 "java.class.path",
                 home.resolveSibling("grader.jar") + File.pathSeparator + home.resolveSibling("queue/test-classes"));
+    }
+
+    /** The copy also gets the compiled reference, which the training run has left in the cache. */
+    static void copyRepository(Path from, Path to) throws IOException {
+        copy(from, to);
+        Path cache = from.resolve(CACHE);
+        if (Files.isDirectory(cache)) {
+            for (String name : cache.toFile().list((folder, name) -> name.startsWith("io.multiraft.solutions."))) {
+                copy(
+                        cache.resolve(name),
+                        Files.createDirectories(to.resolve(CACHE)).resolve(name));
+            }
+        }
     }
 
     static void copy(Path from, Path to) throws IOException {

@@ -48,7 +48,7 @@ final class Transcript {
         this.folder = folder;
         home = clone;
         if (!Files.exists(clone)) {
-            PackagedGrader.copy(SampleFiles.HOME, clone);
+            PackagedGrader.copyRepository(SampleFiles.HOME, clone);
         }
         Files.deleteIfExists(clone.resolve(Course.PATH));
         Files.deleteIfExists(clone.resolve(Points.PROPERTIES));

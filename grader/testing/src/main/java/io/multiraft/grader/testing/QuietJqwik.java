@@ -9,7 +9,7 @@ import org.junit.platform.launcher.LauncherSessionListener;
 /** Keeps jqwik from reporting, for each class of tests, that its database is switched off. */
 public final class QuietJqwik implements LauncherSessionListener {
     /** A logger forgets its level unless something refers to it. */
-    private static final Logger LOGGER = Logger.getLogger("net.jqwik.engine.DefaultJqwikConfiguration");
+    private static final Logger LOGGER = Logger.getLogger("net.jqwik.engine.JqwikConfiguration");
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
