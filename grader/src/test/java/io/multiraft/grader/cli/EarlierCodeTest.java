@@ -42,6 +42,26 @@ class EarlierCodeTest {
         assertPassesATestOfAllLayers(old, old);
     }
 
+    /** The changelog tells students to keep their own version of a file if an update conflicts in it. */
+    @Test
+    @Tag("ci")
+    void theFilesThatAStudentHasEditedCompileWithTodaysVersionsOfTheOthers() throws IOException {
+        Path release = Releases.unpack("dc320376", "code", folder);
+        Path student = release.resolve("reference");
+        int updated = 0;
+        for (Path file : FileAccess.filesIn(release.resolve("skeleton"))) {
+            String name = FileAccess.relativePath(release.resolve("skeleton"), file);
+            String given = FileAccess.read(file);
+            if (name.endsWith(".java") && !given.contains("TODO") && !given.contains("TodoException")) {
+                FileAccess.write(student.resolve(name), FileAccess.read(Releases.HOME.resolve(name)));
+                updated++;
+            }
+        }
+
+        assertThat(updated).isPositive();
+        assertPassesATestOfAllLayers(student.toString(), student.toString());
+    }
+
     @Test
     @Tag("ci")
     void oldAndNewApplicationsWorkWithOldAndNewServices() throws IOException {

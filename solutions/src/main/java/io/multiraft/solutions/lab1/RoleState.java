@@ -5,8 +5,10 @@ import io.multiraft.node.Address;
 import io.multiraft.raft.Role;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
@@ -60,8 +62,14 @@ sealed interface RoleState {
      * @param followers nextIndex and matchIndex for each other server
      * @param pendingReads reads that wait until leadership is confirmed
      * @param nonVoters the servers that count for no majority; empty except in optional step 1G
+     * @param overdueSinceMicros used only by {@link #endSnapshotsOfSilentFollowers}
      */
-    record Leader(Address self, List<Progress> followers, PendingReads pendingReads, Set<Address> nonVoters)
+    record Leader(
+            Address self,
+            List<Progress> followers,
+            PendingReads pendingReads,
+            Set<Address> nonVoters,
+            Map<Address, Long> overdueSinceMicros)
             implements RoleState {
         private static final long MAX_SILENCE_MICROS = 10_000_000;
 
@@ -73,7 +81,8 @@ sealed interface RoleState {
         static Leader of(Address self, List<Address> peers, long lastIndex) {
             List<Progress> followers =
                     peers.stream().map(peer -> new Progress(peer, lastIndex)).toList();
-            return new Leader(self, new ArrayList<>(followers), new PendingReads(peers), new HashSet<>());
+            return new Leader(
+                    self, new ArrayList<>(followers), new PendingReads(peers), new HashSet<>(), new HashMap<>());
         }
 
         @Override
@@ -87,13 +96,18 @@ sealed interface RoleState {
         }
 
         /**
-         * Closes each snapshot of which no chunk has been sent for ten seconds, because an open snapshot keeps old
+         * Closes each snapshot whose current chunk has been overdue for ten seconds, because an open snapshot keeps old
          * data on the disk. If the follower replies again, it gets a new snapshot.
          */
         void endSnapshotsOfSilentFollowers(long nowMicros) {
             for (Progress follower : followers) {
                 Optional<SnapshotSender> sender = follower.snapshotSender();
-                if (sender.isPresent() && nowMicros - sender.get().sentAtMicros() > MAX_SILENCE_MICROS) {
+                if (sender.isEmpty() || !sender.get().isOverdue(nowMicros)) {
+                    overdueSinceMicros.remove(follower.peer());
+                    continue;
+                }
+                overdueSinceMicros.putIfAbsent(follower.peer(), nowMicros);
+                if (nowMicros - overdueSinceMicros.get(follower.peer()) > MAX_SILENCE_MICROS) {
                     follower.endSnapshot();
                 }
             }

@@ -60,11 +60,6 @@ final class SnapshotSender implements AutoCloseable {
         return currentChunk;
     }
 
-    /** When a chunk was last sent. */
-    long sentAtMicros() {
-        return sentAtMicros;
-    }
-
     /** Index of the last entry that the snapshot includes. */
     long lastIncludedIndex() {
         return header.getLastIncludedIndex();
