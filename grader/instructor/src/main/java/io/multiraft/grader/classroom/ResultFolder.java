@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
@@ -104,7 +105,7 @@ public record ResultFolder(Path root) {
     }
 
     private static String quoted(Path path) {
-        return path.toString().contains(" ") ? "\"" + path + "\"" : path.toString();
+        return ShellWords.quoted(path.toString());
     }
 
     /** Reads the facts, also those of an earlier release, without changing the folder. */
