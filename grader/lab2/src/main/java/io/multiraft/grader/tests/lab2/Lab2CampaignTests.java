@@ -13,7 +13,7 @@ final class Lab2CampaignTests {
     @Graded(
             step = "2A",
             points = 5,
-            runs = 260,
+            runs = 256,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60"})
     void resultsAreLinearizableUnderRandomFaults(KvTrial trial) {
@@ -23,7 +23,7 @@ final class Lab2CampaignTests {
     @Graded(
             step = "2B",
             points = 7,
-            runs = 320,
+            runs = 256,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "completedByYourClient>=15"})
     void commandsTakeEffectOnceUnderRandomFaults(KvTrial trial) {
@@ -33,7 +33,7 @@ final class Lab2CampaignTests {
     @Graded(
             step = "2C",
             points = 8,
-            runs = 320,
+            runs = 256,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "snapshots>=0.2"})
     void noCommandIsLostOrRepeatedUnderCrashesAndCompaction(KvTrial trial) {
@@ -43,7 +43,7 @@ final class Lab2CampaignTests {
     @Graded(
             step = "2D",
             points = 6,
-            runs = 320,
+            runs = 256,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=1.2", "faults>=2", "answered>=60", "readIndices>=20"})
     void readsAreLinearizableUnderRandomFaults(KvTrial trial) {

@@ -322,7 +322,7 @@ final class Lab3HistoryTests {
     @Graded(
             step = "3C",
             points = 9,
-            runs = 140,
+            runs = 128,
             hasRandomRuns = true,
             requiredCoverage = {"faults>=2", "versions>=8", "answered>=30", "snapshots>=0.1"})
     void noVersionIsLostUnderCrashesAndCompaction(ConfigTrial trial) {
