@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.report.ShellWords;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -31,6 +31,7 @@ import io.multiraft.grader.spec.ShardStep.ReplyToAll;
 import io.multiraft.grader.spec.ShardStep.ToggleCommitDelay;
 import io.multiraft.grader.spec.ShardStep.ToggleLag;
 import io.multiraft.grader.spec.ShardStep.Traffic;
+import io.multiraft.grader.spec.ShardStep.Unavailable;
 import io.multiraft.grader.spec.ShardStep.Wait;
 import io.multiraft.kv.rpc.Operation;
 import java.util.ArrayList;
@@ -96,6 +97,7 @@ final class ShardCases {
                         withLateConfigs(),
                         withReelections(),
                         withCommandsInEachStatus(),
+                        withLongOutages(),
                         withNewAddresses(profile));
             case AVAILABILITY -> withFaultsElsewhere(profile);
             case GARBAGE ->
@@ -260,6 +262,16 @@ final class ShardCases {
         return List.of(
                 Cases.concat(gain, List.of(refusals)),
                 Cases.concat(gain, List.of(depose, SETTLE, new AwaitDeletions(GROUP_2), gone)));
+    }
+
+    /** The previous owner has no chunk for a long time, in which the pause between requests must stay limited. */
+    private static List<List<ShardStep>> withLongOutages() {
+        List<List<ShardStep>> cases = new ArrayList<>();
+        for (Unavailable what : List.of(Unavailable.CHUNKS, Unavailable.NEIGHBOURS)) {
+            ShardStep outage = new ShardStep.Outage(what, ShardStepGenerator.OUTAGE_SECONDS);
+            cases.add(Cases.concat(START, List.of(move(1, 1), ADOPT, outage, SETTLE)));
+        }
+        return cases;
     }
 
     /** Bucket 0 returns in chunks of one record. The Delete for its old copy arrives before, between or after them. */

@@ -57,7 +57,7 @@ final class ShardStepGenerator {
     private static final int MANY_STEPS = 150;
 
     /** A backoff that doubles without a limit makes its next attempt more than 20 s after an outage of this length. */
-    private static final int OUTAGE_SECONDS = 70;
+    static final int OUTAGE_SECONDS = 70;
 
     /** More microseconds than an int can count. */
     private static final int PAUSE_SECONDS = 4_500;
