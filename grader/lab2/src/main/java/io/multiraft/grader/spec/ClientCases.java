@@ -30,6 +30,7 @@ final class ClientCases {
             under(reply(ErrorCode.TIMEOUT, Hint.NOBODY)),
             under(reply(ErrorCode.NOT_LEADER, Hint.NOBODY)),
             under(reply(ErrorCode.NOT_LEADER, Hint.MEMBER)),
+            errorAfterTimeout(),
             underLateReplies(ErrorCode.OK),
             underLateReplies(ErrorCode.NOT_LEADER));
 
@@ -56,6 +57,14 @@ final class ClientCases {
     private static List<ClientStep> underLateReplies(ErrorCode error) {
         ClientStep late = new Reply(Optional.of(Pick.FIRST), error, Hint.MEMBER, Pick.FIRST, false);
         return Cases.concat(List.of(EXECUTE, new Wait(2_500), OK), under(late, new Wait(150)));
+    }
+
+    /** An error for the first attempt arrives just after the second one has begun. It must not start a third one. */
+    private static List<ClientStep> errorAfterTimeout() {
+        ClientStep late = new Reply(Optional.of(Pick.FIRST), ErrorCode.NOT_LEADER, Hint.NOBODY, Pick.FIRST, false);
+        long timeoutMillis = ClientModelTest.USUAL_OPTIONS.attemptTimeout().toMillis();
+        // the first command lets a client of lab 4 get its configuration
+        return List.of(EXECUTE, new Wait(10), OK, EXECUTE, new Wait(timeoutMillis + 10), late, new Wait(100));
     }
 
     private static ClientStep reply(ErrorCode error, Hint hint) {

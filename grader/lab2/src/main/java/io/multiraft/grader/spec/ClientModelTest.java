@@ -53,7 +53,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     private static final Address CLIENT = new Address("c1");
     private static final String EXECUTE = "execute";
 
-    private static final KvClientOptions USUAL_OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(3));
+    static final KvClientOptions USUAL_OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(3));
 
     /** Some runs use different timeouts, to catch clients that hard-code them. */
     private static final KvClientOptions SHORT_TIMEOUT_OPTIONS =
