@@ -42,18 +42,27 @@ class EarlierCodeTest {
         assertPassesATestOfAllLayers(old, old);
     }
 
-    /** The changelog tells students to keep their own version of a file if an update conflicts in it. */
+    /** The changelog tells students to keep their own version of each file whose gaps they have filled. */
     @Test
     @Tag("ci")
-    void theFilesThatAStudentHasEditedCompileWithTodaysVersionsOfTheOthers() throws IOException {
+    void finishedLabsStillWorkAfterAnUpdateHasMergedTheFilesWithoutGaps() throws Exception {
         Path release = Releases.unpack("dc320376", "code", folder);
         Path student = release.resolve("reference");
         int updated = 0;
         for (Path file : FileAccess.filesIn(release.resolve("skeleton"))) {
             String name = FileAccess.relativePath(release.resolve("skeleton"), file);
-            String given = FileAccess.read(file);
-            if (name.endsWith(".java") && !given.contains("TODO") && !given.contains("TodoException")) {
-                FileAccess.write(student.resolve(name), FileAccess.read(Releases.HOME.resolve(name)));
+            if (FileAccess.read(file).matches("(?s).*(TODO|TodoException).*")) {
+                continue;
+            }
+            Path own = student.resolve(name);
+            Path merged = folder.resolve("merged");
+            Path today = Releases.HOME.resolve(name);
+            Process merge = new ProcessBuilder(
+                            "git", "merge-file", "-p", own.toString(), file.toString(), today.toString())
+                    .redirectOutput(merged.toFile())
+                    .start();
+            if (merge.waitFor() == 0) {
+                FileAccess.write(own, FileAccess.read(merged));
                 updated++;
             }
         }

@@ -102,7 +102,7 @@ class MutantsTest {
 
     @Test
     void aPatchThatIsTestedAgainstEarlierCodeIsNamed() throws IOException {
-        Path patches = Releases.unpack("a337116f", "patches", folder).resolve("mutants");
+        Path patches = Releases.unpack("dc320376", "patches", folder).resolve("mutants");
         runMutants(0, "re-29-one-heartbeat", "--dir", patches.toString());
         assertThat(printed)
                 .contains("re-29-one-heartbeat.patch does not fit the current reference", "rebase-patches")

@@ -11,18 +11,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code rebase-patches} migrates the patches of release 1.3.0. */
+/** {@code rebase-patches} migrates the patches of releases 1.3.0 and 1.4.0. */
 @Tag("ci")
 class EarlierPatchesTest {
     /** It changes lines that the client no longer has. No merge can carry it over, so it runs on the earlier client. */
     private static final String CONFLICTING = "sc-14-one-leader-for-all";
 
-    @Test
-    void aMigratedMutantChangesTheSameLinesAsTheOneThatShipsToday(@TempDir Path folder) throws Exception {
-        Path repository = Releases.unpack("a337116f", "patches", folder);
+    @ParameterizedTest
+    @ValueSource(strings = {"a337116f", "dc320376"})
+    void aMigratedMutantChangesTheSameLinesAsTheOneThatShipsToday(String release, @TempDir Path folder)
+            throws Exception {
+        Path repository = Releases.unpack(release, "patches", folder);
         PatchRebaseTest.commitAll(repository);
         String sources = "solutions/src/main";
         FileAccess.writeAll(repository.resolve(sources), SampleFiles.filesIn(Releases.HOME.resolve(sources)));
@@ -32,9 +35,11 @@ class EarlierPatchesTest {
 
         try (PatchRebase rebase = new PatchRebase(repository, "HEAD", Renames.none())) {
             for (PatchRepository.Entry entry : entries) {
+                // sendHeartbeats has the same code as in 1.3.0
+                boolean stillFits = release.equals("a337116f") && entry.lab().equals("lab1");
                 assertThat(reference.matchesCurrentCode(read(entry), entry.lab()))
                         .as(entry.id())
-                        .isFalse();
+                        .isEqualTo(stillFits);
 
                 if (entry.id().equals(CONFLICTING)) {
                     assertThat(rebase.rebase(entry, PatchFile.Kind.MUTANT).problems())
@@ -45,7 +50,7 @@ class EarlierPatchesTest {
                 }
                 assertThat(rebase.rebase(entry, PatchFile.Kind.MUTANT))
                         .as(entry.id())
-                        .isEqualTo(new PatchRebase.Result(true, List.of()));
+                        .isEqualTo(new PatchRebase.Result(!stillFits, List.of()));
 
                 PatchRepository.Entry shipped = PatchRepository.mutants(Releases.HOME)
                         .select(List.of(entry.id()))
