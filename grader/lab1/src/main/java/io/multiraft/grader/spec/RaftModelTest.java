@@ -329,6 +329,10 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     private void read(boolean hasFollowUp) {
+        if (peers.isEmpty()) {
+            // a lone server may just have elected itself, which the judge learns only when its vote is on the disk
+            runUntil(REPLY_TIMEOUT, simulation.node(SERVER)::isReady);
+        }
         record(hasFollowUp ? Text.of("raft-spec.two-reads-arrive") : Text.of("raft-spec.read-arrives"));
         server.addRead(
                 readJudge.recordArrival(), hasFollowUp ? Optional.of(readJudge::recordArrival) : Optional.empty());

@@ -114,6 +114,12 @@ final class StoreProbe extends StoreWrapper {
         return super.read(command, state);
     }
 
+    /** Rule 2C.6 lets a store reload its values here, and the given code calls this before each command. */
+    @Override
+    public void stateReplaced(StateReader state) {
+        uncounted.accept(() -> super.stateReplaced(state));
+    }
+
     private void recordRead(KvCommand command) {
         if (command.getOperation() == Operation.GET) {
             readKeys.add(BucketData.textOf(command.getKey()));

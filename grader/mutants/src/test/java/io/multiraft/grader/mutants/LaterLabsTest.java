@@ -4,6 +4,7 @@ package io.multiraft.grader.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.testing.PatchFixture;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Designs of labs 1 to 3 pass the later labs. {@code .ci/release} tries all of them. */
 @Tag("ci")
@@ -48,6 +51,22 @@ class LaterLabsTest {
 
         assertThat(new TestCatalogue().select(List.of("4D")))
                 .allMatch(test -> RUNNER.run(test, 0, 1, classes).hasPassed());
+    }
+
+    /** With seed 2, a read reaches a lone server at its start, and the store has to reload a large bucket. */
+    @ParameterizedTest
+    @CsvSource({
+        "lone-server-leads-at-once, aReadIndexIsRightInEveryOrderOfReadsRepliesAndElections",
+        "all-values-loaded-into-memory, bucketsMoveCompletelyInEveryOrderOfEvents"
+    })
+    void aDesignPassesTheRunsInWhichItDiffersMostFromTheReference(String id, String test) throws BadPatchException {
+        PatchRepository.Entry design = VARIANTS.select(List.of(id)).get(0);
+        try (PatchRunner runner = new PatchRunner(PatchFixture.home(), /* seed= */ 2, 0, 1)) {
+            CompiledLayers classes = runner.compile(design, PatchFile.read(design.file(), PatchFile.Kind.VARIANT));
+
+            assertThat(runner.run(new TestCatalogue().select(List.of(test)).get(0), 0, 3, classes))
+                    .matches(RunOutcome::hasPassed);
+        }
     }
 
     @Test
