@@ -24,8 +24,9 @@ final class RaftSnapshotRules {
      * A chunk that the server has sent.
      *
      * @param nextOffset the offset that the follower asked for in its last reply
+     * @param compactedUpTo the index up to which the service had asked to compact the log when the chunk was sent
      */
-    private record SentChunk(InstallSnapshotRequest request, long sentAt, long nextOffset) {
+    private record SentChunk(InstallSnapshotRequest request, long sentAt, long nextOffset, long compactedUpTo) {
         boolean isOfSameSnapshot(InstallSnapshotRequest other) {
             return request.getTerm() == other.getTerm()
                     && request.getLastIncludedIndex() == other.getLastIncludedIndex();
@@ -55,7 +56,7 @@ final class RaftSnapshotRules {
             lastChunks.computeIfPresent(
                     sender,
                     (follower, last) -> last.isOfSameSnapshot(chunk)
-                            ? new SentChunk(last.request(), last.sentAt(), reply.getNextOffset())
+                            ? new SentChunk(last.request(), last.sentAt(), reply.getNextOffset(), last.compactedUpTo())
                             : last);
             if (reply.getDone()) {
                 leaderRules.recordMatch(sender, chunk.getLastIncludedIndex());
@@ -101,10 +102,15 @@ final class RaftSnapshotRules {
     private void checkOffset(String follower, InstallSnapshotRequest chunk) {
         long now = n1.nowMicros();
         SentChunk last = lastChunks.get(follower);
-        boolean continues = last != null && last.isOfSameSnapshot(chunk) && now - last.sentAt() <= CHUNK_TIMEOUT;
+        // a leader may have closed the snapshot because its log sufficed (1D 12), and need it again after a compaction
+        long compactedUpTo = n1.server().mayBeCompactedUpTo();
+        boolean continues = last != null
+                && last.isOfSameSnapshot(chunk)
+                && last.compactedUpTo() == compactedUpTo
+                && now - last.sentAt() <= CHUNK_TIMEOUT;
         require(
                 !continues || chunk.getOffset() >= Math.min(last.request().getOffset(), last.nextOffset()),
                 () -> Text.of("raft-spec.earlier-chunk-resent", follower, chunk.getOffset(), last.nextOffset()));
-        lastChunks.put(follower, new SentChunk(chunk, now, continues ? last.nextOffset() : 0));
+        lastChunks.put(follower, new SentChunk(chunk, now, continues ? last.nextOffset() : 0, compactedUpTo));
     }
 }
