@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -59,17 +57,10 @@ class ConfigServersTest {
     }
 
     @BeforeEach
-    void choosePorts() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        servers = sockets.stream()
-                .map(socket -> "127.0.0.1:" + socket.getLocalPort())
+    void choosePorts() {
+        servers = LocalCluster.freePorts(3).stream()
+                .map(port -> "127.0.0.1:" + port)
                 .collect(Collectors.joining(","));
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
     }
 
     @AfterEach

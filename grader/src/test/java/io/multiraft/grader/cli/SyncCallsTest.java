@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.BlockingKvClient;
+import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
@@ -16,8 +17,6 @@ import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -120,16 +119,9 @@ class SyncCallsTest {
     }
 
     /** Local addresses with ports that are currently free. */
-    private static List<Address> freeAddresses() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < SERVERS; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<Address> addresses = new ArrayList<>();
-        for (ServerSocket socket : sockets) {
-            addresses.add(new Address("127.0.0.1:" + socket.getLocalPort()));
-            socket.close();
-        }
-        return addresses;
+    private static List<Address> freeAddresses() {
+        return LocalCluster.freePorts(SERVERS).stream()
+                .map(port -> new Address("127.0.0.1:" + port))
+                .toList();
     }
 }

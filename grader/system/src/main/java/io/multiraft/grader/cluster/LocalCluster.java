@@ -25,8 +25,6 @@ import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -173,19 +171,10 @@ public record LocalCluster(
         return ports.stream().map(port -> new Address(HOST + ":" + port)).toList();
     }
 
-    /** Ports that are not in use at the moment. */
+    /** Ports that are not in use. On Linux, the system keeps them free for servers that start later. */
     public static List<Integer> freePorts(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
         try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            List<Integer> ports =
-                    sockets.stream().map(ServerSocket::getLocalPort).toList();
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-            return ports;
+            return ReservedPorts.choose(count);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
