@@ -59,12 +59,24 @@ class LaterLabsTest {
         "lone-server-leads-at-once, aReadIndexIsRightInEveryOrderOfReadsRepliesAndElections",
         "all-values-loaded-into-memory, bucketsMoveCompletelyInEveryOrderOfEvents"
     })
-    void aDesignPassesTheRunsInWhichItDiffersMostFromTheReference(String id, String test) throws BadPatchException {
+    void anEarlyElectionAndAReloadOfAllValuesAreNoFaults(String id, String test) throws BadPatchException {
+        assertPassesWithSeed2(id, test, 0, 3);
+    }
+
+    /** In this run, the leader closes its snapshot because its log suffices, and then the service compacts the log. */
+    @Test
+    void aLeaderMayBeginTheSameSnapshotAgainAfterACompaction() throws BadPatchException {
+        long run = 544;
+        assertPassesWithSeed2("returns-to-match-index", "aServerFollowsFigure13WhenLogsAreCompacted", run, run + 1);
+    }
+
+    private static void assertPassesWithSeed2(String id, String test, long firstRun, long endRun)
+            throws BadPatchException {
         PatchRepository.Entry design = VARIANTS.select(List.of(id)).get(0);
         try (PatchRunner runner = new PatchRunner(PatchFixture.home(), /* seed= */ 2, 0, 1)) {
             CompiledLayers classes = runner.compile(design, PatchFile.read(design.file(), PatchFile.Kind.VARIANT));
 
-            assertThat(runner.run(new TestCatalogue().select(List.of(test)).get(0), 0, 3, classes))
+            assertThat(runner.run(new TestCatalogue().select(List.of(test)).get(0), firstRun, endRun, classes))
                     .matches(RunOutcome::hasPassed);
         }
     }
