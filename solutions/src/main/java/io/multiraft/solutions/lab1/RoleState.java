@@ -62,7 +62,7 @@ sealed interface RoleState {
      * @param followers nextIndex and matchIndex for each other server
      * @param pendingReads reads that wait until leadership is confirmed
      * @param nonVoters the servers that count for no majority; empty except in optional step 1G
-     * @param overdueSinceMicros used only by {@link #endSnapshotsOfSilentFollowers}
+     * @param overdueSinceMicros since when the current chunk of each follower has been overdue, if it is
      */
     record Leader(
             Address self,
