@@ -32,7 +32,11 @@ public @interface Graded {
      */
     String title() default "";
 
-    /** The rules of the handout that the test checks directly, for example {@code "1A.9 1A.11"}. */
+    /**
+     * The rules of the handout that the test checks directly, for example {@code "1A.9 1A.11"}. A mistake that only
+     * {@linkplain io.multiraft.grader.check.Efficiency wastes work} fails the test only if its rule is listed here. If
+     * a test of an instructor or a student lists no rules, every such mistake fails it.
+     */
     String rules() default "";
 
     /** Number of runs. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import com.google.common.base.Splitter;
+import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -39,7 +42,7 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
             session.metrics().beginRun();
             session.setCurrentSeed(seed);
             try {
-                ReflectionSupport.invokeMethod(method, test, newTrial(method, seed));
+                withRulesOf(method, () -> ReflectionSupport.invokeMethod(method, test, newTrial(method, seed)));
             } catch (RuntimeException | AssertionError e) {
                 // Attach the seed only in an IDE. Elsewhere the seed may be secret, and the code under test could
                 // read it from the exception.
@@ -51,6 +54,22 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
                 session.metrics().endRun();
             }
         }
+    }
+
+    /** A user's own test that lists no rules may rely on any check of the oracles, so it enforces them all. */
+    private static void withRulesOf(Method method, Runnable run) {
+        Graded graded = method.getAnnotation(Graded.class);
+        if (graded.rules().isBlank() && !isBuiltIn(method)) {
+            run.run();
+        } else {
+            Efficiency.enforceOnly(Splitter.on(' ').splitToList(graded.rules()), run);
+        }
+    }
+
+    /** Only the tests that come with the labs have their titles in the catalogue. */
+    private static boolean isBuiltIn(Method method) {
+        char lab = method.getAnnotation(Graded.class).step().charAt(0);
+        return Catalogue.find("lab" + lab + ".test." + method.getName()).isPresent();
     }
 
     /** Creates the subclass of {@link Trial} that the method takes as its parameter. */

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.check;
+
+import io.multiraft.grader.text.Text;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Checks for mistakes that only waste work, such as too many moves or an oversized message. Such a mistake fails only
+ * the tests that list its rule. All other tests continue, so they can earn their points or find a more serious bug.
+ */
+public final class Efficiency {
+    /** The rules of the test that runs on this thread; not set if all rules are enforced. */
+    private static final ThreadLocal<Collection<String>> ENFORCED_RULES = new ThreadLocal<>();
+
+    private Efficiency() {}
+
+    /** Runs {@code test}, in which wasted work is a violation only if it breaks one of {@code rules}. */
+    public static void enforceOnly(Collection<String> rules, Runnable test) {
+        Collection<String> previous = ENFORCED_RULES.get();
+        ENFORCED_RULES.set(rules);
+        try {
+            test.run();
+        } finally {
+            ENFORCED_RULES.set(previous);
+        }
+    }
+
+    /**
+     * Like {@link Violation#require}, but returns normally if {@code facts} name only rules that the current test does
+     * not enforce. The caller must therefore be able to continue when {@code holds} is false.
+     */
+    public static void require(boolean holds, Property property, Supplier<Text> facts) {
+        if (holds) {
+            return;
+        }
+        Finding finding = new Finding(property, facts.get());
+        List<String> broken = finding.rules();
+        Collection<String> enforced = ENFORCED_RULES.get();
+        if (enforced == null || broken.isEmpty() || !Collections.disjoint(enforced, broken)) {
+            throw new Violation(property, finding.facts());
+        }
+    }
+}
