@@ -474,6 +474,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
+              <include>src/test/designs/**/*.java</include>
               <include>src/bench/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>

@@ -11,7 +11,6 @@ import io.multiraft.grader.code.CodeText;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -24,9 +23,7 @@ import io.multiraft.grader.testing.PatchFixture;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,12 +59,7 @@ final class PlantedBug {
         });
         ImplementationChoice mine = ImplementationChoice.all("mine");
         ImplementationChoice reference = ImplementationChoice.all("reference");
-        CompiledPackage own = new LayerCompiler(home).compile(mine, layer);
-        Map<Layer, CompiledPackage> layers = new HashMap<>(new LayerCompiler(PatchFixture.home())
-                .compile(reference, test.layers())
-                .layers());
-        layers.replaceAll((each, standIn) -> each.module().equals(layer.module()) ? own : standIn);
-        classes = new CompiledLayers(layers);
+        classes = RunFixture.onReference(home, layer, test.layers());
         runner = new TestRunner(new Implementations(classes));
         Workers workers = new Workers() {
             @Override

@@ -5,10 +5,17 @@ import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.CompiledPackage;
+import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.service.Application;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -26,6 +33,16 @@ public final class RunFixture {
 
     static RunRequest request(TestMethod test, CompiledLayers classes) {
         return new RunRequest.Runs(test, classes, List.of(1L));
+    }
+
+    /** The lab of {@code own} from the student's repository {@code home}, and the other layers from the reference. */
+    static CompiledLayers onReference(Path home, Layer own, List<Layer> layers) {
+        CompiledPackage written = new LayerCompiler(home).compile(ImplementationChoice.all("mine"), own);
+        Map<Layer, CompiledPackage> all = new HashMap<>(new LayerCompiler(PatchFixture.home())
+                .compile(ImplementationChoice.all("reference"), layers)
+                .layers());
+        all.replaceAll((layer, reference) -> layer.belongsTo(own.lab()) ? written : reference);
+        return new CompiledLayers(all);
     }
 
     /** A config server that has nothing but a rebalancer. */

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.lab4;
+
+import io.multiraft.config.ConfigClient;
+import io.multiraft.kv.KvClient;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.shard.ShardClientFactory;
+
+/** Creates the clients. */
+public final class ClerkFactory implements ShardClientFactory {
+    @Override
+    public KvClient create(ConfigClient configClient, KvClientOptions options) {
+        return new Clerk(configClient, options);
+    }
+}

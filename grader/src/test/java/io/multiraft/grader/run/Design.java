@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.CompiledLayers;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.testing.PatchFixture;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A solution of steps 4A to 4D from {@code grader/lab4/src/test/designs}, which shares no code with the reference. It is
+ * graded in this process, on the reference of labs 1 to 3.
+ *
+ * @param sources the text of each file, by its name
+ */
+public record Design(Map<String, String> sources) {
+    /** Reads the design {@code push} or {@code outbox}. */
+    public static Design named(String name) {
+        Path folder =
+                PatchFixture.home().resolve("grader/lab4/src/test/designs").resolve(name);
+        Map<String, String> sources = new TreeMap<>();
+        FileAccess.list(folder).forEach(file -> sources.put(file.getFileName().toString(), FileAccess.read(file)));
+        return new Design(sources);
+    }
+
+    /** A copy in which {@code replacement} takes the place of {@code text}, which occurs once in the class {@code type}. */
+    public Design with(String type, String text, String replacement) {
+        String file = type + ".java";
+        assertThat(sources.get(file)).as(file).containsOnlyOnce(text);
+        Map<String, String> edited = new TreeMap<>(sources);
+        edited.put(file, sources.get(file).replace(text, replacement));
+        return new Design(edited);
+    }
+
+    /** Writes the design as lab 4 of the student's repository {@code home}, which must have no other code of that lab. */
+    public void writeTo(Path home) {
+        Path folder = SourceTree.ofStudent(home, Layer.SHARD).folder();
+        sources.forEach((name, text) -> FileAccess.write(folder.resolve(name), text));
+    }
+
+    /** Compiles the design in the empty folder {@code home}. */
+    public Compiled compileIn(Path home) {
+        writeTo(home);
+        CompiledLayers classes = RunFixture.onReference(home, Layer.SHARD, Layer.usedBy("lab4"));
+        return new Compiled(classes, new TestRunner(new Implementations(classes)));
+    }
+
+    /** A design that is ready to be graded. */
+    public record Compiled(CompiledLayers classes, TestRunner runner) {
+        /** Executes the first runs of a test, as {@code grade --seed} chooses them. */
+        public RunOutcome run(String testName, long seed, int maxRuns) {
+            TestCase test = RunFixture.test(testName).limitedTo(maxRuns);
+            List<Long> seeds = RunSeeds.from(seed).of(test.method(), 0, test.runs());
+            return runner.execute(new RunRequest.Runs(test.method(), classes, seeds));
+        }
+
+        /** The tests of a lab or step that do not pass, each with its name, the property and the message. */
+        public List<String> failures(String target, long seed, int maxRuns) {
+            List<String> failures = new ArrayList<>();
+            for (TestCase test : RunFixture.CATALOGUE.select(List.of(target))) {
+                RunOutcome outcome = run(test.name(), seed, maxRuns);
+                if (!outcome.hasPassed()) {
+                    failures.add(test.name() + " " + outcome.property() + ": " + outcome.message());
+                }
+            }
+            return failures;
+        }
+    }
+}
