@@ -21,7 +21,10 @@ public enum Remark {
     ROUTING_HELD_BY_SERVERS("routingHeldByServers", "", "course.remark-routing-held-by-servers"),
 
     /** The client of lab 4 stays with a former owner that keeps giving the same reply. */
-    ROUTING_HELD_BY_GROUP("routingHeldByGroup", "", "course.remark-routing-held-by-group");
+    ROUTING_HELD_BY_GROUP("routingHeldByGroup", "", "course.remark-routing-held-by-group"),
+
+    /** A transfer of lab 4 keeps using the servers that the other group has replaced. */
+    TRANSFER_KEEPS_OLD_ADDRESSES("transferKeepsOldAddresses", "", "course.remark-transfer-keeps-old-addresses");
 
     private final String counter;
     private final String laterRule;

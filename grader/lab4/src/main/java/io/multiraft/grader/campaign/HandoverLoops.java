@@ -6,8 +6,6 @@ import io.multiraft.grader.check.shard.RepeatedChunks;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.text.Text;
-import io.multiraft.shard.rpc.BucketState;
-import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.TransferError;
@@ -77,12 +75,10 @@ public final class HandoverLoops implements Observer {
 
     private void addNeeded(long gid, Set<Long> needed) {
         if (needed.add(gid)) {
-            for (BucketState bucket : statusOf(gid).getBucketsList()) {
-                if (bucket.getStatus() == BucketStatus.PULLING
-                        && statusOf(bucket.getFromGid()).getConfigVersion() < bucket.getFromVersion()) {
-                    addNeeded(bucket.getFromGid(), needed);
-                }
-            }
+            system.awaitedTransfers(gid)
+                    .filter(transfer -> statusOf(transfer.fromGid()).getConfigVersion()
+                            < transfer.handover().version())
+                    .forEach(transfer -> addNeeded(transfer.fromGid(), needed));
         }
     }
 

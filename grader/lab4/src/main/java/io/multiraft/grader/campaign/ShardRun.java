@@ -247,8 +247,12 @@ public final class ShardRun extends StoreRun {
         servers.forEach(simulation::powerOn);
         awaitMigration(Text.of("shard.incomplete-after-restart", Text.of("shard.migration-incomplete")));
         if (schedule.workload(CHECK_GARBAGE) != 0) {
-            awaitDeletion(system.handoverOracle()::findMissingDelete);
+            awaitDeletion(this::findGarbage);
         }
+    }
+
+    private Optional<Text> findGarbage() {
+        return system.garbageChecker().findGarbage().or(system.handoverOracle()::findMissingDelete);
     }
 
     /** A key of {@code bucket} that is not used before the final checks. */
@@ -267,7 +271,7 @@ public final class ShardRun extends StoreRun {
     @Override
     void checkStorage() {
         if (schedule.workload(CHECK_GARBAGE) != 0) {
-            awaitDeletion(() -> system.garbageChecker().findGarbage().or(system.handoverOracle()::findMissingDelete));
+            awaitDeletion(this::findGarbage);
             checkThatStorageShrinks();
         }
     }

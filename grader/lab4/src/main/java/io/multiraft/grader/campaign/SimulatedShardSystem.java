@@ -22,6 +22,7 @@ import io.multiraft.grader.check.shard.ChunkSizeOracle;
 import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.check.shard.HandoverOracle;
 import io.multiraft.grader.check.shard.KnownConfigs;
+import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
 import io.multiraft.grader.check.shard.LastConfigQueries;
 import io.multiraft.grader.check.shard.LastHandoverMessages;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
@@ -48,6 +49,7 @@ import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
+import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -485,33 +487,48 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      */
     public Violation stallViolation(Text problem) {
         Text facts = Text.sentences(problem, describeGroups());
-        return groupStatuses()
-                .flatMap(status -> bucketsIn(status, BucketStatus.PULLING)
-                        .filter(this::isMissingAtPreviousOwner)
-                        .map(bucket -> Text.of(
-                                "shard.copy-missing",
-                                status.getGid(),
-                                bucket.getBucket(),
-                                bucket.getFromVersion(),
-                                bucket.getFromGid())))
+        return groups.keySet().stream()
+                .flatMap(this::awaitedTransfers)
+                .filter(this::isMissingAtPreviousOwner)
+                .map(transfer -> Text.of(
+                        "shard.copy-missing",
+                        transfer.toGid(),
+                        transfer.handover().bucket(),
+                        transfer.handover().version(),
+                        transfer.fromGid()))
                 .findFirst()
                 .map(cause -> new Violation(HANDOVER, LIVENESS, Text.sentences(cause, facts)))
                 .orElseGet(() -> new Violation(LIVENESS, facts));
     }
 
-    /**
-     * Whether all servers of the previous owner have reached the version of the handover, but none has a frozen copy.
-     */
-    private boolean isMissingAtPreviousOwner(BucketState wanted) {
-        ReplicaGroup previousOwner = groups.get(wanted.getFromGid());
+    /** The transfers of the buckets that a group reports as PULLING. The configurations tell where they come from. */
+    Stream<Transfer> awaitedTransfers(long gid) {
+        return status(gid).stream()
+                .flatMap(status -> bucketsIn(status, BucketStatus.PULLING)
+                        .flatMap(bucket ->
+                                configs.transferTo(gid, bucket.getBucket(), status.getConfigVersion()).stream()));
+    }
+
+    /** Whether all servers of the previous owner have reached the version of the handover, but none has a frozen copy. */
+    private boolean isMissingAtPreviousOwner(Transfer transfer) {
+        ReplicaGroup previousOwner = groups.get(transfer.fromGid());
         return previousOwner != null
                 && previousOwner.servers().stream()
                         .allMatch(server -> status(server)
-                                .filter(status -> status.getConfigVersion() >= wanted.getFromVersion()
-                                        && status.getBucketsList().stream()
-                                                .noneMatch(each -> each.getBucket() == wanted.getBucket()
-                                                        && each.getFrozenCopyVersion() == wanted.getFromVersion()))
+                                .filter(status -> lacksCopy(status, transfer))
                                 .isPresent());
+    }
+
+    /** A bucket that is PULLING again may have a frozen copy, too. Then only the reply GONE shows that it has none. */
+    private boolean lacksCopy(StatusReply status, Transfer transfer) {
+        boolean isGone = lastHandoverMessages.lastReply(transfer).equals(Optional.of(TransferError.GONE));
+        return status.getConfigVersion() >= transfer.handover().version()
+                && status.getNextBucket() == 0
+                && status.getBucketsList().stream()
+                        .filter(bucket ->
+                                bucket.getBucket() == transfer.handover().bucket())
+                        .map(BucketState::getStatus)
+                        .noneMatch(each -> each == BucketStatus.FROZEN || (each == BucketStatus.PULLING && !isGone));
     }
 
     /** Describes the {@link #status} of all groups, in sentences. */
@@ -530,7 +547,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                         group.monitor().highestTerm() <= group.monitor().leaderTerm())
                 .map(leader -> Text.of("shard.leader", leader))
                 .orElse(Text.of("shard.no-leader"));
-        Text state = status(gid).map(this::describe).orElse(Text.of("shard.no-status"));
+        Text state = status(gid).map(status -> describe(gid, status)).orElse(Text.of("shard.no-status"));
         boolean lacksConfig = status(gid).filter(this::waitsOnlyForConfig).isPresent();
         return Text.sentences(
                 Text.of("shard.group-state", gid, leadership, state, lacksConfig),
@@ -546,19 +563,24 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      * Describes a group's configuration version and the buckets for which it waits. Explains only one bucket for each
      * previous owner, because the report cuts off long messages.
      */
-    private Text describe(StatusReply status) {
-        Map<Long, List<BucketState>> byPreviousOwner = bucketsIn(status, BucketStatus.PULLING)
-                .collect(Collectors.groupingBy(BucketState::getFromGid, TreeMap::new, Collectors.toList()));
+    private Text describe(long gid, StatusReply status) {
+        Map<Long, List<Transfer>> byPreviousOwner = awaitedTransfers(gid)
+                .collect(Collectors.groupingBy(Transfer::fromGid, TreeMap::new, Collectors.toList()));
         long version = status.getConfigVersion();
         List<Text> clauses = new ArrayList<>();
         clauses.add(version == 0 ? Text.of("shard.no-config") : Text.of("shard.at-version", version));
-        byPreviousOwner.values().forEach(buckets -> clauses.add(describeAwaited(buckets)));
-        forgottenBucket(status).ifPresent(bucket -> clauses.add(Text.of("shard.owned-bucket-missing", bucket)));
+        byPreviousOwner.values().forEach(transfers -> clauses.add(describeAwaited(transfers)));
+        bucketsIn(status, BucketStatus.PULLING)
+                .map(BucketState::getBucket)
+                .filter(bucket -> configs.transferTo(gid, bucket, version).isEmpty())
+                .findFirst()
+                .ifPresent(bucket -> clauses.add(Text.of("shard.waits-without-handover", bucket)));
+        forgottenBucket(gid, status).ifPresent(bucket -> clauses.add(Text.of("shard.owned-bucket-missing", bucket)));
         return Text.join("text.join.semicolon", clauses);
     }
 
     /** A bucket that the group owns in its own configuration, but neither serves nor waits for. */
-    private OptionalInt forgottenBucket(StatusReply status) {
+    private OptionalInt forgottenBucket(long gid, StatusReply status) {
         Set<Integer> known = Stream.concat(
                         bucketsIn(status, BucketStatus.SERVING), bucketsIn(status, BucketStatus.PULLING))
                 .map(BucketState::getBucket)
@@ -568,22 +590,27 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                 .map(Config::buckets)
                 .orElse(List.of());
         return IntStream.range(0, owners.size())
-                .filter(bucket -> owners.get(bucket) == status.getGid() && !known.contains(bucket))
+                .filter(bucket -> owners.get(bucket) == gid && !known.contains(bucket))
                 .findFirst();
     }
 
-    private Text describeAwaited(List<BucketState> buckets) {
-        BucketState first = buckets.get(0);
-        List<Integer> notRequested = buckets.stream()
-                .filter(bucket -> !lastHandoverMessages.hasBegun(bucket))
-                .map(BucketState::getBucket)
+    private Text describeAwaited(List<Transfer> transfers) {
+        Transfer first = transfers.get(0);
+        List<Integer> notRequested = transfers.stream()
+                .filter(transfer -> !lastHandoverMessages.hasBegun(transfer))
+                .map(transfer -> transfer.handover().bucket())
                 .toList();
-        long from = first.getFromGid();
+        long from = first.fromGid();
         Text delay = lastHandoverMessages.explainDelay(first);
-        Text waits = Text.of("shard.waits-for-bucket", first.getBucket(), first.getFromVersion(), from, delay);
+        Text waits = Text.of(
+                "shard.waits-for-bucket",
+                first.handover().bucket(),
+                first.handover().version(),
+                from,
+                delay);
         if (!notRequested.isEmpty() && lastHandoverMessages.hasBegun(first)) {
-            return Text.of("shard.others-not-requested", waits, buckets.size(), from, Text.list(notRequested));
+            return Text.of("shard.others-not-requested", waits, transfers.size(), from, Text.list(notRequested));
         }
-        return buckets.size() == 1 ? waits : Text.of("shard.waits-for-several", waits, buckets.size());
+        return transfers.size() == 1 ? waits : Text.of("shard.waits-for-several", waits, transfers.size());
     }
 }

@@ -11,6 +11,7 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteReply;
@@ -46,6 +47,12 @@ final class NeighbourGroup {
 
     private List<ScriptedPeer> servers;
 
+    /** The current servers, and those that they have replaced. */
+    private final Map<Address, ScriptedPeer> allServers = new HashMap<>();
+
+    /** The handovers with which this group has received a whole bucket from the group under test. */
+    private final List<Handover> received = new ArrayList<>();
+
     /** Requests of the group under test that are not lost and have no reply yet, oldest first. */
     private final List<Message> requests = new ArrayList<>();
 
@@ -56,8 +63,8 @@ final class NeighbourGroup {
     private Text complaint = Text.EMPTY;
 
     NeighbourGroup(long gid, List<ScriptedPeer> servers) {
-        this.servers = servers;
         this.state = GroupModel.initial(gid);
+        moveTo(servers);
     }
 
     long gid() {
@@ -71,11 +78,20 @@ final class NeighbourGroup {
     /** The group keeps its data, but gets other addresses. The requests to the old ones are lost. */
     void moveTo(List<ScriptedPeer> newServers) {
         servers = newServers;
+        servers.forEach(server -> allServers.put(server.address(), server));
         requests.clear();
     }
 
     ScriptedPeer server(Address address) {
-        return servers.get(addresses().indexOf(address));
+        return allServers.get(address);
+    }
+
+    boolean hasServer(Address address) {
+        return allServers.containsKey(address);
+    }
+
+    List<Handover> received() {
+        return received;
     }
 
     List<Message> requests() {
@@ -178,7 +194,7 @@ final class NeighbourGroup {
                         item(Keys.ofLong(client), new ScriptedState.Session(sequence, ByteString.EMPTY).encode())));
         int recordCount = data.records().size();
         int from = cursor.isEmpty() ? 0 : (int) Keys.toLong(cursor, 0);
-        int to = from + Math.min(maxItems, items.size() - from);
+        int to = endOfChunk(items, from, maxItems);
         boolean done = to == items.size();
         return Chunk.newBuilder()
                 .setBucket(handover.bucket())
@@ -189,6 +205,18 @@ final class NeighbourGroup {
                 .setNextCursor(done ? ByteString.EMPTY : Keys.ofLong(to))
                 .setDone(done)
                 .build();
+    }
+
+    private static int endOfChunk(List<KeyValue> items, int from, int maxItems) {
+        long bytes = 0;
+        int to = from;
+        for (; to < items.size() && to - from < maxItems; to++) {
+            bytes += items.get(to).getSerializedSize();
+            if (to > from && bytes > ShardOptions.DEFAULT.chunkBytes()) {
+                break;
+            }
+        }
+        return to;
     }
 
     private static KeyValue item(ByteString key, ByteString value) {
@@ -257,6 +285,7 @@ final class NeighbourGroup {
         }
         BucketData data = new BucketData(partial.records, partial.sessions);
         state = ShardSpecification.install(state, handover, data);
+        received.add(handover);
         return Optional.of(data);
     }
 }

@@ -49,10 +49,7 @@ record ScriptedAdministrator(
         } else if (step.change() == Change.ALL_LEAVE) {
             leaveAll();
         } else if (step.change() == Change.LEAVE) {
-            long gid = step.group().from(joinedGids);
-            Map<Long, List<Address>> remaining = new HashMap<>(last.groups());
-            remaining.remove(gid);
-            addBalanced(Text.of("shard-spec.group-leaves", gid), remaining);
+            leave(step.group().from(joinedGids));
         } else {
             move(step.bucket().from(keys.usedBuckets()), step.group().from(joinedGids));
         }
@@ -88,6 +85,18 @@ record ScriptedAdministrator(
         test.record(Text.of("shard-spec.versions-without-owners", latest().version(), allGroups.lastKey()));
     }
 
+    /** Adds an even number of versions in which a further group joins without getting a bucket, and leaves again. */
+    void addVersionsWithoutMoves(int count) {
+        Config last = latest();
+        long gid = allGroups.lastKey() + 1;
+        SortedMap<Long, List<Address>> joined = new TreeMap<>(last.groups());
+        joined.put(gid, List.of(new Address("g" + gid + "-1")));
+        for (int i = 0; i < count; i++) {
+            history.add(new Config(history.size(), last.buckets(), i % 2 == 0 ? joined : last.groups()));
+        }
+        test.record(Text.of("shard-spec.versions-without-moves", latest().version(), gid));
+    }
+
     /** Groups join, and the buckets are distributed evenly. */
     void join(List<Long> gids) {
         Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
@@ -105,6 +114,14 @@ record ScriptedAdministrator(
         Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
         groups.put(gid, addresses);
         add(owners(), groups, Text.of("shard-spec.group-rejoins", gid, Text.list(addresses)));
+    }
+
+    /** Does nothing if the group has left already. */
+    void leave(long gid) {
+        Map<Long, List<Address>> remaining = new HashMap<>(latest().groups());
+        if (remaining.remove(gid) != null) {
+            addBalanced(Text.of("shard-spec.group-leaves", gid), remaining);
+        }
     }
 
     void leaveAll() {

@@ -10,6 +10,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.multiraft.config.Config;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.shard.RepeatedChunks;
@@ -36,10 +37,8 @@ import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Plays the other groups of a {@link ShardModelTest}, which send requests to the group under test and reply. */
@@ -69,9 +68,10 @@ final class ScriptedNeighbours implements Observer {
 
     private final ScriptedPushes pushes;
     private final RepeatedChunks repeatedChunks = new RepeatedChunks();
-    private final Set<Address> formerAddresses = new HashSet<>();
+    private final FormerAddresses formerAddresses;
     private List<Address> crashedServers = List.of();
     private long requestCount;
+    private long deleteCount;
     private long queryCount;
 
     private boolean omitsRepetitions;
@@ -89,6 +89,7 @@ final class ScriptedNeighbours implements Observer {
         this.history = history;
         this.neighbours = neighbours;
         this.pushes = new ScriptedPushes(test, group, judge);
+        this.formerAddresses = new FormerAddresses(test, judge, history);
     }
 
     void addTo(Simulation simulation, List<Long> gids) {
@@ -103,12 +104,12 @@ final class ScriptedNeighbours implements Observer {
         }
     }
 
-    /** Gives the servers of {@code neighbour} new addresses. Nobody replies at the old ones any more. */
-    void changeAddresses(Simulation simulation, NeighbourGroup neighbour) {
+    /** Replaces the servers of {@code neighbour} by {@code count} others, which the next version must list. */
+    void changeAddresses(Simulation simulation, NeighbourGroup neighbour, int count) {
+        formerAddresses.add(neighbour);
         List<ScriptedPeer> servers = new ArrayList<>();
-        for (Address former : neighbour.addresses()) {
-            formerAddresses.add(former);
-            ScriptedPeer server = simulation.addScriptedPeer(new Address(former.text() + "b"));
+        for (int number = 1; number <= count; number++) {
+            ScriptedPeer server = simulation.addScriptedPeer(new Address("g" + neighbour.gid() + "-" + number + "b"));
             server.onReply(reply -> receive(neighbour, reply));
             servers.add(server);
         }
@@ -131,6 +132,11 @@ final class ScriptedNeighbours implements Observer {
     /** The number of requests that the group has sent to its neighbours. */
     long requestCount() {
         return requestCount;
+    }
+
+    /** The number of Delete requests among these. */
+    long deleteCount() {
+        return deleteCount;
     }
 
     /** The number of requests that the group has sent to the config server. */
@@ -166,13 +172,14 @@ final class ScriptedNeighbours implements Observer {
             queryCount++;
         } else if (group.server(message.to()).isEmpty()) {
             requestCount++;
-            if (crashedServers.contains(message.to()) || formerAddresses.contains(message.to())) {
+            deleteCount += message.methodName().equals("Delete") ? 1 : 0;
+            if (crashedServers.contains(message.to()) || formerAddresses.isLost(message)) {
                 return;
             }
             pushes.observe(message);
             checkRepeatedDelete(message);
             neighbours.stream()
-                    .filter(neighbour -> neighbour.addresses().contains(message.to()))
+                    .filter(neighbour -> neighbour.hasServer(message.to()))
                     .findFirst()
                     .orElseThrow(() -> new Violation(
                             Property.PROTOCOL, Text.of("shard-spec.unknown-receiver", message.from(), message.to())))
@@ -186,7 +193,7 @@ final class ScriptedNeighbours implements Observer {
         int confirmed = message.methodName().equals("Delete")
                 ? confirmations.get(message.payload()).size()
                 : 0;
-        Violation.require(
+        Efficiency.require(
                 confirmed <= MAX_CONFIRMATIONS,
                 Property.RPC_BUDGET,
                 () -> Text.of("shard-spec.delete-repeated", message.from(), describe(message), confirmed));
@@ -256,6 +263,7 @@ final class ScriptedNeighbours implements Observer {
     }
 
     void repeatRequest(RepeatRequest step) {
+        pushes.repeat(step.request(), neighbours);
         if (!sentRequests.isEmpty()) {
             repeat(step.request().from(sentRequests), step.server().from(group.servers()));
         }
@@ -347,7 +355,11 @@ final class ScriptedNeighbours implements Observer {
         List<NeighbourGroup> replying = new ArrayList<>(neighbours);
         step.silentNeighbour().ifPresent(silent -> silent.removeFrom(replying));
         for (NeighbourGroup neighbour : replying) {
-            for (int round = 0; round < step.rounds() && !neighbour.requests().isEmpty(); round++) {
+            for (int round = 0; round < step.rounds(); round++) {
+                if (!pushes.pushFrom(neighbour, step.answer().maxItems())
+                        && neighbour.requests().isEmpty()) {
+                    break;
+                }
                 replyToRequests(neighbour, step.answer());
                 test.run(2 * MILLI);
             }
@@ -358,6 +370,15 @@ final class ScriptedNeighbours implements Observer {
         List<Message> requests = List.copyOf(neighbour.requests());
         neighbour.requests().clear();
         requests.forEach(request -> reply(neighbour, request, answer, false));
+    }
+
+    /** Replies only to the requests with this method. */
+    void replyToRequests(NeighbourGroup neighbour, String method) {
+        List<Message> requests = neighbour.requests().stream()
+                .filter(request -> request.methodName().equals(method))
+                .toList();
+        neighbour.requests().removeAll(requests);
+        requests.forEach(request -> reply(neighbour, request, Answer.chunksOf(1), false));
     }
 
     /** Drops all requests of the group, or replies NOT_YET to them. The transcript does not show this. */

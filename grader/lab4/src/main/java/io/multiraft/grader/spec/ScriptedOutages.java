@@ -2,10 +2,10 @@
 package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
-import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.spec.ShardModelTest.SECOND;
 
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.spec.ShardStep.Outage;
 import io.multiraft.grader.spec.ShardStep.Unavailable;
 import io.multiraft.grader.text.Text;
@@ -54,6 +54,7 @@ record ScriptedOutages(
             return;
         }
         long requests = neighbours.requestCount();
+        long deletes = neighbours.deleteCount();
         long queries = neighbours.queryCount();
         long entries = group.log().lastIndex();
         configServer.setDown(outage.what() == Unavailable.CONFIG_SERVER);
@@ -62,7 +63,11 @@ record ScriptedOutages(
                 neighbours.turnDownRequests(outage.what() == Unavailable.CHUNKS);
             }
             if (profile.hasMigration()) {
-                checkRequests(elapsed, neighbours.requestCount() - requests, neighbours.queryCount() - queries);
+                checkRequests(
+                        elapsed,
+                        neighbours.requestCount() - requests,
+                        neighbours.deleteCount() - deletes,
+                        neighbours.queryCount() - queries);
             }
         }
         configServer.setDown(false);
@@ -85,7 +90,7 @@ record ScriptedOutages(
         test.run(10 * MILLI);
     }
 
-    private void checkRequests(long seconds, long requests, long queries) {
+    private void checkRequests(long seconds, long requests, long deletes, long queries) {
         // a deposed leader that does not know it yet sends requests, too
         long leaders = group.servers().stream()
                 .filter(server -> server.replica().isLeader())
@@ -97,12 +102,14 @@ record ScriptedOutages(
         int handovers = (transfers == 0 ? 0 : Math.max(transfers, MIN_TRANSFERS))
                 + (deletions == 0 ? 0 : Math.max(deletions, MIN_DELETIONS));
         long maxRequests = ALLOWANCE + factor * seconds * (REQUESTS + (long) REQUESTS_PER_HANDOVER * handovers);
-        require(
+        Efficiency.require(
                 requests <= maxRequests,
                 RPC_BUDGET,
-                () -> Text.of("shard-spec.too-many-requests", requests, seconds, maxRequests));
+                () -> 2 * deletes > requests
+                        ? Text.of("shard-spec.too-many-deletes", requests, seconds, maxRequests)
+                        : Text.of("shard-spec.too-many-requests", requests, seconds, maxRequests));
         long maxQueries = ALLOWANCE + factor * seconds * QUERIES;
-        require(
+        Efficiency.require(
                 queries <= maxQueries,
                 RPC_BUDGET,
                 () -> Text.of("shard-spec.too-many-queries", queries, seconds, maxQueries));
@@ -110,7 +117,7 @@ record ScriptedOutages(
 
     private static void checkEntries(long seconds, long entries) {
         long maxEntries = ALLOWANCE + seconds * ENTRIES;
-        require(
+        Efficiency.require(
                 entries <= maxEntries,
                 RPC_BUDGET,
                 () -> Text.of("shard.log-grows-while-idle", GroupUnderTest.GID, entries, seconds, maxEntries));

@@ -13,7 +13,11 @@ import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The neighbours' part of a handover with Push requests. A group needs only one of Pull and Push. So the neighbours
@@ -24,6 +28,12 @@ final class ScriptedPushes {
     private final GroupUnderTest group;
     private final ShardJudge judge;
     private final Map<Handover, ByteString> nextCursors = new HashMap<>();
+
+    /** A handover that begins again must have the same chunks, or it would not reach the cursor that the group expects. */
+    private final Map<Handover, Integer> chunkSizes = new HashMap<>();
+
+    private final Set<Handover> pushedByGroup = new HashSet<>();
+    private final Set<PushRequest> sentRequests = new LinkedHashSet<>();
     private boolean groupPulls;
 
     ScriptedPushes(ShardModelTest test, GroupUnderTest group, ShardJudge judge) {
@@ -37,14 +47,22 @@ final class ScriptedPushes {
         groupPulls |= request.methodName().equals("Pull");
     }
 
+    /**
+     * Whether {@code handover} ends with a Delete request. If the bucket was pushed, its previous owner learns from the
+     * last reply that it can delete its copy.
+     */
+    boolean needsDelete(Handover handover) {
+        return judge.state().pendingDeletions().contains(handover) ? groupPulls : !pushedByGroup.contains(handover);
+    }
+
     /** A neighbour handles a Push request of the group. */
     PushReply handle(NeighbourGroup neighbour, Message request) {
         Chunk chunk = request.parse(PushRequest.parser()).getChunk();
         Handover handover = handoverOf(chunk);
-        if (!judge.transfers().hasFrozen(handover)) {
-            return PushReply.newBuilder().setError(TransferError.REFUSED).build();
-        }
-        neighbour.receive(chunk).ifPresent(bucket -> judge.transfers().checkReceived(handover, bucket));
+        neighbour.receive(chunk).ifPresent(bucket -> {
+            pushedByGroup.add(handover);
+            judge.transfers().checkReceived(handover, bucket);
+        });
         return PushReply.newBuilder()
                 .setError(neighbour.hasInstalled(chunk) ? TransferError.OK : TransferError.NOT_YET)
                 .build();
@@ -52,6 +70,12 @@ final class ScriptedPushes {
 
     /** A neighbour pushes the next chunk of each of its frozen copies for which the group is waiting. */
     void pushFrom(NeighbourGroup neighbour) {
+        pushFrom(neighbour, 1);
+    }
+
+    /** The same, with up to {@code maxItems} records and sessions in a chunk. Returns whether a chunk was sent. */
+    boolean pushFrom(NeighbourGroup neighbour, int maxItems) {
+        boolean hasSent = false;
         for (Handover handover : judge.state().awaitedHandovers().values()) {
             BucketData copy = neighbour.state().copies().get(handover);
             if (copy != null && !groupPulls) {
@@ -60,13 +84,35 @@ final class ScriptedPushes {
                         .setGid(neighbour.gid())
                         .setConfigVersion(judge.lastChange(judge.state().version(), handover.bucket()))
                         .setChunk(NeighbourGroup.chunk(
-                                handover, copy, nextCursors.getOrDefault(handover, ByteString.EMPTY), 1))
+                                handover,
+                                copy,
+                                nextCursors.getOrDefault(handover, ByteString.EMPTY),
+                                chunkSizes.computeIfAbsent(handover, first -> maxItems)))
                         .build();
-                neighbour
-                        .server(neighbour.addresses().get(0))
-                        .send(group.leader().address(), ShardKvServiceGrpc.getPushMethod(), request);
+                send(neighbour, request);
+                hasSent = true;
             }
         }
+        return hasSent;
+    }
+
+    /** A Push request that a neighbour has sent earlier arrives again. */
+    void repeat(Pick which, List<NeighbourGroup> neighbours) {
+        if (!groupPulls && !sentRequests.isEmpty()) {
+            PushRequest request = which.from(List.copyOf(sentRequests));
+            test.record(Text.of("shard-spec.request-again"));
+            neighbours.stream()
+                    .filter(neighbour -> neighbour.gid() == request.getGid())
+                    .forEach(neighbour -> send(neighbour, request));
+            test.run(2 * ShardModelTest.MILLI);
+        }
+    }
+
+    private void send(NeighbourGroup neighbour, PushRequest request) {
+        sentRequests.add(request);
+        neighbour
+                .server(neighbour.addresses().get(0))
+                .send(group.leader().address(), ShardKvServiceGrpc.getPushMethod(), request);
     }
 
     /** A neighbour receives the reply to a Push request. After an error, it begins again with the first chunk. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 
+import com.google.common.base.Strings;
 import io.multiraft.config.Config;
 import io.multiraft.grader.campaign.ShardDimensions;
 import io.multiraft.grader.campaign.Situation;
@@ -207,10 +208,16 @@ final class ScriptedShardClients {
 
     /** At a neighbour that serves {@code bucket}, {@code count} new clients write one new key each. */
     void fill(NeighbourGroup neighbour, int bucket, int count) {
+        fill(neighbour, bucket, count, 0);
+    }
+
+    /** The same, but pads each value to {@code length} with bytes that are not valid UTF-8. */
+    void fill(NeighbourGroup neighbour, int bucket, int count, int length) {
         test.record(Text.of("shard-spec.bucket-filled", neighbour.gid(), bucket, count));
         long id = 1_000;
         for (String key : keys.addKeys(bucket, count)) {
-            execute(neighbour, newCommand(new Client(++id), Operation.PUT, key, newValue()));
+            String value = Strings.padEnd(newValue(), length, '\u00ff');
+            execute(neighbour, newCommand(new Client(++id), Operation.PUT, key, value));
         }
     }
 

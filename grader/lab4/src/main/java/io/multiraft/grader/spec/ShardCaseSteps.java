@@ -6,6 +6,7 @@ import static io.multiraft.grader.spec.ShardDeletionChecks.DELETION_TIMEOUT;
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.spec.ShardModelTest.SECOND;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
@@ -20,11 +21,15 @@ import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusRequest;
 import java.util.List;
-import java.util.Optional;
 
 /** Executes the steps of one of the {@link ShardCases}. Unlike random steps, they say what the group must achieve. */
 final class ShardCaseSteps {
     private static final long INTERVAL = 20 * MILLI;
+
+    /** The limits of the handout hold for so many buckets. Each further one may add some time. */
+    private static final int USUAL_BUCKETS = 10;
+
+    private static final long TIME_PER_BUCKET = SECOND;
 
     private final ShardModelTest test;
     private final GroupUnderTest group;
@@ -41,6 +46,9 @@ final class ShardCaseSteps {
 
     private boolean hasTraffic;
     private boolean isConfigServerDown;
+
+    /** How much longer the group may take, because of many buckets, records or versions. */
+    private long extraTime;
 
     ShardCaseSteps(
             ShardModelTest test,
@@ -61,6 +69,8 @@ final class ShardCaseSteps {
         this.handovers = handovers;
         this.simulation = test.simulation().orElseThrow();
         this.trafficSource = simulation.addScriptedPeer(new Address("g2-4"));
+        int buckets = administrator.latest().buckets().size();
+        this.extraTime = Math.max(0, buckets - USUAL_BUCKETS) * TIME_PER_BUCKET;
     }
 
     void execute(List<ShardStep> steps) {
@@ -81,13 +91,24 @@ final class ShardCaseSteps {
         } else if (step instanceof ShardStep.AwaitBuckets wait) {
             NeighbourGroup neighbour = wait.neighbour().from(neighbours.groups());
             test.record(Text.of("shard-spec.only-one-replies", neighbour.gid()));
-            handovers.awaitBucketsFrom(neighbour, /* followsOutage= */ true);
+            awaitBuckets(neighbour);
         } else if (step instanceof ShardStep.AwaitDeletions wait) {
             awaitDeletions(wait.neighbour().from(neighbours.groups()));
         } else if (step instanceof ShardStep.LimitRequests limit) {
             limitRequests(limit);
         } else if (step instanceof ShardStep.AskAgain ask) {
             neighbours.repeatEarlierRequest(ask.back(), group.servers().get(0));
+        } else if (step instanceof ShardStep.Leave leave) {
+            administrator.leave(leave.gid());
+        } else if (step instanceof ShardStep.KeepOnly keep) {
+            administrator.keepOnly(keep.gid());
+        } else if (step instanceof ShardStep.Rejoin rejoin) {
+            rejoin(rejoin);
+        } else if (step instanceof ShardStep.Fill fill) {
+            fill(fill);
+        } else if (step instanceof ShardStep.AddVersions versions) {
+            administrator.addVersionsWithoutMoves(versions.count());
+            extraTime += versions.count() * ShardHandoverChecks.TIME_PER_VERSION;
         } else {
             test.execute(step);
         }
@@ -98,12 +119,12 @@ final class ShardCaseSteps {
             case ALL_JOIN ->
                 administrator.join(List.copyOf(administrator.allGroups().keySet()));
             case NEIGHBOURS_LEAVE -> administrator.keepOnly(GroupUnderTest.GID);
-            case NEIGHBOUR_REJOINS -> rejoin(neighbours.groups().get(0));
+            case USE_BUCKETS -> clients.useAllBuckets();
             case ADOPT -> adopt();
             case SETTLE -> {
                 endTraffic();
                 endOutages();
-                handovers.awaitSettled();
+                handovers.awaitSettled(extraTime);
             }
             case LOSE_REQUESTS -> {
                 test.record(Text.of("shard-spec.requests-lost"));
@@ -118,15 +139,32 @@ final class ShardCaseSteps {
         }
     }
 
-    private void rejoin(NeighbourGroup neighbour) {
-        adopt();
-        // a group that waits for a bucket need not adopt the version with the new addresses
-        if (judge.state().awaitedHandovers().isEmpty()
-                && !administrator.latest().groups().containsKey(neighbour.gid())) {
-            neighbours.changeAddresses(simulation, neighbour);
-            administrator.rejoin(neighbour.gid(), neighbour.addresses());
-            adopt();
+    private void rejoin(ShardStep.Rejoin step) {
+        long gid = step.gid();
+        administrator.leave(gid);
+        if (gid == GroupUnderTest.GID) {
+            administrator.rejoin(gid, Lists.reverse(group.addresses()).subList(0, step.servers()));
+            return;
         }
+        NeighbourGroup neighbour = neighbours.groups().get((int) gid - 2);
+        neighbours.changeAddresses(simulation, neighbour, step.servers());
+        administrator.rejoin(gid, neighbour.addresses());
+    }
+
+    private void fill(ShardStep.Fill step) {
+        for (NeighbourGroup neighbour : neighbours.groups()) {
+            if (ShardSpecification.serves(neighbour.state(), step.bucket())) {
+                clients.fill(neighbour, step.bucket(), step.records(), step.valueBytes());
+                extraTime += 2L * step.records() * ShardHandoverChecks.TIME_PER_CHUNK;
+            }
+        }
+    }
+
+    private void awaitBuckets(NeighbourGroup neighbour) {
+        handovers.awaitBucketsFrom(
+                neighbour,
+                /* followsOutage= */ true,
+                isConfigServerDown ? Text.of("shard-spec.without-config-servers") : Text.EMPTY);
     }
 
     /** The neighbours adopt the versions, too. */
@@ -155,6 +193,7 @@ final class ShardCaseSteps {
 
     private void limitRequests(ShardStep.LimitRequests limit) {
         long before = neighbours.requestCount();
+        long deletesBefore = neighbours.deleteCount();
         long end = test.nowMicros() + limit.seconds() * SECOND;
         while (test.nowMicros() < end) {
             neighbours.groups().forEach(neighbour -> neighbours.replyToRequests(neighbour, limit.answer()));
@@ -164,42 +203,32 @@ final class ShardCaseSteps {
         require(
                 sent <= limit.maxRequests(),
                 Property.RPC_BUDGET,
-                () -> Text.of("shard-spec.too-many-requests", sent, limit.seconds(), limit.maxRequests()));
+                () -> 2 * (neighbours.deleteCount() - deletesBefore) > sent
+                        ? Text.of("shard-spec.too-many-deletes", sent, limit.seconds(), limit.maxRequests())
+                        : Text.of("shard-spec.too-many-requests", sent, limit.seconds(), limit.maxRequests()));
     }
 
     private void awaitDeletions(NeighbourGroup neighbour) {
         endOutages();
         test.record(Text.of("shard-spec.only-one-is-ready", neighbour.gid()));
-        long end = test.nowMicros() + DELETION_TIMEOUT;
-        while (findGarbage(neighbour).isPresent()) {
+        ShardDeletionChecks deletions =
+                new ShardDeletionChecks(test, group, judge, neighbours, /* limitsBytes= */ false);
+        long timeout = DELETION_TIMEOUT + extraTime;
+        long end = test.nowMicros() + timeout;
+        while (deletions.findRemainingCopy(neighbour).isPresent()) {
             require(
                     test.nowMicros() < end,
                     Property.SIZE_BUDGET,
                     Property.LIVENESS,
                     () -> Text.of(
                             "shard-spec.deletion-overdue",
-                            DELETION_TIMEOUT / SECOND,
-                            findGarbage(neighbour).orElseThrow()));
+                            timeout / SECOND,
+                            deletions.findRemainingCopy(neighbour).orElseThrow()));
             neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
             neighbours.turnDownRequests(/* replies= */ true);
             neighbours.delete(neighbour, group.leader());
             test.run(3 * INTERVAL);
         }
-    }
-
-    private Optional<Text> findGarbage(NeighbourGroup neighbour) {
-        return judge.state().pendingDeletions().stream()
-                .filter(handover -> neighbour.state().copies().containsKey(handover))
-                .findFirst()
-                .map(handover -> Text.of(
-                        "shard-spec.neighbour-keeps-copy", neighbour.gid(), handover.bucket(), handover.version()))
-                .or(() -> neighbour.state().pendingDeletions().stream()
-                        .findFirst()
-                        .map(handover -> Text.of(
-                                "shard-spec.delete-never-confirmed",
-                                handover.bucket(),
-                                handover.version(),
-                                neighbour.gid())));
     }
 
     // ---- traffic ----------------------------------------------------------------------------------------------------

@@ -31,7 +31,6 @@ import io.multiraft.grader.spec.ShardStep.ReplyToAll;
 import io.multiraft.grader.spec.ShardStep.ToggleCommitDelay;
 import io.multiraft.grader.spec.ShardStep.ToggleLag;
 import io.multiraft.grader.spec.ShardStep.Traffic;
-import io.multiraft.grader.spec.ShardStep.Unavailable;
 import io.multiraft.grader.spec.ShardStep.Wait;
 import io.multiraft.kv.rpc.Operation;
 import java.util.ArrayList;
@@ -54,20 +53,20 @@ final class ShardCases {
             .with(ShardDimensions.EARLIER_VERSIONS, 0)
             .with(ShardDimensions.KEYS, ShardDimensions.KeyShape.PLAIN);
 
-    private static final Pick GROUP_2 = new Pick(0);
+    static final Pick GROUP_2 = new Pick(0);
     private static final Pick GROUP_3 = new Pick(1);
 
     /** The first leader of group 1. */
     private static final Pick SERVER = Pick.FIRST;
 
-    private static final List<ShardStep> START = List.of(ALL_JOIN, ADOPT);
+    static final List<ShardStep> START = List.of(ALL_JOIN, ADOPT);
     private static final ShardStep ELECT_SERVER = new ChangeLeader(SERVER, Pick.FIRST, true);
-    private static final ShardStep ELECT_OTHER = new ChangeLeader(new Pick(1), Pick.FIRST, true);
-    private static final ShardStep SEND_CHUNKS_ONLY =
+    static final ShardStep ELECT_OTHER = new ChangeLeader(new Pick(1), Pick.FIRST, true);
+    static final ShardStep SEND_CHUNKS_ONLY =
             new ReplyToAll(Optional.empty(), /* rounds= */ 3, new Answer(100, /* refusesDelete= */ true));
-    private static final ShardStep DELETE = new Delete(GROUP_2, SERVER, false);
+    static final ShardStep DELETE = new Delete(GROUP_2, SERVER, false);
     private static final ShardStep GET = command(Operation.GET, 0);
-    private static final ShardStep APPEND = command(Operation.APPEND, 0);
+    static final ShardStep APPEND = command(Operation.APPEND, 0);
 
     /** Something that the leader proposes at {@code start}, once {@code preparation} has made it possible. */
     private record Proposal(List<ShardStep> preparation, List<ShardStep> start) {}
@@ -78,12 +77,15 @@ final class ShardCases {
     private ShardCases() {}
 
     static Stream<List<ShardStep>> ofRun(ShardTestProfile profile, long seed) {
-        int runs = switch (profile) {
+        return Cases.ofRun(CASES.get(profile), runsForAllCases(profile), seed);
+    }
+
+    static int runsForAllCases(ShardTestProfile profile) {
+        return switch (profile) {
             case AVAILABILITY -> 32;
             case ROUTING, GARBAGE -> 64;
             case MIGRATION -> 128;
         };
-        return Cases.ofRun(CASES.get(profile), runs, seed);
     }
 
     private static List<List<ShardStep>> of(ShardTestProfile profile) {
@@ -97,7 +99,6 @@ final class ShardCases {
                         withLateConfigs(),
                         withReelections(),
                         withCommandsInEachStatus(),
-                        withLongOutages(),
                         withNewAddresses(profile));
             case AVAILABILITY -> withFaultsElsewhere(profile);
             case GARBAGE ->
@@ -142,7 +143,7 @@ final class ShardCases {
                 .toList();
     }
 
-    /** The handovers with one neighbour must not depend on the other neighbour, one server or the config server. */
+    /** The handovers with one neighbour must not depend on the other neighbour, or on one server. */
     private static List<List<ShardStep>> withFaultsElsewhere(ShardTestProfile profile) {
         List<List<ShardStep>> cases = new ArrayList<>();
         for (int gid : List.of(2, 3)) {
@@ -158,7 +159,7 @@ final class ShardCases {
             List<ShardStep> finish = profile.hasDeletion()
                     ? List.of(new AwaitBuckets(running), new AwaitDeletions(running))
                     : List.of(new AwaitBuckets(running));
-            for (ShardStep fault : List.of(ELECT_OTHER, CRASH_CONFIG_SERVER, new CrashInNeighbours(running))) {
+            for (ShardStep fault : List.of(ELECT_OTHER, new CrashInNeighbours(running))) {
                 cases.add(Cases.concat(start, List.of(NEIGHBOURS_LEAVE, ADOPT, fault, LOSE_REQUESTS), finish));
             }
             if (profile.hasDeletion()) {
@@ -264,16 +265,6 @@ final class ShardCases {
                 Cases.concat(gain, List.of(depose, SETTLE, new AwaitDeletions(GROUP_2), gone)));
     }
 
-    /** The previous owner has no chunk for a long time, in which the pause between requests must stay limited. */
-    private static List<List<ShardStep>> withLongOutages() {
-        List<List<ShardStep>> cases = new ArrayList<>();
-        for (Unavailable what : List.of(Unavailable.CHUNKS, Unavailable.NEIGHBOURS)) {
-            ShardStep outage = new ShardStep.Outage(what, ShardStepGenerator.OUTAGE_SECONDS);
-            cases.add(Cases.concat(START, List.of(move(1, 1), ADOPT, outage, SETTLE)));
-        }
-        return cases;
-    }
-
     /** Bucket 0 returns in chunks of one record. The Delete for its old copy arrives before, between or after them. */
     private static List<List<ShardStep>> withDeleteDuringReturn() {
         ShardStep chunk = new Reply(GROUP_2, QueuePosition.LATEST, Answer.chunksOf(1), /* isLate= */ false);
@@ -289,10 +280,10 @@ final class ShardCases {
     /** Group 2 joins again with other addresses, while it has a copy that group 1 must pull, or must have deleted. */
     private static List<List<ShardStep>> withNewAddresses(ShardTestProfile profile) {
         ShardStep allLeave = new Configure(Change.ALL_LEAVE, Pick.FIRST, Pick.FIRST, 0);
-        ShardStep rejoin = ShardStep.Event.NEIGHBOUR_REJOINS;
+        ShardStep rejoin = new ShardStep.Rejoin(2, /* servers= */ 3);
         List<ShardStep> start = profile.hasDeletion()
-                ? List.of(NEIGHBOURS_LEAVE, ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL, rejoin)
-                : List.of(allLeave, rejoin, Configure.NEXT_JOIN, ADOPT);
+                ? List.of(NEIGHBOURS_LEAVE, ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL, rejoin, ADOPT)
+                : List.of(allLeave, ADOPT, rejoin, ADOPT, Configure.NEXT_JOIN, ADOPT);
         List<List<ShardStep>> cases = new ArrayList<>();
         for (ShardStep next : List.of(LOSE_REQUESTS, ELECT_OTHER, new ShardStep.Restart(Optional.empty(), 0))) {
             cases.add(Cases.concat(START, start, List.of(next), finish(profile)));
@@ -346,17 +337,17 @@ final class ShardCases {
                 START, preparation, List.of(new ToggleCommitDelay()), steps, finish(ShardTestProfile.GARBAGE));
     }
 
-    private static List<ShardStep> finish(ShardTestProfile profile) {
+    static List<ShardStep> finish(ShardTestProfile profile) {
         return profile.hasDeletion()
                 ? List.of(SETTLE, new AwaitDeletions(GROUP_2), new AwaitDeletions(GROUP_3))
                 : List.of(SETTLE);
     }
 
-    private static ShardStep move(int bucket, int gid) {
+    static ShardStep move(int bucket, int gid) {
         return new Configure(Change.MOVE, new Pick(gid - 1), new Pick(bucket), 0);
     }
 
-    private static ShardStep command(Operation operation, int bucket) {
+    static ShardStep command(Operation operation, int bucket) {
         return new Command(
                 Pick.FIRST, operation, new Pick(bucket), Pick.FIRST, operation != Operation.GET, Optional.empty(), 3);
     }

@@ -40,7 +40,8 @@ record ShardDeletionChecks(
         long end = test.nowMicros() + DELETION_TIMEOUT;
         for (NeighbourGroup neighbour : neighbours.groups()) {
             for (Handover handover : judge.state().pendingDeletions()) {
-                while (neighbour.state().copies().containsKey(handover)) {
+                while (neighbour.state().copies().containsKey(handover)
+                        && neighbours.pushes().needsDelete(handover)) {
                     require(
                             test.nowMicros() < end,
                             Property.SIZE_BUDGET,
@@ -97,21 +98,37 @@ record ShardDeletionChecks(
 
     /** Describes something that the groups should have deleted by now; empty if nothing is left. */
     private Optional<Text> findGarbage() {
-        for (NeighbourGroup neighbour : neighbours.groups()) {
-            GroupModel state = neighbour.state();
-            if (!state.copies().isEmpty()) {
-                Handover handover = state.copies().firstKey();
-                return Optional.of(Text.of(
-                        "shard-spec.neighbour-keeps-copy", neighbour.gid(), handover.bucket(), handover.version()));
-            } else if (!state.pendingDeletions().isEmpty()) {
-                Handover handover = state.pendingDeletions().first();
-                return Optional.of(Text.of(
-                        "shard-spec.delete-never-confirmed", handover.bucket(), handover.version(), neighbour.gid()));
-            }
-        }
-        return group.servers().stream()
-                .flatMap(server -> findGarbage(server).stream())
-                .findFirst();
+        return neighbours.groups().stream()
+                .flatMap(neighbour -> findMissingDelete(neighbour).stream())
+                .findFirst()
+                .or(() -> group.servers().stream()
+                        .flatMap(server -> findGarbage(server).stream())
+                        .findFirst());
+    }
+
+    /** Describes a copy that remains of a complete handover between the group and {@code neighbour}. */
+    Optional<Text> findRemainingCopy(NeighbourGroup neighbour) {
+        Server leader = group.leader();
+        return findMissingDelete(neighbour)
+                .or(() -> neighbour.received().stream()
+                        .filter(handover -> judge.transfers().keepsCopy(leader, handover))
+                        .findFirst()
+                        .map(handover ->
+                                Text.of("shard-spec.copy-kept", leader, handover.bucket(), handover.version())));
+    }
+
+    private Optional<Text> findMissingDelete(NeighbourGroup neighbour) {
+        long gid = neighbour.gid();
+        return judge.state().pendingDeletions().stream()
+                .filter(neighbour.state().copies()::containsKey)
+                .filter(neighbours.pushes()::needsDelete)
+                .findFirst()
+                .map(handover -> Text.of("shard-spec.neighbour-keeps-copy", gid, handover.bucket(), handover.version()))
+                .or(() -> neighbour.state().pendingDeletions().stream()
+                        .filter(neighbours.pushes()::needsDelete)
+                        .findFirst()
+                        .map(handover -> Text.of(
+                                "shard-spec.delete-never-confirmed", handover.bucket(), handover.version(), gid)));
     }
 
     private Optional<Text> findGarbage(Server server) {

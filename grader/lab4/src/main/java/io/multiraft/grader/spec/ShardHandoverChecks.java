@@ -18,6 +18,7 @@ import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Checks after the last step that all groups receive their buckets, and that each request gets a reply. */
 record ShardHandoverChecks(
@@ -47,6 +48,7 @@ record ShardHandoverChecks(
     private static final long CONFIG_TIME = 220 * MILLI;
 
     private static final int MAX_NAMED_BUCKETS = 2;
+    private static final int ROUNDS_PER_POLL = 50;
 
     /** Each request must get a reply. Otherwise, its sender waits until the timeout. */
     void awaitReplies() {
@@ -69,6 +71,11 @@ record ShardHandoverChecks(
 
     /** Only one neighbour replies. The group must receive and serve all buckets that this neighbour has for it. */
     void awaitBucketsFrom(NeighbourGroup neighbour, boolean followsOutage) {
+        awaitBucketsFrom(neighbour, followsOutage, Text.EMPTY);
+    }
+
+    /** The same, with a sentence about a further {@code fault} that must not matter. */
+    void awaitBucketsFrom(NeighbourGroup neighbour, boolean followsOutage, Text fault) {
         long timeout = followsOutage ? SETTLE_TIMEOUT : MOVED_BUCKET_TIMEOUT; // its backoff may have grown
         long start = test.nowMicros();
         String key = profile.hasAvailability()
@@ -78,11 +85,16 @@ record ShardHandoverChecks(
             require(
                     test.nowMicros() < start + timeout,
                     profile.hasAvailability() ? AVAILABILITY : LIVENESS,
-                    () -> Text.of(
-                            key,
-                            neighbour.gid(),
-                            timeout / SECOND,
-                            Text.list(judge.state().awaitedHandovers().keySet())));
+                    () -> Text.sentences(
+                            Text.of(
+                                            key,
+                                            neighbour.gid(),
+                                            timeout / SECOND,
+                                            Text.list(judge.state()
+                                                    .awaitedHandovers()
+                                                    .keySet()))
+                                    .asSentence(),
+                            fault));
             neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
             neighbours.pushes().pushFrom(neighbour);
             test.run(2 * MILLI);
@@ -147,14 +159,49 @@ record ShardHandoverChecks(
                 neighbours.pushes().pushFrom(neighbour);
                 neighbours.pull(neighbour, new Pick(round).from(group.servers()));
             }
+            if (waited > SECOND && round % ROUNDS_PER_POLL == 0) {
+                finishOutgoingHandovers();
+            }
             test.run(2 * MILLI);
         }
     }
 
-    /** Waits until the group has adopted {@code version}. The neighbours do nothing. */
+    /**
+     * A group that waits for the handovers of its lost buckets breaks rule 4B.2, but does no harm. The tests of the later
+     * steps let it continue, so that they can check their own rules.
+     */
+    private void finishOutgoingHandovers() {
+        if (profile.hasAvailability() && judge.state().awaitedHandovers().isEmpty()) {
+            for (NeighbourGroup neighbour : neighbours.groups()) {
+                neighbour.advance(history, Integer.MAX_VALUE, neighbours.groups());
+                neighbours.replyToRequests(neighbour, "Push");
+                neighbours.pull(neighbour, group.leader());
+                if (profile.hasDeletion() || neighbours.deleteCount() > 0) {
+                    neighbours.delete(neighbour, group.leader());
+                }
+            }
+        }
+    }
+
+    /** The same for a group that waits for its pending deletions, which only the tests of step 4D forbid. */
+    private void confirmDeletions() {
+        if (!profile.hasDeletion()) {
+            neighbours.groups().forEach(neighbour -> neighbours.replyToRequests(neighbour, "Delete"));
+        }
+    }
+
+    /** Waits until the group has adopted {@code version}. The neighbours do nothing, unless this takes unusually long. */
     void awaitVersion(long version) {
+        long end = test.nowMicros() + SETTLE_TIMEOUT;
+        BooleanSupplier isAdopted = () -> judge.state().version() >= version;
+        test.await(REPLY_TIMEOUT, isAdopted);
+        while (!isAdopted.getAsBoolean() && test.nowMicros() < end) {
+            finishOutgoingHandovers();
+            confirmDeletions();
+            test.await(20 * MILLI, isAdopted);
+        }
         require(
-                test.await(SETTLE_TIMEOUT, () -> judge.state().version() >= version),
+                isAdopted.getAsBoolean(),
                 LIVENESS,
                 () -> Text.sentences(
                         Text.of(
@@ -163,7 +210,17 @@ record ShardHandoverChecks(
                                 SETTLE_TIMEOUT / SECOND,
                                 judge.state().version(),
                                 true),
+                        describeOutgoingHandover(),
                         lastConfigQueries.explainDelay(group.addresses())));
+    }
+
+    private Text describeOutgoingHandover() {
+        return judge.state().copies().keySet().stream()
+                .filter(handover -> handover.version() == judge.state().version()
+                        && judge.transfers().keepsCopy(group.leader(), handover))
+                .findFirst()
+                .map(handover -> Text.of("shard-spec.stops-after-loss", handover.bucket()))
+                .orElse(Text.EMPTY);
     }
 
     private Text describeStall(long timeout) {
@@ -174,6 +231,7 @@ record ShardHandoverChecks(
         List<Text> facts = new ArrayList<>();
         facts.add(Text.of("shard-spec.not-settled", timeout / SECOND, latest, state.version(), lacksConfig));
         if (lacksConfig) {
+            facts.add(describeOutgoingHandover());
             facts.add(lastConfigQueries.explainDelay(group.addresses()));
         }
         for (Handover handover : Iterables.limit(state.awaitedHandovers().values(), MAX_NAMED_BUCKETS)) {

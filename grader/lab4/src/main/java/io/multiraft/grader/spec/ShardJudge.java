@@ -10,6 +10,7 @@ import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
 
 import io.multiraft.config.Config;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
@@ -143,19 +144,19 @@ final class ShardJudge implements Observer {
             return;
         }
         int pendingConfigs = server.replica().pendingProposalsOfOneConfig();
-        require(
+        Efficiency.require(
                 pendingConfigs <= MAX_PENDING_CONFIGS,
                 RPC_BUDGET,
                 () -> Text.of("shard-spec.too-many-proposals", server, pendingConfigs));
         int openCursors = server.replica().openCursors();
-        require(
+        Efficiency.require(
                 openCursors <= MAX_OPEN_CURSORS,
                 SIZE_BUDGET,
                 () -> Text.of("shard-spec.cursors-not-closed", server, openCursors));
         long accesses = server.replica().mostAccessesPerCommand();
         long maxAccesses =
                 MAX_ACCESSES_PER_COMMAND + 4L * history.get(0).buckets().size() + history.size();
-        require(
+        Efficiency.require(
                 accesses <= maxAccesses,
                 SIZE_BUDGET,
                 () -> Text.of("shard-spec.command-too-expensive", server, accesses, maxAccesses));
@@ -212,7 +213,7 @@ final class ShardJudge implements Observer {
     /** Checks the version with which the group has last gained or lost a bucket, as a server reports it. */
     private void checkLastChange(Server server, long currentVersion, int bucket, long reported) {
         long expected = lastChange(currentVersion, bucket);
-        require(
+        Efficiency.require(
                 reported == expected,
                 PROTOCOL,
                 () -> expected == 0
@@ -344,6 +345,9 @@ final class ShardJudge implements Observer {
         } else if (message.methodName().equals("Delete")
                 && group.server(message.to()).isEmpty()) {
             transfers.checkDeleteRequest(sender.get(), message);
+        } else if (message.methodName().equals("Push")
+                && group.server(message.to()).isEmpty()) {
+            transfers.checkPushRequest(sender.get(), message);
         }
     }
 

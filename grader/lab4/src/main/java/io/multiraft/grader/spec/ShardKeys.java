@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The buckets and keys that the clients of a {@link ShardModelTest} use. Of many buckets, only a few are used: those
+ * The buckets and keys that the clients of a {@link ShardModelTest} use. Of hundreds of buckets, they use only those
  * whose numbers lie at the end of a byte or of a decimal place. The others never have an owner.
  */
 final class ShardKeys {
     private static final int KEYS_PER_BUCKET = 3;
-    private static final int MAX_USED_BUCKETS = 7;
+    private static final int MAX_USED_BUCKETS = 256;
     private static final List<Integer> BYTE_BOUNDARIES = List.of(0, 127, 128, 255, 256);
     private static final List<Integer> DECIMAL_BOUNDARIES = List.of(9, 10, 99, 100, 999, 1_000);
     private static final String LONG_PREFIX = "long".repeat(70);

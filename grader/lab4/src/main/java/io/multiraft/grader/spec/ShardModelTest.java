@@ -7,6 +7,7 @@ import io.multiraft.grader.campaign.ShardDimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
 import io.multiraft.grader.check.shard.LastConfigQueries;
+import io.multiraft.grader.course.Remark;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -87,6 +89,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private final ScriptedNeighbours scriptedNeighbours;
     private final ShardHandoverChecks handovers;
     private ScriptedConfigServer configServer;
+    private Consumer<Remark> onRemark = remark -> {};
 
     private ShardModelTest(
             ShardTestProfile profile,
@@ -147,6 +150,18 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                                 /* isCase= */ true,
                                 implementations,
                                 seed)));
+    }
+
+    /** The same for the {@link HandoverCases}, which can make remarks. */
+    public static Stream<RandomSteps<?>> handoverCases(
+            ShardTestProfile profile, Implementations implementations, long seed, Consumer<Remark> onRemark) {
+        return HandoverCases.ofRun(profile, seed)
+                .map(each -> new RandomSteps<>(each.steps(), () -> {
+                    ShardModelTest test = new ShardModelTest(
+                            profile, each.situation(), Optional.empty(), /* isCase= */ true, implementations, seed);
+                    test.onRemark = onRemark;
+                    return test;
+                }));
     }
 
     /** The same for a client of lab 4. */
@@ -249,6 +264,10 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     /** Runs until {@code condition} holds; false if it does not within {@code micros}. */
     boolean await(long micros, BooleanSupplier condition) {
         return simulation.runUntil(simulation.nowMicros() + micros, condition);
+    }
+
+    void remark(Remark remark) {
+        onRemark.accept(remark);
     }
 
     long nowMicros() {

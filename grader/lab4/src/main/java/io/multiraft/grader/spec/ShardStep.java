@@ -78,7 +78,8 @@ sealed interface ShardStep {
     }
 
     /** Something is unavailable for a long time. No request reaches the group meanwhile. */
-    record Outage(Unavailable what, int seconds) implements ShardStep {}
+    record Outage(
+            Unavailable what, @Plain({"5", "20", "70"}) int seconds) implements ShardStep {}
 
     /** What is unavailable in an {@link Outage}. */
     enum Unavailable {
@@ -112,7 +113,7 @@ sealed interface ShardStep {
     /** A server crashes and restarts, or all do if {@code server} is empty. */
     record Restart(Optional<Pick> server, int reappliedEntries) implements ShardStep {}
 
-    /** A step that only {@link ShardCases} use. {@link ShardCaseSteps} executes it. */
+    /** A step that only fixed cases use. {@link ShardCaseSteps} executes it. */
     sealed interface OfCase extends ShardStep {}
 
     /** The steps of cases that have no components. */
@@ -121,8 +122,8 @@ sealed interface ShardStep {
         ALL_JOIN,
         /** The neighbours leave in one version. */
         NEIGHBOURS_LEAVE,
-        /** The first neighbour, which has left, joins again with other addresses. */
-        NEIGHBOUR_REJOINS,
+        /** A client reads and writes in each bucket that the group serves, which shows its content to the judge. */
+        USE_BUCKETS,
         /** The group must adopt all versions, unless it waits for a bucket. */
         ADOPT,
         /** Commits resume, the traffic ends, and all groups must receive their buckets. */
@@ -144,6 +145,25 @@ sealed interface ShardStep {
         DELETES,
         STATUS_REQUESTS
     }
+
+    /** A group leaves, unless it has left already. */
+    record Leave(long gid) implements OfCase {}
+
+    /** All other groups leave. This group joins first if necessary. */
+    record KeepOnly(long gid) implements OfCase {}
+
+    /**
+     * A group leaves if necessary, and joins again without getting a bucket. A neighbour then has new servers, and the
+     * group under test lists some of its own.
+     */
+    record Rejoin(long gid, int servers) implements OfCase {}
+
+    /** At the neighbour that serves the bucket, each of so many clients writes a record. */
+    record Fill(
+            int bucket, @Plain("2") int records, @Plain("0") int valueBytes) implements OfCase {}
+
+    /** Versions in which no bucket moves. */
+    record AddVersions(@Plain("2") int count) implements OfCase {}
 
     /** The server at this position crashes in each neighbour. */
     record CrashInNeighbours(Pick server) implements OfCase {}

@@ -14,6 +14,7 @@ import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.spec.GroupUnderTest.Server;
 import io.multiraft.grader.text.Text;
@@ -21,9 +22,11 @@ import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.PullReply;
+import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.TransferError;
 import io.multiraft.storage.Keys;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -49,8 +52,11 @@ final class ShardTransferJudge {
     /** The complete data of the buckets of which neighbours have sent chunks. */
     private final Map<Handover, BucketData> sentBuckets = new HashMap<>();
 
-    /** The handovers for which a Delete request has arrived, each with the commit index at the first request. */
-    private final Map<Handover, Long> requestedDeletions = new HashMap<>();
+    /**
+     * The handovers whose copies the group may delete, each with the commit index at which it first learned this: from a
+     * Delete request, or from the reply OK to the last chunk that it has pushed.
+     */
+    private final Map<Handover, Long> releasedCopies = new HashMap<>();
 
     /** {@code states} is the list of {@link ShardJudge}: the state of the group after each entry, by log index. */
     ShardTransferJudge(GroupUnderTest group, List<GroupModel> states) {
@@ -99,11 +105,6 @@ final class ShardTransferJudge {
         return Maps.filterEntries(sessions, session -> !others.entrySet().contains(session));
     }
 
-    /** Whether the group has had a frozen copy for this handover. */
-    boolean hasFrozen(Handover handover) {
-        return frozenCopies.containsKey(handover);
-    }
-
     /** Whether the group serves a bucket in this state, or has received all of its chunks. */
     boolean mayServe(GroupModel state, int bucket) {
         Handover awaited = state.awaitedHandovers().get(bucket);
@@ -150,7 +151,7 @@ final class ShardTransferJudge {
         TransferError error = reply.getError();
         Text facts =
                 Text.of("shard-spec.pull-reply", server, state.version(), handover.bucket(), handover.version(), error);
-        require(
+        Efficiency.require(
                 error == TransferError.OK
                         || reply.getChunk().getRecordsCount() + reply.getChunk().getSessionsCount() == 0,
                 RPC_BUDGET,
@@ -174,7 +175,7 @@ final class ShardTransferJudge {
         } else {
             require(
                     ShardSpecification.replyToPull(state, handover) == TransferError.GONE
-                            || requestedDeletions.containsKey(handover)
+                            || releasedCopies.containsKey(handover)
                             || isReplaced(state, handover),
                     HANDOVER,
                     () -> Text.of("shard-spec.copy-gone", facts));
@@ -226,11 +227,46 @@ final class ShardTransferJudge {
                 () -> Text.of(
                         "shard-spec.delete-confirmed-early", server, bucket, handover.version(), state.version()));
         require(
-                ShardSpecification.replyToPull(state, handover) == TransferError.GONE
-                        || isReplaced(state, handover)
-                        || group.log().commitIndex() > requestedDeletions.get(handover),
+                group.log().commitIndex() > releasedCopies.get(handover) || !keepsCopy(server, handover),
                 SIZE_BUDGET,
                 () -> Text.of("shard-spec.confirmed-without-deletion", server, bucket, handover.version()));
+    }
+
+    /**
+     * Whether the status or the storage of {@code server} shows that it has the frozen copy for {@code handover}. A design
+     * may keep several copies of a bucket, so what an earlier copy could explain does not count.
+     */
+    boolean keepsCopy(Server server, Handover handover) {
+        GroupModel state = states.get((int) server.replica().appliedIndex());
+        BucketData copy = state.copies().get(handover);
+        if (copy == null || isReplaced(state, handover)) {
+            return false;
+        }
+        Collection<BucketData> earlier = Maps.filterKeys(
+                        frozenCopies,
+                        other -> other.bucket() == handover.bucket() && other.version() < handover.version())
+                .values();
+        Set<String> ownValues = new HashSet<>(copy.records().values());
+        ownValues.remove("");
+        earlier.forEach(other -> other.records().values().forEach(ownValues::remove));
+        return (earlier.isEmpty() && ShardJudge.frozenBuckets(server).contains(handover.bucket()))
+                || storesAny(server, ownValues);
+    }
+
+    private static boolean storesAny(Server server, Set<String> values) {
+        return !values.isEmpty()
+                && server.replica().image().toMap().values().stream()
+                        .flatMap(records -> records.values().stream())
+                        .map(BucketData::textOf)
+                        .anyMatch(stored -> values.stream().anyMatch(stored::contains));
+    }
+
+    void checkPushRequest(Server server, Message message) {
+        Handover handover = handoverOf(message);
+        require(
+                frozenCopies.containsKey(handover),
+                HANDOVER,
+                () -> Text.of("shard-spec.pushed-without-copy", server, handover.bucket(), handover.version()));
     }
 
     void checkDeleteRequest(Server server, Message message) {
@@ -241,10 +277,10 @@ final class ShardTransferJudge {
                 () -> Text.of("shard-spec.delete-requested-early", server, handover.bucket(), handover.version()));
     }
 
-    /** Records a chunk or a Delete request that has arrived at a server of the group. */
+    /** Records a chunk, or the permission to delete a copy, that has arrived at a server of the group. */
     void recordArrival(Message message) {
         if (!message.isReply() && message.methodName().equals("Delete")) {
-            requestedDeletions.putIfAbsent(handoverOf(message), group.log().commitIndex());
+            releasedCopies.putIfAbsent(handoverOf(message), group.log().commitIndex());
         } else if (message.isReply() && message.methodName().equals("Pull")) {
             PullReply reply = message.parse(PullReply.parser());
             if (reply.getError() == TransferError.OK) {
@@ -252,6 +288,11 @@ final class ShardTransferJudge {
             }
         } else if (!message.isReply() && message.methodName().equals("Push")) {
             recordChunk(message.parse(PushRequest.parser()).getChunk());
+        } else if (message.methodName().equals("Push")
+                && message.parse(PushReply.parser()).getError() == TransferError.OK
+                && message.request().parse(PushRequest.parser()).getChunk().getDone()) {
+            releasedCopies.putIfAbsent(
+                    handoverOf(message.request()), group.log().commitIndex());
         }
     }
 

@@ -22,15 +22,18 @@ record HandoverFault(Kind kind, Party party, int groupSize) {
         /** All servers are down until the party is needed. */
         DOWN,
         /** All servers answer, but have no leader until the party is needed. */
-        NO_LEADER
+        NO_LEADER,
+        /** The new owner leaves, so that the bucket is unassigned, and joins again. */
+        LEAVE_AND_REJOIN,
+        /** The previous owner joins again and replaces the new owner. Then they change places once more. */
+        REJOIN_AND_LEAVE
     }
 
     /** Whom the fault hits. */
     enum Party {
         PREVIOUS_OWNER,
         NEW_OWNER,
-        BOTH_OWNERS,
-        CONFIG_SERVERS
+        BOTH_OWNERS
     }
 
     /** Each run of a test takes one of these. */
@@ -49,8 +52,8 @@ record HandoverFault(Kind kind, Party party, int groupSize) {
             new HandoverFault(Kind.FOLLOWERS_IN_MINORITY, Party.BOTH_OWNERS, 5),
             new HandoverFault(Kind.DOWN, Party.PREVIOUS_OWNER, 3),
             new HandoverFault(Kind.NO_LEADER, Party.PREVIOUS_OWNER, 3),
-            new HandoverFault(Kind.DOWN, Party.CONFIG_SERVERS, 3),
-            new HandoverFault(Kind.NO_LEADER, Party.CONFIG_SERVERS, 3));
+            new HandoverFault(Kind.LEAVE_AND_REJOIN, Party.NEW_OWNER, 3),
+            new HandoverFault(Kind.REJOIN_AND_LEAVE, Party.PREVIOUS_OWNER, 3));
 
     /** The server that should lead each group at first, so that a minority has the servers that most callers ask first. */
     int firstLeader() {

@@ -69,7 +69,6 @@ final class HandoverFaultInjector {
             case PREVIOUS_OWNER -> List.of(cluster.group(PREVIOUS_GID));
             case NEW_OWNER -> List.of(cluster.group(NEW_GID));
             case BOTH_OWNERS -> List.of(cluster.group(PREVIOUS_GID), cluster.group(NEW_GID));
-            case CONFIG_SERVERS -> List.of(cluster.configServers());
         };
     }
 
@@ -78,7 +77,6 @@ final class HandoverFaultInjector {
             case PREVIOUS_OWNER -> Text.of("handover.servers-of-group", PREVIOUS_GID);
             case NEW_OWNER -> Text.of("handover.servers-of-group", NEW_GID);
             case BOTH_OWNERS -> Text.of("handover.servers-of-both-groups");
-            case CONFIG_SERVERS -> Text.of("handover.config-servers");
         };
     }
 
@@ -95,6 +93,8 @@ final class HandoverFaultInjector {
             case FOLLOWERS_IN_MINORITY -> Text.of("handover.fault.followers-in-minority", minority);
             case DOWN -> Text.of("handover.fault.down", partyName());
             case NO_LEADER -> Text.of("handover.fault.no-leader", partyName());
+            case LEAVE_AND_REJOIN -> Text.of("handover.fault.leave-and-rejoin", NEW_GID);
+            case REJOIN_AND_LEAVE -> Text.of("handover.fault.rejoin-and-leave", PREVIOUS_GID, NEW_GID);
         };
     }
 
@@ -117,7 +117,20 @@ final class HandoverFaultInjector {
                 first.isolate(first.others());
                 first.restartAll();
             }
+            case LEAVE_AND_REJOIN -> {
+                cluster.leave(NEW_GID);
+                cluster.join(NEW_GID);
+            }
+            case REJOIN_AND_LEAVE -> {
+                replaceGroup(NEW_GID, PREVIOUS_GID);
+                replaceGroup(PREVIOUS_GID, NEW_GID);
+            }
         }
+    }
+
+    private void replaceGroup(long leavingGid, long joiningGid) {
+        cluster.joinWithoutRebalance(joiningGid);
+        cluster.leave(leavingGid);
     }
 
     private static int leaderOf(ServerGroup group) {

@@ -99,7 +99,6 @@ final class HandoverRun extends ModelBasedTest<Void> {
         if (includesDeletion && !isDeletionPostponed) {
             awaitDeletion();
         }
-        injector.endOutageOf(Party.CONFIG_SERVERS);
         clients.useNewOwner(why);
 
         cluster.joinWithoutRebalance(PREVIOUS_GID);
@@ -158,20 +157,12 @@ final class HandoverRun extends ModelBasedTest<Void> {
         record(Text.of("handover.fault", injector.describe()));
         why = Text.of("handover.why", event, injector.describe());
         injector.inject();
-        if (injector.hasOutageOf(fault.party()) && isStillNeeded(fault.party())) {
-            injector.endOutageOf(fault.party());
+        if (injector.hasOutageOf(Party.PREVIOUS_OWNER)) {
+            system.queryStatus();
+            if (!isServing(NEW_GID)) {
+                injector.endOutageOf(Party.PREVIOUS_OWNER);
+            }
         }
-    }
-
-    private boolean isStillNeeded(Party party) {
-        system.queryStatus();
-        if (party == Party.PREVIOUS_OWNER) {
-            return !isServing(NEW_GID);
-        }
-        // until its first request, a group may still have to look up the other one
-        return cluster.countRequests(cluster::isBetweenGroups) == 0
-                || Stream.of(PREVIOUS_GID, NEW_GID)
-                        .anyMatch(gid -> upToDateStatuses(gid).findAny().isEmpty());
     }
 
     private void moveBack() {

@@ -20,10 +20,7 @@ record HandoverSearch(Implementations code, long seed, HandoverFault fault, bool
 
     /** At least one run, in the order of the moments. If the handover fails even without a fault, only that run. */
     List<RandomSteps<?>> runs(Consumer<Simulation> onRun) {
-        // rule 4C.2 is the first that demands progress without the config servers
-        if (hitsConfigServers() && !includesDeletion) {
-            return List.of(inputAt(OptionalInt.empty()));
-        }
+
         HandoverRun undisturbed = newRun(OptionalInt.empty());
         if (new RandomSteps<Void>(List.of(), () -> undisturbed).fails(onRun)) {
             return List.of(inputAt(OptionalInt.empty()));
@@ -36,11 +33,7 @@ record HandoverSearch(Implementations code, long seed, HandoverFault fault, bool
 
     /** The deletion meets a lasting fault of these moments as it meets one of the first moment or of the last chunk. */
     private boolean isLeftToStep4B(int moment, HandoverRun undisturbed) {
-        return includesDeletion && !hitsConfigServers() && moment > 0 && moment < undisturbed.momentOfLastChunk();
-    }
-
-    private boolean hitsConfigServers() {
-        return fault.party() == HandoverFault.Party.CONFIG_SERVERS;
+        return includesDeletion && moment > 0 && moment < undisturbed.momentOfLastChunk();
     }
 
     private RandomSteps<Void> inputAt(OptionalInt moment) {

@@ -28,6 +28,12 @@ public final class ShardTrial extends Trial {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4C55434B;
 
+    /**
+     * The random sequences in one run of the client's test. They are cheap, but more runs would reduce the
+     * other tests' share of {@code --schedules}.
+     */
+    private static final int CLIENT_SEQUENCES = 3;
+
     private static final Map<ShardProfile, ShardSchedules> SCHEDULES = new ConcurrentHashMap<>();
 
     private final SimRandom random;
@@ -76,6 +82,8 @@ public final class ShardTrial extends Trial {
     public void runRandomEvents(ShardTestProfile profile) {
         execute(ShardModelTest.random(profile, implementations(), seed()));
         ShardModelTest.cases(profile, implementations(), seed()).forEach(this::execute);
+        ShardModelTest.handoverCases(profile, implementations(), seed(), this::remark)
+                .forEach(this::execute);
     }
 
     /** Tests one task of the handout with a fixed sequence of events, which needs no method of a later task. */
@@ -92,6 +100,9 @@ public final class ShardTrial extends Trial {
     public void runRandomClientSteps() {
         execute(ShardModelTest.randomForClient(implementations().shardClient(), seed()));
         ShardModelTest.casesForClient(implementations().shardClient(), seed()).forEach(this::execute);
+        for (int sequence = 1; sequence < CLIENT_SEQUENCES; sequence++) {
+            execute(ShardModelTest.randomForClient(implementations().shardClient(), random.nextLong(Long.MAX_VALUE)));
+        }
     }
 
     /**

@@ -22,6 +22,7 @@ class FixedCasesTest {
     @CsvSource({"ROUTING, 4A, aGroup", "MIGRATION, 4B, ''", "AVAILABILITY, 4C, ''", "GARBAGE, 4D, ''"})
     void aClassGetsAllCasesOfAGroup(ShardTestProfile profile, String step, String prefix) throws Exception {
         assertAllCases(step, prefix, seed -> ShardCases.ofRun(profile, seed));
+        assertAllCases(step, prefix, seed -> HandoverCases.ofRun(profile, seed));
     }
 
     @ParameterizedTest

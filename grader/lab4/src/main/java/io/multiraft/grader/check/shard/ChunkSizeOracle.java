@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
-import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.check.shard.HandoverMessages.chunkIn;
 
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
@@ -34,14 +34,14 @@ public record ChunkSizeOracle(int chunkBytes) implements Observer {
         long bytes = sizeOf(chunk.getRecordsList()) + sizeOf(chunk.getSessionsList());
         int bucket = chunk.getBucket();
         long version = chunk.getVersion();
-        require(
+        Efficiency.require(
                 records <= 1 || bytes <= chunkBytes,
                 Property.SIZE_BUDGET,
                 () -> Text.of("shard.chunk-too-large", message.from(), bucket, version, bytes, records, chunkBytes));
         long limit = Math.min(
                 RaftOptions.MAX_MESSAGE_BYTES, bytes + (long) records * MAX_RECORD_OVERHEAD_BYTES + MAX_OVERHEAD_BYTES);
         int size = message.sizeBytes();
-        require(
+        Efficiency.require(
                 size <= limit,
                 Property.SIZE_BUDGET,
                 () -> Text.of("shard.message-too-large", message, size, bytes, limit, message.from(), bucket, version));

@@ -31,15 +31,17 @@ import java.util.function.Function;
 
 /**
  * Checks that each handover uses the messages that {@code shardkv.proto} defines for it: chunks transfer the bucket,
- * and a Delete request ends the handover. Many faults affect only these messages. Without this check, code could avoid
- * such faults by sending the same information in other messages.
+ * and a Delete request ends a handover that was pulled. Many faults affect only these messages. Without this check,
+ * code could avoid such faults by sending the same information in other messages.
  */
 public final class HandoverOracle implements Observer {
     /**
-     * A leader that waits between its requests stays far below this limit. Without it, a group that repeats a request
-     * as soon as it is confirmed would make the tests run for minutes.
+     * A leader that waits between its requests stays far below this limit in each period. Without it, a group that
+     * repeats a request as soon as it is confirmed would make the tests run for minutes.
      */
     private static final int MAX_CONFIRMATIONS = 1_000;
+
+    private static final long PERIOD_MICROS = 20_000_000;
 
     private final KnownConfigs configs;
     private final Function<Address, Optional<Long>> groupOf;
@@ -50,8 +52,16 @@ public final class HandoverOracle implements Observer {
     /** The completed transfers for which a Delete request has then gone back to the previous owner. */
     private final Set<Transfer> deletionRequested = new HashSet<>();
 
-    /** For each handover: the number of OK replies to its Delete requests. */
+    /** The completed transfers whose last chunk was pushed. The reply tells the previous owner to delete its copy. */
+    private final Set<Transfer> pushed = new HashSet<>();
+
+    /** The handovers for which a Delete request has got the reply OK. */
+    private final Set<Handover> confirmed = new HashSet<>();
+
+    /** For each handover: the number of these replies in the current period. */
     private final Multiset<Handover> confirmations = HashMultiset.create();
+
+    private long periodEndMicros;
 
     /**
      * Creates an oracle.
@@ -68,18 +78,30 @@ public final class HandoverOracle implements Observer {
         chunkIn(message)
                 .filter(Chunk::getDone)
                 .flatMap(chunk -> transferOf(handoverOf(chunk), message.from(), message.to()))
-                .ifPresent(completed::add);
+                .ifPresent(transfer -> {
+                    completed.add(transfer);
+                    if (!message.isReply()) {
+                        pushed.add(transfer);
+                    }
+                });
         if (message.methodName().equals("Delete") && !message.isReply()) {
             transferOf(handoverOf(message), message.to(), message.from())
                     .filter(completed::contains)
                     .ifPresent(deletionRequested::add);
         } else if (message.methodName().equals("Delete")
                 && message.parse(DeleteReply.parser()).getError() == TransferError.OK) {
-            countConfirmation(message.to(), handoverOf(message.request()));
+            countConfirmation(message);
         }
     }
 
-    private void countConfirmation(Address server, Handover handover) {
+    private void countConfirmation(Message reply) {
+        if (reply.sentMicros() >= periodEndMicros) {
+            periodEndMicros = reply.sentMicros() + PERIOD_MICROS;
+            confirmations.clear();
+        }
+        Address server = reply.to();
+        Handover handover = handoverOf(reply.request());
+        confirmed.add(handover);
         confirmations.add(handover);
         require(
                 confirmations.count(handover) <= MAX_CONFIRMATIONS,
@@ -127,13 +149,13 @@ public final class HandoverOracle implements Observer {
     }
 
     /**
-     * Describes a bucket whose last handover has had no Delete request with the reply OK; empty if there is none.
-     * Earlier handovers need no such request, because the bucket may have returned and replaced the frozen copy.
+     * Describes a bucket whose last handover was pulled, and has had no Delete request with the reply OK; empty if there
+     * is none. Earlier handovers need no such request, because the bucket may have returned and replaced the frozen copy.
      */
     public Optional<Text> findMissingDelete() {
         return configs.lastTransfers().stream()
-                .filter(transfer ->
-                        !deletionRequested.contains(transfer) || !confirmations.contains(transfer.handover()))
+                .filter(transfer -> !pushed.contains(transfer))
+                .filter(transfer -> !deletionRequested.contains(transfer) || !confirmed.contains(transfer.handover()))
                 .findFirst()
                 .map(this::describeMissingDelete);
     }

@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
  */
 public final class KnownConfigs implements Observer {
     /** A bucket moves from the group {@code fromGid} to another group, {@code toGid}. */
-    record Transfer(Handover handover, long fromGid, long toGid) {}
+    public record Transfer(Handover handover, long fromGid, long toGid) {}
 
     private static final String METHOD = ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
@@ -136,6 +136,14 @@ public final class KnownConfigs implements Observer {
         return transfer;
     }
 
+    /**
+     * The transfer for which group {@code gid} may wait at {@code version}; empty if it does not own {@code bucket} then,
+     * or if no other group has owned the bucket before.
+     */
+    public Optional<Transfer> transferTo(long gid, int bucket, long version) {
+        return lastTransfer(bucket, version).filter(transfer -> ownerIn(versions.get(version), bucket) == gid);
+    }
+
     /** The last transfer of each bucket that has moved. */
     List<Transfer> lastTransfers() {
         return IntStream.range(
@@ -176,6 +184,8 @@ public final class KnownConfigs implements Observer {
     }
 
     private static long ownerIn(Config config, int bucket) {
-        return bucket < config.buckets().size() ? config.buckets().get(bucket) : Config.UNASSIGNED;
+        return bucket >= 0 && bucket < config.buckets().size()
+                ? config.buckets().get(bucket)
+                : Config.UNASSIGNED;
     }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
-import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullReply;
@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -42,6 +43,7 @@ public final class LastHandoverMessages implements Observer {
 
     private final Map<Handover, Messages> messagesByHandover = new HashMap<>();
     private final Map<Integer, Messages> deletesByBucket = new HashMap<>();
+    private final Map<Integer, Messages> pushesByBucket = new HashMap<>();
     private final Simulation simulation;
 
     /** Creates an observer for {@code simulation}. The caller must add it to the simulation. */
@@ -56,6 +58,9 @@ public final class LastHandoverMessages implements Observer {
             messages.lastRequest = message;
             messages.previousReply = messages.reply == null ? messages.previousReply : messages.reply;
             messages.reply = null;
+            if (message.methodName().equals("Push")) {
+                pushesByBucket.put(HandoverMessages.handoverOf(message).bucket(), messages);
+            }
         }
     }
 
@@ -79,37 +84,39 @@ public final class LastHandoverMessages implements Observer {
                 : messagesByHandover.computeIfAbsent(handover, key -> new Messages());
     }
 
-    /** Whether a server has asked for the data of {@code bucket} that a group waits for, or has sent it. */
-    public boolean hasBegun(BucketState bucket) {
-        return messagesByHandover.containsKey(handoverOf(bucket));
+    /** Whether a server has asked for the data of {@code transfer}, or has sent it. */
+    public boolean hasBegun(Transfer transfer) {
+        return messagesByHandover.containsKey(transfer.handover());
     }
 
-    private static Handover handoverOf(BucketState bucket) {
-        return new Handover(bucket.getBucket(), bucket.getFromVersion());
+    /** The latest reply to a Pull or Push request of {@code transfer}; empty if none has arrived. */
+    public Optional<TransferError> lastReply(Transfer transfer) {
+        return Optional.ofNullable(messagesByHandover.get(transfer.handover()))
+                .map(messages -> messages.reply != null ? messages.reply : messages.previousReply)
+                .map(LastHandoverMessages::errorOf);
     }
 
-    /** Explains why a group still waits for {@code bucket}. The text becomes part of a longer sentence. */
-    public Text explainDelay(BucketState bucket) {
-        if (hasBegun(bucket)) {
-            return describe(messagesByHandover.get(handoverOf(bucket)));
+    /** Explains why a group still waits for {@code transfer}. The text becomes part of a longer sentence. */
+    public Text explainDelay(Transfer transfer) {
+        if (hasBegun(transfer)) {
+            return describe(messagesByHandover.get(transfer.handover()));
         }
-
         return messagesByHandover.entrySet().stream()
-                .filter(other -> other.getKey().bucket() == bucket.getBucket())
+                .filter(other -> other.getKey().bucket() == transfer.handover().bucket())
                 .filter(other -> other.getValue().lastRequest.sentMicros() > simulation.nowMicros() - RECENT_MICROS)
                 .max(Comparator.comparingLong(
                         other -> other.getValue().lastRequest.id()))
                 .map(other -> Text.of(
                         "shard.other-version-requested",
-                        bucket.getFromGid(),
+                        transfer.fromGid(),
                         other.getKey().version(),
                         describe(other.getValue())))
-                .orElse(Text.of("shard.not-requested", bucket.getFromGid()));
+                .orElse(Text.of("shard.not-requested", transfer.fromGid()));
     }
 
-    /** Describes the last Delete request for {@code bucket} and its reply, in a sentence. */
+    /** Describes the last Delete request for {@code bucket}, or else its last Push, and the reply, in a sentence. */
     public Text describeLastDelete(int bucket) {
-        Messages messages = deletesByBucket.get(bucket);
+        Messages messages = deletesByBucket.getOrDefault(bucket, pushesByBucket.get(bucket));
         return messages == null
                 ? Text.of("shard.no-delete-sent")
                 : describe(messages).asSentence();

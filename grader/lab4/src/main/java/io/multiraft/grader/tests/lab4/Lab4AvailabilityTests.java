@@ -171,6 +171,12 @@ final class Lab4AvailabilityTests {
         moveFirstBuckets(cluster, 5, 2);
         cluster.move(5, 3);
         cluster.awaitSettled();
+        if (cluster.countRequests(request -> request.methodName().equals("Pull")) == 0) {
+            // below, group 2 cannot adopt the version that would tell it where to push its buckets
+            checkNewOwnerThatIsNotReady(trial.cluster(3), 2);
+            checkNewOwnerThatIsNotReady(trial.cluster(3), 3);
+            return;
+        }
         cluster.group(3).crashAll();
         cluster.move(5, 2); // from now on, group 2 waits for bucket 5 and adopts no other configuration
         cluster.leave(2, 3);
@@ -179,6 +185,21 @@ final class Lab4AvailabilityTests {
         expectNotAllServed(cluster, bucket -> bucket <= 5);
         cluster.group(3).restartAll();
         cluster.awaitSettled(Text.of("shard-tests.all-running"));
+        appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
+    }
+
+    /** Group 1 hands over its buckets to groups 2 and 3, of which one replies NOT_YET to each Push. */
+    private static void checkNewOwnerThatIsNotReady(ShardCluster cluster, long laggingGid) {
+        cluster.join(1);
+        cluster.joinWithoutRebalance(2, 3);
+        StoreClient client = clientThatWroteAllBuckets(cluster);
+        cluster.disconnectFromConfigServers(laggingGid);
+        cluster.leave(1);
+        Text why = Text.of("shard-tests.other-new-owner-lags", laggingGid);
+        expectServed(
+                cluster, new HashMap<>(), bucket -> cluster.ownerOf(bucket) != laggingGid, MOVED_BUCKET_TIMEOUT, why);
+        cluster.reconnectToConfigServers(laggingGid);
+        cluster.awaitSettled(Text.of("shard-tests.all-connected"));
         appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
     }
 

@@ -3,12 +3,13 @@ package io.multiraft.grader.check.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
-import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
@@ -22,12 +23,8 @@ class LastHandoverMessagesTest {
     private final Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);
     private final LastHandoverMessages lastMessages = new LastHandoverMessages(simulation);
 
-    private static BucketState waitingFor(int bucket) {
-        return BucketState.newBuilder()
-                .setBucket(bucket)
-                .setFromGid(2)
-                .setFromVersion(4)
-                .build();
+    private static Transfer waitingFor(int bucket) {
+        return new Transfer(new Handover(bucket, 4), 2, 1);
     }
 
     @Test

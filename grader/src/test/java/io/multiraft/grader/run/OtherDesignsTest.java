@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The tests of lab 4 judge what the code does, whether it pulls or pushes. */
+class OtherDesignsTest {
+    private static final Design PUSH = Design.named("push");
+
+    @TempDir
+    Path home;
+
+    @Tag("ci")
+    @ParameterizedTest
+    @ValueSource(strings = {"push", "outbox"})
+    void aDesignPassesTheFirstRunOfEachTest(String name) {
+        assertThat(Design.named(name).compileIn(home).failures("lab4", 1, 1)).isEmpty();
+    }
+
+    @Tag("release")
+    @ParameterizedTest
+    @ValueSource(strings = {"push", "outbox"})
+    void aDesignGetsFullMarks(String name) {
+        assertThat(Design.named(name).compileIn(home).failures("lab4", 2, Integer.MAX_VALUE))
+                .isEmpty();
+    }
+
+    @Test
+    void aCopyThatWasDeletedAfterTheLastPushIsNotSaidToExist() {
+        assertPasses(PUSH, "aPreviousOwnerDeletesItsFrozenCopyOnRequest", "bucketsThatAreNotReadyDoNotDelayOthers");
+    }
+
+    @Test
+    void aDesignThatPushesMayRefuseDeleteRequests() {
+        assertPasses(
+                PUSH.with("PushServer", "@Override\n    public void delete(", "void unused("),
+                "aPreviousOwnerDeletesItsFrozenCopyOnRequest",
+                "frozenCopiesAreDeletedWhenTheNextOwnerHasThem",
+                "theStorageDoesNotGrowHoweverOftenBucketsMove");
+    }
+
+    @Test
+    void aDesignThatPushesMustStillDeleteItsCopies() {
+        RunOutcome outcome = PUSH.with("Sender", "discardCopy();", "")
+                .compileIn(home)
+                .run("theStorageDoesNotGrowHoweverOftenBucketsMove", 1, 1);
+
+        assertThat(outcome.message())
+                .contains("still stores", "last sent a chunk")
+                .doesNotContain("Delete request");
+    }
+
+    @Test
+    void aPushedChunkMustNameTheVersionOfItsHandover() {
+        RunOutcome outcome = PUSH.with(
+                        "Sender", "new ChunkCutter(bucket, version,", "new ChunkCutter(bucket, version - 1,")
+                .compileIn(home)
+                .run("aPreviousOwnerSendsItsFrozenCopy", 1, 1);
+
+        assertThat(outcome.message()).contains("has not frozen the bucket with this version");
+    }
+
+    @Test
+    void anOversizedChunkFailsOnlyTheTestsOfItsRule() {
+        Design.Compiled design =
+                PUSH.with("Sender", "options.chunkBytes()", "100_000").compileIn(home);
+
+        assertThat(design.run("aPreviousOwnerSendsItsFrozenCopy", 1, 1).message())
+                .contains("must have at most");
+        assertThat(design.run("theTransferOfALargeBucketDoesNotDelayOthers", 1, 1)
+                        .hasPassed())
+                .isTrue();
+    }
+
+    private void assertPasses(Design design, String... tests) {
+        Design.Compiled compiled = design.compileIn(home);
+        for (String test : tests) {
+            assertThat(compiled.failures(test, 1, 1)).isEmpty();
+        }
+    }
+}
