@@ -11,9 +11,11 @@ import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.NewClassTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Catalogue;
 import java.io.IOException;
@@ -193,6 +195,12 @@ class CatalogueTest {
         List<String> rules = LabStep.ALL.stream()
                 .flatMap(step -> step.rules().keySet().stream())
                 .toList();
+        String page = TextFile.read(GraderSources.HOME.resolve(Finding.GENERAL_RULES_SECTION.replaceAll("#.*", "")));
+        List<String> generalRules = Pattern.compile("<sub>(.*?)</sub>")
+                .matcher(page)
+                .results()
+                .map(label -> label.group(1))
+                .toList();
         CATALOGUE.forEach((key, entry) -> {
             assertThat(Catalogue.find(key))
                     .as("%s must be in the file of its area", key)
@@ -201,7 +209,8 @@ class CatalogueTest {
             assertThat(Catalogue.PLACEHOLDER.matcher(entry.pattern()).results().map(found -> found.group(1)))
                     .as(key)
                     .allMatch(entry.parameters()::contains);
-            assertThat(entry.rules()).as(key).isSubsetOf(rules);
+            boolean isGeneral = entry.rules().stream().anyMatch(generalRules::contains);
+            assertThat(entry.rules()).as(key).isSubsetOf(isGeneral ? generalRules : rules);
         });
     }
 }

@@ -33,6 +33,11 @@ public final class Efficiency {
      * not enforce. The caller must therefore be able to continue when {@code holds} is false.
      */
     public static void require(boolean holds, Property property, Supplier<Text> facts) {
+        require(holds, property, null, facts);
+    }
+
+    /** Like the method above; {@code alsoViolated} is another property that the same event has violated, or null. */
+    public static void require(boolean holds, Property property, Property alsoViolated, Supplier<Text> facts) {
         if (holds) {
             return;
         }
@@ -40,7 +45,7 @@ public final class Efficiency {
         List<String> broken = finding.rules();
         Collection<String> enforced = ENFORCED_RULES.get();
         if (enforced == null || broken.isEmpty() || !Collections.disjoint(enforced, broken)) {
-            throw new Violation(property, finding.facts());
+            throw new Violation(property, alsoViolated, finding.facts());
         }
     }
 }

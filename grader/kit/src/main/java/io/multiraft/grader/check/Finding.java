@@ -18,7 +18,13 @@ public record Finding(Property property, Text facts) {
     /** The kind of a finding whose words are not in the catalogue, for example that of an instructor's own test. */
     public static final String OTHER_KIND = "other";
 
-    /** The key of the first message that names a rule, or else that of the first message. */
+    /** The ids of the rules that hold in every step begin like this, for example {@code general.progress}. */
+    public static final String GENERAL_RULE_PREFIX = "general.";
+
+    /** The section of the manual that states the general rules. */
+    public static final String GENERAL_RULES_SECTION = "docs/programming-model.md#general-rules";
+
+    /** The key of the first message that names a rule of a step, or else that of the first message. */
     public String kind() {
         return firstWithRules()
                 .or(() -> facts.parts().findFirst())
@@ -26,13 +32,30 @@ public record Finding(Property property, Text facts) {
                 .orElse(OTHER_KIND);
     }
 
-    /** The rules of the handouts of which the code breaks at least one; none if the finding does not show which. */
+    /** The rules of the steps of which the code breaks at least one; none if the finding does not show which. */
     public List<String> rules() {
         return firstWithRules().map(Text::rules).orElse(List.of());
     }
 
+    /**
+     * The rules that a report names. A symptom such as a stall or a stale read has too many causes for {@link #rules},
+     * so it names a general rule instead.
+     */
+    public List<String> reportedRules() {
+        return firstWithRules()
+                .or(() -> partsWithRules().findFirst())
+                .map(Text::rules)
+                .orElse(List.of());
+    }
+
     private Optional<Text> firstWithRules() {
-        return facts.parts().filter(part -> !part.rules().isEmpty()).findFirst();
+        return partsWithRules()
+                .filter(part -> !part.rules().get(0).startsWith(GENERAL_RULE_PREFIX))
+                .findFirst();
+    }
+
+    private Stream<Text> partsWithRules() {
+        return facts.parts().filter(part -> !part.rules().isEmpty());
     }
 
     /** The values of the arguments with this type. */

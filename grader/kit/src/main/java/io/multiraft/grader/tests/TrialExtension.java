@@ -42,7 +42,11 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
             session.metrics().beginRun();
             session.setCurrentSeed(seed);
             try {
-                withRulesOf(method, () -> ReflectionSupport.invokeMethod(method, test, newTrial(method, seed)));
+                withRulesOf(
+                        graded.step(),
+                        method.getName(),
+                        graded.rules(),
+                        () -> ReflectionSupport.invokeMethod(method, test, newTrial(method, seed)));
             } catch (RuntimeException | AssertionError e) {
                 // Attach the seed only in an IDE. Elsewhere the seed may be secret, and the code under test could
                 // read it from the exception.
@@ -57,19 +61,15 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
     }
 
     /** A user's own test that lists no rules may rely on any check of the oracles, so it enforces them all. */
-    private static void withRulesOf(Method method, Runnable run) {
-        Graded graded = method.getAnnotation(Graded.class);
-        if (graded.rules().isBlank() && !isBuiltIn(method)) {
+    static void withRulesOf(String step, String test, String rules, Runnable run) {
+        // only the tests that come with the labs have their titles in the catalogue
+        boolean isBuiltIn =
+                Catalogue.find("lab" + step.charAt(0) + ".test." + test).isPresent();
+        if (rules.isBlank() && !isBuiltIn) {
             run.run();
         } else {
-            Efficiency.enforceOnly(Splitter.on(' ').splitToList(graded.rules()), run);
+            Efficiency.enforceOnly(Splitter.on(' ').splitToList(rules), run);
         }
-    }
-
-    /** Only the tests that come with the labs have their titles in the catalogue. */
-    private static boolean isBuiltIn(Method method) {
-        char lab = method.getAnnotation(Graded.class).step().charAt(0);
-        return Catalogue.find("lab" + lab + ".test." + method.getName()).isPresent();
     }
 
     /** Creates the subclass of {@link Trial} that the method takes as its parameter. */

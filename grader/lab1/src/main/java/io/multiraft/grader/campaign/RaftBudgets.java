@@ -3,8 +3,8 @@ package io.multiraft.grader.campaign;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
@@ -46,7 +46,7 @@ final class RaftBudgets implements Observer {
         simulation.runUntil(simulation.nowMicros() + SECOND);
         for (Address server : group.servers()) {
             int count = requestsTo.count(server);
-            Violation.require(
+            Efficiency.require(
                     count <= RaftDimensions.IDLE_REQUESTS_PER_SECOND
                             || group.monitor().highestTerm() != term,
                     Property.RPC_BUDGET,
@@ -65,7 +65,7 @@ final class RaftBudgets implements Observer {
             long limit = 1_000 + entries * (commandBytes + ENTRY_OVERHEAD_BYTES) + RaftHarness.stateBytes(image);
             long bytes = RaftHarness.raftBytes(image);
             long applied = group.monitor().appliedIndex(server);
-            Violation.require(
+            Efficiency.require(
                     bytes <= limit,
                     Property.SIZE_BUDGET,
                     () -> Text.of("raft-tests.log-too-large", server, limit, entriesPerCompaction, applied, bytes)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
@@ -117,8 +118,17 @@ final class JudgedServer {
         }
     }
 
+    /** The same for {@link Efficiency#require}. */
+    static void requireEfficiency(boolean holds, Property property, Supplier<Text> facts) {
+        Efficiency.require(holds, property, () -> aboutServer(facts.get()));
+    }
+
     static Violation violation(Property property, Text facts) {
-        return new Violation(property, Text.concat(facts.asSentence(), Text.of("raft.about-server", "n1")));
+        return new Violation(property, aboutServer(facts));
+    }
+
+    private static Text aboutServer(Text facts) {
+        return Text.concat(facts.asSentence(), Text.of("raft.about-server", "n1"));
     }
 
     long term() {

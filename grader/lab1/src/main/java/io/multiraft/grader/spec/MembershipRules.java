@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.spec.JudgedServer.requireEfficiency;
 import static io.multiraft.grader.spec.ScriptedServer.NEVER;
 import static io.multiraft.grader.spec.ScriptedServer.SELF;
 import static io.multiraft.grader.spec.ScriptedServer.SLACK;
@@ -237,7 +238,7 @@ final class MembershipRules implements Observer {
 
     private void checkReceiver(Address follower) {
         sentAt.put(follower, n1.now());
-        require(
+        requireEfficiency(
                 n1.members().all().contains(follower) || !isSettledFor(REMOVAL_GRACE_MICROS),
                 Property.RPC_BUDGET,
                 () -> Text.of("raft-optional.removed-server-served", follower));
@@ -306,7 +307,7 @@ final class MembershipRules implements Observer {
         long mayNeedOne = members.all().stream()
                 .filter(member -> !member.equals(SELF) && !replies.test(member))
                 .count();
-        require(
+        requireEfficiency(
                 openSnapshots <= mayNeedOne
                         || micros < REMOVAL_GRACE_MICROS + n1.maxTimeout
                         || !isSettledFor(micros - n1.heartbeat),

@@ -3,6 +3,7 @@ package io.multiraft.grader.spec;
 
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.spec.JudgedServer.require;
+import static io.multiraft.grader.spec.JudgedServer.requireEfficiency;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -219,6 +220,6 @@ record RaftFinalChecks(
         test.runUntil(CLEANUP_TIMEOUT, () -> n1.server().openSnapshots() == 0);
         int open = n1.server().openSnapshots();
         Supplier<Text> facts = () -> Text.of("raft-spec.snapshots-open", reason, CLEANUP_TIMEOUT / MILLI, open);
-        require(open == 0, Property.SIZE_BUDGET, facts);
+        requireEfficiency(open == 0, Property.SIZE_BUDGET, facts);
     }
 }

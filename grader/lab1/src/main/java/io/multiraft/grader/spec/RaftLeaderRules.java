@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.spec.JudgedServer.TOLERANCE;
 import static io.multiraft.grader.spec.JudgedServer.require;
+import static io.multiraft.grader.spec.JudgedServer.requireEfficiency;
 import static io.multiraft.grader.spec.JudgedServer.violation;
 
 import io.multiraft.grader.check.Property;
@@ -154,7 +155,7 @@ final class RaftLeaderRules {
         int bytes = items.stream().mapToInt(size).sum();
         int limit = n1.options().maxPayloadBytes();
         Supplier<Text> facts = () -> Text.of("raft-spec.payload-too-large", rpc, items.size(), bytes, limit);
-        require(items.size() <= 1 || bytes <= limit, Property.SIZE_BUDGET, facts);
+        requireEfficiency(items.size() <= 1 || bytes <= limit, Property.SIZE_BUDGET, facts);
     }
 
     /** 1B 15: nextIndex is always higher than matchIndex, even after a stale reply. */
@@ -163,6 +164,6 @@ final class RaftLeaderRules {
         long acknowledged = hasJustAcknowledged ? matchIndexBefore.get(follower) : matchIndex.get(follower);
         Supplier<Text> facts = () -> Text.of(
                 "raft-spec.resends-acknowledged", follower, LogModel.describeEntries(prev + 1, last), acknowledged);
-        require(last == prev || prev >= acknowledged, Property.RPC_BUDGET, facts);
+        requireEfficiency(last == prev || prev >= acknowledged, Property.RPC_BUDGET, facts);
     }
 }

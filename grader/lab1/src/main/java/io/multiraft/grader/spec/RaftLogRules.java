@@ -5,6 +5,7 @@ import static io.multiraft.grader.spec.JudgedServer.checkReplyTerm;
 import static io.multiraft.grader.spec.JudgedServer.describeLeader;
 import static io.multiraft.grader.spec.JudgedServer.name;
 import static io.multiraft.grader.spec.JudgedServer.require;
+import static io.multiraft.grader.spec.JudgedServer.requireEfficiency;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -102,7 +103,8 @@ final class RaftLogRules {
 
     /** A leader needs at most one no-op in its term, see 2D 1. */
     private void appendNoOp() {
-        require(termsWithNoOp.add(n1.term()), Property.SIZE_BUDGET, () -> Text.of("raft-spec.second-no-op", n1.term()));
+        requireEfficiency(
+                termsWithNoOp.add(n1.term()), Property.SIZE_BUDGET, () -> Text.of("raft-spec.second-no-op", n1.term()));
         n1.become(n1.state().withNewEntry(ByteString.EMPTY));
     }
 
@@ -128,7 +130,7 @@ final class RaftLogRules {
                 () -> Text.of("raft-spec.compacted-too-much", removable, status.firstIndex()));
         long mustBeRemoved = n1.server().mustBeCompactedUpTo();
         Supplier<Text> notCompacted = () -> Text.of("raft-spec.not-compacted", mustBeRemoved, status.firstIndex());
-        require(status.firstIndex() > mustBeRemoved, Property.SIZE_BUDGET, notCompacted);
+        requireEfficiency(status.firstIndex() > mustBeRemoved, Property.SIZE_BUDGET, notCompacted);
         previousCompactedIndex = status.firstIndex() - 1;
     }
 
@@ -144,7 +146,7 @@ final class RaftLogRules {
             Supplier<Text> facts =
                     () -> Text.of("raft-spec.writes-too-much", n1.log().lastIndex() - known, appended, written);
             long allowed = 2 * appended + KEY_ALLOWANCE * (n1.log().lastIndex() - known) + WRITE_ALLOWANCE;
-            require(written <= allowed, Property.SIZE_BUDGET, facts);
+            requireEfficiency(written <= allowed, Property.SIZE_BUDGET, facts);
         }
         savedLog = n1.log();
     }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.campaign.RaftDimensions;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
@@ -166,6 +167,23 @@ public class RaftCluster extends ServerGroup {
             next = nodeAfter(next);
         }
         return next;
+    }
+
+    /** Waits until the group has recovered from its faults, and checks that it then sends little more than heartbeats. */
+    public void expectFewRequestsWhileIdle() {
+        awaitLeader();
+        run(Duration.ofSeconds(2));
+        long limit = RaftDimensions.IDLE_REQUESTS_PER_SECOND;
+        for (int node : reachable()) {
+            long term = highestTerm();
+            long before = requestsSentTo(node);
+            run(Duration.ofSeconds(1));
+            long count = requestsSentTo(node) - before;
+            require(
+                    count <= limit || highestTerm() != term,
+                    Property.RPC_BUDGET,
+                    Text.of("raft.no-rest", address(node), count, limit));
+        }
     }
 
     /** Whether the entry applied at {@code index} has a client's command. A leader's no-op is empty. */

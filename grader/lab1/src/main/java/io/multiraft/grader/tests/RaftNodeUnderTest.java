@@ -13,6 +13,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
 import io.multiraft.grader.campaign.ReplicaGroup;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.RaftMonitor;
@@ -490,12 +491,17 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** Like {@link #require(boolean, Text, Text)}, for violations of another property than {@code PROTOCOL}. */
     public void require(boolean holds, Property property, Text rule, Text facts) {
-        Violation.require(
-                holds,
-                property,
-                () -> Text.concat(
-                        Text.sentences(facts.asSentence(), unexpectedElection(), rule),
-                        Text.of("raft.about-server", NODE)));
+        Violation.require(holds, property, () -> describeFailure(rule, facts));
+    }
+
+    /** The same for a mistake that only wastes work, see {@link Efficiency#require}. */
+    public void requireEfficiency(boolean holds, Property property, Text rule, Text facts) {
+        Efficiency.require(holds, property, () -> describeFailure(rule, facts));
+    }
+
+    private Text describeFailure(Text rule, Text facts) {
+        return Text.concat(
+                Text.sentences(facts.asSentence(), unexpectedElection(), rule), Text.of("raft.about-server", NODE));
     }
 
     /** Like {@link #require(boolean, Text, Text)}, with words that are not in the catalogue. */

@@ -8,6 +8,7 @@ import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
 
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.Message;
@@ -240,7 +241,7 @@ final class ClientJudge implements Observer {
         String last = Optional.ofNullable(lastServers.get(gid))
                 .filter(receiver.servers()::contains)
                 .orElse(attempt.server());
-        require(
+        Efficiency.require(
                 !command.attempts().isEmpty() || last.equals(attempt.server()),
                 RPC_BUDGET,
                 () -> gid == 0
@@ -279,7 +280,7 @@ final class ClientJudge implements Observer {
         }
         Text name = command.name();
         long gap = attempt.sentMicros() - previous.get().sentMicros();
-        require(
+        Efficiency.require(
                 gap >= backoff - MILLI
                         || isNamedAsLeader(command, attempt.server())
                         || totalConfigCount() > previous.get().configCount(),
@@ -291,7 +292,7 @@ final class ClientJudge implements Observer {
             long millis = (time + MILLI - 1) / MILLI;
             int count = attempts.size() + 1 - i;
             long newConfigs = cluster.countConfigsSince(attempts.get(i).sentMicros());
-            require(
+            Efficiency.require(
                     count <= 3 + 2 * time / backoff + 2 * newConfigs,
                     RPC_BUDGET,
                     () -> Text.of("kv-spec.client-too-many-attempts", name, count, millis, backoff / MILLI));
@@ -484,7 +485,7 @@ final class ClientJudge implements Observer {
         if (cluster.countConfigsSince(expectedSince) > 0) {
             expectedServer = Optional.empty();
         }
-        require(
+        Efficiency.require(
                 expectedServer.isEmpty() || now <= expectedSince + IMMEDIATELY,
                 RPC_BUDGET,
                 () -> Text.of("kv-spec.client-ignores-hint", expectedServer.orElseThrow(), IMMEDIATELY / MILLI));

@@ -11,6 +11,7 @@ import static io.multiraft.grader.check.Violation.require;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
@@ -236,12 +237,12 @@ final class ServiceJudge {
                 () -> Text.of("kv-spec.leader-says-not-leader", request.text(), member));
         Optional<String> hint = outcome.leaderHint().map(Object::toString);
         Optional<String> known = request.arrival().leader().map(Object::toString);
-        require(
+        Efficiency.require(
                 !hint.equals(Optional.of(member)) || isLeader,
                 PROTOCOL,
                 RPC_BUDGET,
                 () -> Text.of("kv-spec.hint-names-itself", member, request.text()));
-        require(
+        Efficiency.require(
                 request.arrival().atLeader() || known.isEmpty() || hint.equals(known),
                 RPC_BUDGET,
                 () -> hint.isPresent()
@@ -461,7 +462,7 @@ final class ServiceJudge {
     void checkProposals(GroupMember member) {
         ProposalTracker proposals = member.proposals();
         long maxEntries = proposals.requests() + OWN_ENTRIES_PER_TERM * member.termsLed();
-        require(
+        Efficiency.require(
                 proposals.entries() <= maxEntries,
                 SIZE_BUDGET,
                 () -> Text.of(
@@ -471,7 +472,7 @@ final class ServiceJudge {
                         proposals.requests(),
                         maxEntries));
         long maxBytes = 2 * proposals.commandBytes() + ENTRY_OVERHEAD_BYTES * maxEntries;
-        require(
+        Efficiency.require(
                 proposals.entryBytes() <= maxBytes,
                 SIZE_BUDGET,
                 () -> Text.of(
@@ -492,12 +493,12 @@ final class ServiceJudge {
         long limit = options.compactAfterBytes();
         long kept = member.bytesSinceCompaction();
         long applied = member.bytesSinceStart();
-        require(
+        Efficiency.require(
                 !isLogTooLong(member),
                 SIZE_BUDGET,
                 () -> Text.of(
                         "kv-spec.log-not-compacted", member.address(), kept, MAX_LOG_RATIO * limit, MAX_LOG_RATIO));
-        require(
+        Efficiency.require(
                 member.compactions() <= 2 + 4 * applied / limit,
                 PROTOCOL,
                 RPC_BUDGET,

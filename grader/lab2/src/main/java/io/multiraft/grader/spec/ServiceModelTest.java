@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.KvHarness;
 import io.multiraft.grader.harness.RaftHarness;
@@ -334,7 +335,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             judge.watch(request); // first, so that its outcome is reported before those of its follow-ups
             nodes.get(member).send(request);
         });
-        require(
+        Efficiency.require(
                 !profile.forbidsReadsInLog()
                         || request.method() != Method.READ
                         || request.entry().isEmpty(),

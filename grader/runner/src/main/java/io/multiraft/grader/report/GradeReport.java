@@ -230,7 +230,7 @@ public record GradeReport(
      * @param hint a question that leads to the usual cause of such a violation
      * @param handout section of the handout about this step
      * @param kind see {@link Finding#kind}
-     * @param rules see {@link Finding#rules}
+     * @param rules see {@link Finding#reportedRules}
      * @param arguments the values in the facts
      * @param events numbers of the events that the failure is about
      * @param texts the message, the story and the hint as texts, from which they are shown
@@ -326,7 +326,7 @@ public record GradeReport(
                     hint == null ? null : hint.toString(),
                     handout,
                     facts.has(SKIPPING.key()) ? SKIPPING.key() : finding.kind(),
-                    finding.rules(),
+                    finding.reportedRules(),
                     facts.arguments().stream()
                             .distinct()
                             .limit(MAX_ARGUMENTS)

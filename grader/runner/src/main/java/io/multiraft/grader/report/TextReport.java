@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.launcher.LabHome;
@@ -246,6 +247,9 @@ public final class TextReport {
         if (failure.hint() != null) {
             paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.shownHint()));
         }
+        if (!failure.rules().isEmpty() && !LabHome.isHunt(home)) { // a hunt reveals the rule when it ends
+            paragraphs.print(Text.format("report.label-rule"), describeRules(failure.rules()));
+        }
         paragraphs.print(Text.format("report.label-handout"), failure.shownHandout());
         paragraphs.printCommand(Text.format("report.label-replay"), failure.replay());
         paragraphs.print(Text.format("report.label-trace"), failure.trace());
@@ -253,6 +257,13 @@ public final class TextReport {
             String address = home.resolve(failure.picture()).toUri().toString();
             paragraphs.print(Text.format("report.label-picture"), address);
         }
+    }
+
+    private static String describeRules(List<String> rules) {
+        Text ids = rules.size() == 1 ? Text.list(rules) : Text.of("report.one-of-rules", Text.list(rules));
+        return rules.get(0).startsWith(Finding.GENERAL_RULE_PREFIX)
+                ? Text.format("report.general-rule", ids, Text.page(Finding.GENERAL_RULES_SECTION))
+                : ids.shown();
     }
 
     /** A test without a network has calls instead of events, which only its recording counts. Null if there is neither. */

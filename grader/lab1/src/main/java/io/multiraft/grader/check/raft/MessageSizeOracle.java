@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftOptions;
@@ -16,6 +16,6 @@ final class MessageSizeOracle extends RaftOracle {
         int limit = RaftOptions.MAX_MESSAGE_BYTES;
         Supplier<Text> facts = () -> Text.of(
                 "raft.message-too-large", message, message.sizeBytes(), limit, message.from(), message.methodName());
-        Violation.require(message.sizeBytes() <= limit, Property.SIZE_BUDGET, facts);
+        Efficiency.require(message.sizeBytes() <= limit, Property.SIZE_BUDGET, facts);
     }
 }

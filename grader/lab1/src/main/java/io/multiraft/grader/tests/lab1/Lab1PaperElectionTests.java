@@ -181,7 +181,7 @@ final class Lab1PaperElectionTests {
     private static void checkLeaderStepsDownForHigherTerm(RaftNodeUnderTest n1) {
         long term = n1.becomeLeader();
         n1.receiveReply(
-                n1.awaitAppendEntries(N2, Text.of("raft-tests.heartbeat"), any -> true),
+                n1.awaitAppendEntries(N2, Text.of("raft-tests.due-heartbeat"), any -> true),
                 AppendEntriesReply.newBuilder().setTerm(term + 10).build());
         n1.discardRequests();
         n1.run(LATEST_ELECTION);
@@ -312,7 +312,7 @@ final class Lab1PaperElectionTests {
             expectRegularHeartbeats(n1, peer, term);
         }
         n1.receiveReply(
-                n1.awaitAppendEntries(N4, Text.of("raft-tests.heartbeat"), any -> true),
+                n1.awaitAppendEntries(N4, Text.of("raft-tests.due-heartbeat"), any -> true),
                 AppendEntriesReply.newBuilder().setTerm(term + 10).build());
         expectNoHeartbeats(n1, Text.of("raft-tests.higher-reply", term + 10));
 

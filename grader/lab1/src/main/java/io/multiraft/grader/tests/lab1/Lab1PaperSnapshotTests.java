@@ -199,7 +199,8 @@ final class Lab1PaperSnapshotTests {
     private static void expectSnapshotsClosed(RaftNodeUnderTest n1, Text event) {
         n1.run(Duration.ofMillis(1_100));
         Text facts = Text.of("raft-tests.snapshots-open", event, n1.openSnapshots());
-        n1.require(n1.openSnapshots() == 0, Property.SIZE_BUDGET, Text.of("raft-tests.must-close-snapshots"), facts);
+        n1.requireEfficiency(
+                n1.openSnapshots() == 0, Property.SIZE_BUDGET, Text.of("raft-tests.must-close-snapshots"), facts);
     }
 
     /**

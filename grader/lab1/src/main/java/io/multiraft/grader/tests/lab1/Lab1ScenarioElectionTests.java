@@ -43,6 +43,15 @@ final class Lab1ScenarioElectionTests {
         cluster.require(requestsWhileIdle <= 5 * 60, Property.RPC_BUDGET, idleRequests);
         Text fewHeartbeats = Text.of("raft-tests.few-heartbeats", requestsWhileIdle);
         cluster.require(requestsWhileIdle >= 5 * 10, Property.LIVENESS, fewHeartbeats);
+
+        // timers that are left over from earlier terms add up
+        for (int round = 0; round < 12; round++) {
+            int leader = cluster.awaitLeader();
+            cluster.isolate(leader);
+            cluster.awaitLeader();
+            cluster.rejoin(leader);
+        }
+        cluster.expectFewRequestsWhileIdle();
     }
 
     @Graded(step = "1A", points = 1, runs = 10)

@@ -63,9 +63,24 @@ final class Lab1ScenarioReplicationTests {
         cluster.require(sentBytes <= 200_000, Property.SIZE_BUDGET, Text.of("raft-tests.too-many-bytes", sentBytes));
 
         trial.remarkOnSlowCommits(cluster);
+        checkRequestsEndAfterFaults(cluster);
     }
 
-    @Graded(step = "1B", points = 1, runs = 3)
+    /** Retries and duplicated replies must not start exchanges that go on forever. */
+    private static void checkRequestsEndAfterFaults(RaftCluster cluster) {
+        for (int round = 0; round < 2; round++) {
+            int leader = cluster.awaitLeader();
+            cluster.setMessageFaults(100, 100, 100, Duration.ofMillis(100));
+            cluster.isolate(round == 0 ? leader : cluster.nodeAfter(leader));
+            cluster.proposeBurst(leader, 5, 10);
+            cluster.commit(10).onServers(2);
+            cluster.heal();
+            cluster.commit(1).onServers(3);
+            cluster.expectFewRequestsWhileIdle();
+        }
+    }
+
+    @Graded(step = "1B", points = 1, rules = "1B.16", runs = 3)
     void largeCommandsAreReplicatedOneByOneAndInBursts(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();

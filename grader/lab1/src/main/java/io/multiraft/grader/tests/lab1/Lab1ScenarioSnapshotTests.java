@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
@@ -40,6 +41,8 @@ final class Lab1ScenarioSnapshotTests {
             small.commit(20 * COMPACT_EVERY).onServers(size);
             expectSmallLogs(small);
         }
+        makeServersMissEntries(trial.cluster(3, COMPACT_EVERY), false);
+        makeServersMissEntries(trial.unreliableCluster(3, COMPACT_EVERY), true);
     }
 
     /**
@@ -110,7 +113,7 @@ final class Lab1ScenarioSnapshotTests {
         LargeIndices.check(trial);
     }
 
-    @Graded(step = "1D", points = 1, rules = "1D.9 1D.11", runs = 3)
+    @Graded(step = "1D", points = 1, rules = "1D.8 1D.9 1D.11", runs = 3)
     void aLargeSnapshotIsSentInChunksWhileNewCommandsAreCommitted(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
         cluster.commit(1).onServers(3);
@@ -198,7 +201,7 @@ final class Lab1ScenarioSnapshotTests {
             long bytes = cluster.raftStateBytes(node);
             long applied = cluster.lastApplied(node);
             Text facts = Text.of("raft-tests.log-too-large", "n" + node, LOG_BYTES_MAX, COMPACT_EVERY, applied, bytes);
-            cluster.require(bytes <= LOG_BYTES_MAX, Property.SIZE_BUDGET, facts);
+            Efficiency.require(bytes <= LOG_BYTES_MAX, Property.SIZE_BUDGET, () -> facts);
         }
     }
 

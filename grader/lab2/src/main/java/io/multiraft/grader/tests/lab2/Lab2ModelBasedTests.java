@@ -49,7 +49,7 @@ final class Lab2ModelBasedTests {
         trial.runRandomEvents(ServiceTestProfile.SNAPSHOTS);
     }
 
-    @Graded(step = "2D", points = 1, rules = "2D.5 2D.6 2D.store-read", runs = 500, hasRandomRuns = true)
+    @Graded(step = "2D", points = 1, rules = "2D.4 2D.5 2D.6 2D.store-read", runs = 500, hasRandomRuns = true)
     void eachReadReturnsTheLatestValueInEveryOrderOfCommandsAndLeaders(KvTrial trial) {
         trial.runSmallStoreReads(/* runs= */ 100);
         trial.runRandomEvents(ServiceTestProfile.READS);

@@ -110,7 +110,7 @@ final class Lab2ReadTests {
 
     private static void expectAtMostOneNoOpPerTerm(RaftNodeUnderTest n1) {
         n1.noOpsByTerm()
-                .forEach((term, count) -> n1.require(
+                .forEach((term, count) -> n1.requireEfficiency(
                         count <= 1,
                         SIZE_BUDGET,
                         Text.of("kv-tests.rule-one-no-op"),

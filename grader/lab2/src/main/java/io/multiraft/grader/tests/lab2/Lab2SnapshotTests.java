@@ -113,7 +113,7 @@ final class Lab2SnapshotTests {
         }
     }
 
-    @Graded(step = "2C", points = 2, rules = "2C.3", runs = 5)
+    @Graded(step = "2C", points = 2, rules = "2B.5 2C.3", runs = 5)
     void theLogStaysShortOnEveryServer(KvTrial trial) {
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
@@ -130,7 +130,7 @@ final class Lab2SnapshotTests {
         }
     }
 
-    @Graded(step = "2C", points = 1, rules = "2C.4", runs = 3)
+    @Graded(step = "2C", points = 1, rules = "2C.3 2C.4", runs = 3)
     void theLogIsCompactedOnlyWhenItHasReachedTheLimit(KvTrial trial) {
         ServiceOptions longLog = ServiceOptions.DEFAULT.withCompactAfterBytes(40_000);
         KvCluster cluster = trial.cluster(3, longLog);

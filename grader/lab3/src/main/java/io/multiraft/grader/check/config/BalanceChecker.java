@@ -5,17 +5,19 @@ import static io.multiraft.grader.check.Violation.require;
 
 import com.google.common.base.Joiner;
 import io.multiraft.config.Config;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.text.Text;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -34,23 +36,25 @@ public final class BalanceChecker {
      */
     public static void check(
             List<Long> oldOwners, Collection<Long> gids, List<Long> newOwners, UnaryOperator<Text> inContext) {
-        Optional<Text> imbalance = findImbalance(oldOwners.size(), gids, newOwners);
-        require(imbalance.isEmpty(), Property.CONFIG_BALANCE, () -> inContext.apply(imbalance.orElseThrow()));
+        Optional<Text> invalid = whyInvalid(oldOwners.size(), gids, newOwners);
+        require(invalid.isEmpty(), Property.CONFIG_BALANCE, () -> inContext.apply(invalid.orElseThrow()));
         if (gids.isEmpty()) {
             return;
         }
+        checkBalance(countBuckets(newOwners, gids), inContext);
         long moves = IntStream.range(0, oldOwners.size())
                 .filter(bucket -> !oldOwners.get(bucket).equals(newOwners.get(bucket)))
                 .count();
         long minimum = minimalMoves(oldOwners, gids);
-        require(
-                moves == minimum,
+        Efficiency.require(
+                moves <= minimum,
                 Property.CONFIG_MINIMAL_MOVES,
                 () -> inContext.apply(Text.of(
                         "config.too-many-moves", moves, minimum, abbreviate(oldOwners), abbreviate(newOwners))));
     }
 
-    private static Optional<Text> findImbalance(int nBuckets, Collection<Long> gids, List<Long> owners) {
+    /** An invalid result leaves a bucket without a group that can serve it, so it fails every test. */
+    private static Optional<Text> whyInvalid(int nBuckets, Collection<Long> gids, List<Long> owners) {
         if (owners.size() != nBuckets) {
             return Optional.of(Text.of("config.wrong-result-size", owners.size(), nBuckets));
         } else if (gids.isEmpty()) {
@@ -58,23 +62,35 @@ public final class BalanceChecker {
                     ? Optional.empty()
                     : Optional.of(Text.of("config.owners-without-groups", abbreviate(owners)));
         }
-        Map<Long, Integer> owned = new TreeMap<>();
-        gids.forEach(gid -> owned.put(gid, 0));
+        Set<Long> sortedGids = new TreeSet<>(gids);
         for (long owner : owners) {
-            if (owned.computeIfPresent(owner, (gid, buckets) -> buckets + 1) == null) {
-                Text groups = abbreviate(List.copyOf(owned.keySet()));
+            if (!sortedGids.contains(owner)) {
+                Text groups = abbreviate(List.copyOf(sortedGids));
                 return Optional.of(
                         owner == Config.UNASSIGNED
                                 ? Text.of("config.unassigned-bucket", groups, owners.indexOf(owner))
                                 : Text.of("config.unknown-owner", owner, groups, owners.indexOf(owner)));
             }
         }
+        return Optional.empty();
+    }
+
+    /** The number of buckets of each group in {@code gids}. */
+    private static Map<Long, Integer> countBuckets(List<Long> owners, Collection<Long> gids) {
+        Map<Long, Integer> owned = new TreeMap<>();
+        gids.forEach(gid -> owned.put(gid, 0));
+        owners.forEach(owner -> owned.computeIfPresent(owner, (gid, buckets) -> buckets + 1));
+        return owned;
+    }
+
+    private static void checkBalance(Map<Long, Integer> owned, UnaryOperator<Text> inContext) {
         Map.Entry<Long, Integer> least = Collections.min(owned.entrySet(), Map.Entry.comparingByValue());
         Map.Entry<Long, Integer> most = Collections.max(owned.entrySet(), Map.Entry.comparingByValue());
-        return most.getValue() - least.getValue() <= 1
-                ? Optional.empty()
-                : Optional.of(
-                        Text.of("config.unbalanced", most.getKey(), most.getValue(), least.getKey(), least.getValue()));
+        Efficiency.require(
+                most.getValue() - least.getValue() <= 1,
+                Property.CONFIG_BALANCE,
+                () -> inContext.apply(Text.of(
+                        "config.unbalanced", most.getKey(), most.getValue(), least.getKey(), least.getValue())));
     }
 
     /**
@@ -82,9 +98,7 @@ public final class BalanceChecker {
      * than the others. The number of moves is smallest if these are the groups that already own the most buckets.
      */
     static long minimalMoves(List<Long> oldOwners, Collection<Long> gids) {
-        Map<Long, Integer> owned = new HashMap<>();
-        gids.forEach(gid -> owned.put(gid, 0));
-        oldOwners.forEach(owner -> owned.computeIfPresent(owner, (gid, buckets) -> buckets + 1));
+        Map<Long, Integer> owned = countBuckets(oldOwners, gids);
         int minBucketsPerGroup = oldOwners.size() / owned.size();
         int groupsWithOneMore = oldOwners.size() % owned.size();
         List<Integer> descending =

@@ -105,13 +105,6 @@ final class Lab3HistoryTests {
                     Property.CONFIG_HISTORY,
                     Text.of("config.changed-by-snapshot", "n" + laggingServer, "n" + other));
         }
-        for (int node = 1; node <= 3; node++) {
-            long bytes = cluster.raftStateBytes(node);
-            cluster.require(
-                    bytes <= 8 * 1_000,
-                    Property.SIZE_BUDGET,
-                    Text.of("config.log-too-large", "n" + node, SHORT_LOG.compactAfterBytes(), bytes));
-        }
     }
 
     /** Twenty of these are more than a server may keep in its log, even if it keeps entries for slow followers. */
@@ -217,6 +210,16 @@ final class Lab3HistoryTests {
         laggingServer.installSnapshotOf(server);
         expectAllVersions(created, laggingServer, Text.of("config.server-with-snapshot"));
         checkHighVersionNumbers(trial);
+        checkLargeVersions(trial);
+    }
+
+    /** The last version has almost the maximum size. {@link MeasuredState} checks the size of each record. */
+    private static void checkLargeVersions(ConfigTrial trial) {
+        ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 10);
+        for (int groups = 0; groups < 6_500; groups += 500) {
+            server.change(Lab3ServiceTests.largeJoin(groups));
+        }
+        expectAllVersions(List.of(server.latest()), server.restartedWith(10), Text.of("config.restarted-server"));
     }
 
     /** Keeps the versions around the numbers at which a decimal place, a varint or a second byte rolls over. */

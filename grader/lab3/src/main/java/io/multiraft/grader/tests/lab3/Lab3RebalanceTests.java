@@ -224,7 +224,7 @@ final class Lab3RebalanceTests {
         }
     }
 
-    @Graded(step = "3A", points = 5, rules = "3A.6", runs = 1)
+    @Graded(step = "3A", points = 5, rules = "3A.1 3A.6", runs = 1)
     void manyBucketsAreBalancedOverManyGroups(ConfigTrial trial) {
         Rebalancer rebalancer = trial.rebalancer();
         List<Long> owners = rebalanceAndCheck(

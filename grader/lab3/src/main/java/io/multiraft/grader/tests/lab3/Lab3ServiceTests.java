@@ -204,8 +204,9 @@ final class Lab3ServiceTests {
                 cluster, server.execute(ByteString.copyFromUtf8("no-command")), "config.undecodable-command-accepted");
         int groups = 0;
         ConfigReply reply = server.execute(largeJoin(groups));
-        while (reply.getError() == ErrorCode.OK && groups <= Config.MAX_ENCODED_BYTES) {
+        while (reply.getError() == ErrorCode.OK) {
             groups += 500;
+            expectWithinSizeLimit(cluster, server.latest(), groups);
             reply = server.execute(largeJoin(groups));
         }
         expectRefused(cluster, reply, "config.large-join-not-refused");
@@ -228,6 +229,19 @@ final class Lab3ServiceTests {
                 Property.PROTOCOL,
                 Text.of("config.longest-refused", Config.MAX_ENCODED_BYTES, longest.getError(), longest.getMessage()));
         expectRefused(cluster, server.execute(ConfigCommands.move(0, LARGE_GID)), "config.too-long-move-accepted");
+    }
+
+    /** Also checks that the configuration has grown, so that a series of accepted Joins must reach the limit. */
+    private static void expectWithinSizeLimit(ConfigCluster cluster, Config latest, int groups) {
+        cluster.require(
+                latest.groups().size() == groups,
+                Property.CONFIG_HISTORY,
+                Text.of("config.wrong-group-count", groups, latest.groups().size()));
+        int bytes = ConfigEncoding.encode(latest).getSerializedSize();
+        cluster.require(
+                bytes <= Config.MAX_ENCODED_BYTES,
+                Property.SIZE_BUDGET,
+                Text.of("config.size-limit-exceeded", bytes, Config.MAX_ENCODED_BYTES));
     }
 
     /** A Join without rebalancing that makes the version after {@code latest} exactly {@code bytes} long. */
@@ -269,7 +283,8 @@ final class Lab3ServiceTests {
         return reply.map(FieldText::of).map(Text::verbatim).orElse(Text.of("config.missing"));
     }
 
-    private static ConfigCommand largeJoin(int existingGroups) {
+    /** A Join of 500 more groups, which take about 45 KiB. */
+    static ConfigCommand largeJoin(int existingGroups) {
         return join(LongStream.rangeClosed(existingGroups + 1L, existingGroups + 500L)
                 .mapToObj(gid -> group(gid, "x".repeat(80) + gid))
                 .toArray(Group[]::new));

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
-import static io.multiraft.grader.check.Violation.require;
-
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.harness.MeteredStorage;
@@ -50,7 +49,7 @@ final class MeasuredState extends MemoryState {
     @Override
     public void put(ByteString key, ByteString value) {
         int size = key.size() + value.size();
-        require(
+        Efficiency.require(
                 size <= MAX_RECORD_BYTES,
                 Property.SIZE_BUDGET,
                 () -> Text.of("config.record-too-large", size, MAX_RECORD_BYTES));
