@@ -121,16 +121,19 @@ class EarlierResultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a337116f, 3", "dc320376, 3"})
+    @CsvSource({"a337116f, 3", "dc320376, 3", "59b75270, 3"})
     void theBonusAndTheMarksGiveTheSameTables(String release, int exports) {
         openWithCourse(release);
         Map<String, String> untouched = you.files("results");
         you.run("merge results --results merged");
 
+        // release 1.5.0 complained about files that it had written itself
+        String expected = FileAccess.read(you.path("table.txt")).replaceAll(".*-tests.json is not read.*\n", "");
+
         for (String results : List.of("results", "merged")) {
             String table = you.run("table --csv now.csv --gradebook book.csv --results " + results);
             assertThat(table.replace(you.path(results).toString(), "results").replace('\\', '/'))
-                    .isEqualTo(FileAccess.read(you.path("table.txt")));
+                    .isEqualTo(expected);
             assertThat(you.lines("now.csv")).isEqualTo(you.lines("table.csv"));
             assertThat(you.lines("book.csv")).isEqualTo(you.lines("gradebook.csv"));
             assertThat(you.run("explain 1001 --results " + results))
