@@ -38,8 +38,8 @@ class ExplainedBugsTest {
         PlantedBug bug = plant(
                 ALL_LEAVE,
                 "BucketMetadata",
-                "UNASSIGNED \\? previousOwner :",
-                "UNASSIGNED ? Optional.<PreviousOwner>empty() :");
+                "if \\(previousOwner.isPresent",
+                "if (Optional.<PreviousOwner>empty().isPresent");
         int bucket = bug.timeline.at("/story/bucket").asInt(-1);
         ListMultimap<String, JsonNode> open = bug.openCalls(bug.markedEvents());
 

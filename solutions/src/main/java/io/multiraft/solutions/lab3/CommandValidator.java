@@ -30,9 +30,13 @@ final class CommandValidator {
         config.groups()
                 .forEach((gid, addresses) -> addresses.forEach(address -> gidByAddress.put(address.text(), gid)));
         Set<Long> namedGids = new HashSet<>();
-        return join.getGroupsList().stream()
-                .flatMap(group -> checkNewGroup(config, group, namedGids, gidByAddress).stream())
-                .findFirst();
+        for (Group group : join.getGroupsList()) {
+            Optional<String> refusal = checkNewGroup(config, group, namedGids, gidByAddress);
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        return Optional.empty();
         // endregion
     }
 
@@ -88,9 +92,13 @@ final class CommandValidator {
         if (group.getAddressesCount() == 0) {
             return Optional.of("group " + gid + " has no addresses");
         }
-        return group.getAddressesList().stream()
-                .flatMap(address -> checkAddress(gid, address, gidByAddress).stream())
-                .findFirst();
+        for (String address : group.getAddressesList()) {
+            Optional<String> refusal = checkAddress(gid, address, gidByAddress);
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<String> checkAddress(long gid, String address, Map<String, Long> gidByAddress) {

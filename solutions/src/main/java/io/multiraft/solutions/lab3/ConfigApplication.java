@@ -100,13 +100,18 @@ final class ConfigApplication implements Application<ConfigCommand> {
             return ConfigReplies.refused(INVALID_COMMAND);
         }
         Optional<String> refusal = history.checkBucketCount(command.getNBuckets(), state);
-        ConfigChange change = refusal.<ConfigChange>map(Refused::new).orElseGet(() -> applyRules(command));
+        if (refusal.isPresent()) {
+            return ConfigReplies.refused(refusal.get());
+        }
+        ConfigChange change = applyRules(command);
+        if (change instanceof Refused refused) {
+            return ConfigReplies.refused(refused.reason());
+        }
         if (change instanceof NewVersion accepted) {
             latest = accepted.config();
             history.add(latest, state);
-            return ConfigReplies.changed(latest.version());
         }
-        return ConfigReplies.refused(((Refused) change).reason());
+        return ConfigReplies.changed(latest.version());
         // endregion
     }
 

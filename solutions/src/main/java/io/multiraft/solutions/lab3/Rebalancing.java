@@ -3,13 +3,14 @@ package io.multiraft.solutions.lab3;
 
 import io.multiraft.config.Config;
 import io.multiraft.config.Rebalancer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,14 +25,20 @@ final class Rebalancing implements Rebalancer {
             return Collections.nCopies(buckets.size(), Config.UNASSIGNED);
         }
         SortedMap<Long, Integer> remainingQuotas = quotas(buckets, gids);
-        List<Long> owners = new ArrayList<>(buckets.size());
         // leave each bucket with its owner until the owner has reached its quota ...
-        buckets.forEach(gid -> owners.add(takeFromQuota(remainingQuotas, gid) ? gid : Config.UNASSIGNED));
+        Queue<Integer> bucketsToMove = new ArrayDeque<>();
+        for (int bucket = 0; bucket < buckets.size(); bucket++) {
+            if (!takeFromQuota(remainingQuotas, buckets.get(bucket))) {
+                bucketsToMove.add(bucket);
+            }
+        }
         // ... and assign the other buckets to the groups that have not reached their quotas
-        Iterator<Long> newOwners = remainingQuotas.entrySet().stream()
-                .flatMap(group -> Collections.nCopies(group.getValue(), group.getKey()).stream())
-                .iterator();
-        owners.replaceAll(gid -> gid == Config.UNASSIGNED ? newOwners.next() : gid);
+        List<Long> owners = new ArrayList<>(buckets);
+        for (long gid : remainingQuotas.keySet()) {
+            while (takeFromQuota(remainingQuotas, gid)) {
+                owners.set(bucketsToMove.remove(), gid);
+            }
+        }
         return owners;
         // endregion
     }

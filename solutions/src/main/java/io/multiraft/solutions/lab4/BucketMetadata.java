@@ -72,9 +72,13 @@ record BucketMetadata(
         if (frozenCopyInfo.filter(FrozenCopyInfo::isUpToDate).isPresent()) {
             return serving(id, move.version()); // no other group has owned the bucket since, so the copy is up to date
         }
-        return (move.from() == Config.UNASSIGNED ? previousOwner : Optional.of(move.previousOwner()))
-                .map(from -> pulling(from, move.version()))
-                .orElseGet(() -> serving(id, move.version())); // the bucket never had an owner, so it is empty
+        if (move.from() != Config.UNASSIGNED) {
+            return pulling(move.previousOwner(), move.version());
+        }
+        if (previousOwner.isPresent()) {
+            return pulling(previousOwner.get(), move.version()); // the last owner of an unassigned bucket has its data
+        }
+        return serving(id, move.version()); // the bucket never had an owner, so it is empty
     }
 
     private BucketMetadata pulling(PreviousOwner from, long sinceVersion) {

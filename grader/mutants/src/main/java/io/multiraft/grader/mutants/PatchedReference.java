@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
+import java.util.HashSet;
+import com.google.common.collect.Iterables;
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Sets;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
@@ -17,11 +21,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -36,13 +44,13 @@ public final class PatchedReference {
     /**
      * A compiled patch.
      *
-     * @param usesEarlierCode whether the patch fits only the code that {@code solutions/src/main/earlier} restores
+     * @param usesEarlierCode whether the patch fits only an {@link ArchivedReference}
      */
     record Build(List<CompiledPackage> packages, boolean usesEarlierCode) {}
 
     private final Path home;
     private final LayerCompiler compiler;
-    private final EarlierCode earlierCode;
+    private final Supplier<List<ArchivedReference>> releases;
 
     /** By their content; many patches change the same file. */
     private final Map<String, SourceText> originals = new ConcurrentHashMap<>();
@@ -51,7 +59,7 @@ public final class PatchedReference {
     public PatchedReference(Path home) {
         this.home = home;
         this.compiler = new LayerCompiler(home);
-        this.earlierCode = new EarlierCode(home);
+        this.releases = Suppliers.memoize(() -> ArchivedReference.allIn(home));
     }
 
     /**
@@ -80,26 +88,46 @@ public final class PatchedReference {
     private Build build(PatchFile patch, String lab, Path folder, BinaryOperator<String> edit)
             throws BadPatchException {
         // an earlier patch may not match, or may match but call a method that has changed
-        return withNewestCodeThatFits(stepsBack -> new Build(
-                compile(changedFiles(patch, lab, stepsBack), lab, folder, edit), /* usesEarlierCode= */ stepsBack > 0));
+        return withNewestCodeThatFits(
+                patch, lab, (changed, isEarlier) -> new Build(compile(changed, lab, folder, edit), isEarlier));
     }
 
-    /** Something that is tried on the code that so many of {@link EarlierCode#FOLDERS} restore. */
+    /** Something that is tried with the new content of the files that differ from today's reference. */
     private interface Attempt<T> {
-        T run(int stepsBack) throws BadPatchException;
+        T run(Map<Path, String> changed, boolean usesEarlierCode) throws BadPatchException;
     }
 
     /** If no code fits, throws the problem with the current code. */
-    private static <T> T withNewestCodeThatFits(Attempt<T> attempt) throws BadPatchException {
-        List<BadPatchException> problems = new ArrayList<>();
-        for (int stepsBack = 0; stepsBack <= EarlierCode.FOLDERS.size(); stepsBack++) {
-            try {
-                return attempt.run(stepsBack);
-            } catch (BadPatchException problem) {
-                problems.add(problem);
+    private <T> T withNewestCodeThatFits(PatchFile patch, String lab, Attempt<T> attempt) throws BadPatchException {
+        try {
+            return attempt.run(apply(patch, lab, Map.of()), /* usesEarlierCode= */ false);
+        } catch (BadPatchException problem) {
+Set<Map<Path, String>> tried = new HashSet<>();
+            for (Map<Path, String> changed : Iterables.transform(applyToReleases(patch, lab), Supplier::get)) {
+ if (!tried.add(changed)) {
+ continue; // the code is the same in several releases
+}
+                try {
+                    return attempt.run(changed, /* usesEarlierCode= */ true);
+                } catch (BadPatchException earlierProblem) {
+                    problem.addSuppressed(earlierProblem);
+                }
             }
+            throw problem;
         }
-        throw problems.get(0);
+    }
+
+    /** The ways to apply {@code patch} to archived code. Whole packages are the last resort. */
+    private Iterable<Supplier<Map<Path, String>>> applyToReleases(PatchFile patch, String lab) {
+        List<Supplier<Map<Path, String>>> withClasses = new ArrayList<>();
+        List<Supplier<Map<Path, String>>> withPackages = new ArrayList<>();
+        for (ArchivedReference release : releases.get()) {
+            tryToApply(patch, lab, release.sources()).ifPresent(patched -> {
+                withClasses.add(() -> release.withNeededClasses(patched));
+                withPackages.add(() -> release.withWholePackages(patched));
+            });
+        }
+        return Iterables.concat(withClasses, withPackages);
     }
 
     private List<CompiledPackage> compile(
@@ -125,6 +153,7 @@ public final class PatchedReference {
     /** Compiles {@code sources}; returns the folder with the classes. */
     private String compile(Map<String, String> sources, Path folder) throws BadPatchException {
         Path root = folder.resolve(SOURCES);
+        FileAccess.deleteFolder(root); // an attempt with another release may have left other files
         try {
             sources.forEach((file, text) -> FileAccess.write(root.resolve(file), text));
             return compiler.compile(new SourceTree(root, "io.multiraft")).folder();
@@ -207,31 +236,35 @@ public final class PatchedReference {
 
     /** The new content of each file that {@code patch} changes; empty if the file is deleted. */
     public Map<Path, String> changedFiles(PatchFile patch, String lab) throws BadPatchException {
-        return withNewestCodeThatFits(stepsBack -> changedFiles(patch, lab, stepsBack));
+        return withNewestCodeThatFits(patch, lab, (changed, isEarlier) -> changed);
     }
 
     boolean matchesCurrentCode(PatchFile patch, String lab) {
+        return tryToApply(patch, lab, Map.of()).isPresent();
+    }
+
+    private Optional<Map<Path, String>> tryToApply(PatchFile patch, String lab, Map<Path, String> earlier) {
         try {
-            changedFiles(patch, lab, /* stepsBack= */ 0);
-            return true;
+            return Optional.of(apply(patch, lab, earlier));
         } catch (BadPatchException mismatch) {
-            return false;
+            return Optional.empty();
         }
     }
 
-    private Map<Path, String> changedFiles(PatchFile patch, String lab, int stepsBack) throws BadPatchException {
-        Map<Path, String> earlier = earlierCode.restoreFor(patch, stepsBack);
+    /** The patched files. The {@code earlier} text of a file takes the place of today's. */
+    private Map<Path, String> apply(PatchFile patch, String lab, Map<Path, String> earlier) throws BadPatchException {
         Map<Path, String> changed = new HashMap<>();
         for (UnifiedDiffFile diff : patch.changes()) {
             FileChange change = FileChange.of(diff);
             Path file = fileOf(change.name(), lab);
             boolean isNewFile = change.isNewFile();
-            if (isNewFile == Files.exists(file)) {
+            if (isNewFile == (earlier.containsKey(file) || Files.exists(file))) {
                 throw new BadPatchException(
                         "changes " + change.name() + ", which " + (isNewFile ? "exists already" : "does not exist"));
             }
-            String before = isNewFile ? "" : TextFile.read(file);
-            SourceText original = originals.computeIfAbsent(earlier.getOrDefault(file, before), SourceText::of);
+            String before =
+                    isNewFile ? "" : Objects.requireNonNullElseGet(earlier.get(file), () -> TextFile.read(file));
+            SourceText original = originals.computeIfAbsent(before, SourceText::of);
             String after = change.inNotationOf(before).applyTo(original).text();
             if (after.equals(before)) {
                 throw new BadPatchException("changes nothing in " + change.name());
@@ -240,7 +273,6 @@ public final class PatchedReference {
                 throw new BadPatchException("changes " + change.name() + " twice");
             }
         }
-        earlier.forEach(changed::putIfAbsent);
         return changed;
     }
 

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code rebase-patches} migrates the patches of releases 1.3.0 and 1.4.0. */
+/** {@code rebase-patches} migrates the patches of the releases since 1.3.0. */
 @Tag("ci")
 class EarlierPatchesTest {
     /** It changes lines that the client no longer has. No merge can carry it over, so it runs on the earlier client. */
     private static final String CONFLICTING = "sc-14-one-leader-for-all";
 
     @ParameterizedTest
-    @ValueSource(strings = {"a337116f", "dc320376"})
+    @ValueSource(strings = {"a337116f", "dc320376", "59b75270"})
     void aMigratedMutantChangesTheSameLinesAsTheOneThatShipsToday(String release, @TempDir Path folder)
             throws Exception {
         Path repository = Releases.unpack(release, "patches", folder);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
+import io.multiraft.grader.testing.Releases;
 import static io.multiraft.grader.testing.PatchFixture.diff;
 import static io.multiraft.grader.testing.PatchFixture.diffOfPath;
 import static io.multiraft.grader.testing.PatchFixture.header;
@@ -104,6 +105,17 @@ class PatchTest {
         assertThat(reference.changedFiles(patch, "lab1").values())
                 .anyMatch(text -> text.contains("runDeferredCompactions"));
         assertThat(reference.compile(patch, "lab1", folder)).hasSize(1);
+    }
+
+    @Test
+    void aPatchOfRelease150GetsOnlyItsOwnClassFromTheArchive() throws Exception {
+        Path patches = Releases.unpack("59b75270", "patches", folder).resolve("mutants/lab4");
+        PatchFile patch = PatchFile.read(patches.resolve("sm-45-outdated-copy-served.patch"), PatchFile.Kind.MUTANT);
+
+        assertThat(reference.changedFiles(patch, "lab4").values())
+                .singleElement()
+                .asString()
+                .contains("if (frozenCopyInfo.isPresent())", ".orElseGet(() -> serving(");
     }
 
     @Test

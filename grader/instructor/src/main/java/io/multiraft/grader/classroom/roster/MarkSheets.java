@@ -51,7 +51,7 @@ public record MarkSheets(Path folder) {
     private static final Pattern SPREADSHEET = Pattern.compile("(?i).*\\.(csv|tsv|xlsx?|ods|numbers|et)");
     private static final Pattern READABLE = Pattern.compile("(?i).*\\.(csv|tsv|xlsx)");
     private static final Pattern USUAL_NAME = Pattern.compile("(?i)marks.*\\.(csv|xlsx)");
-    private static final Pattern KEY = Pattern.compile(".*-(first|spare|marked)\\.(json|html)");
+    private static final Pattern KEY = Pattern.compile(".*-(first|spare|marked)(-tests)?\\.(json|html)");
 
     /**
      * A row of a sheet.
