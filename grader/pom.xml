@@ -183,6 +183,38 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Writes the hashes that GraderVersion reads. Solutions and test tools are no part of the grader. -->
+            <id>version</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <defaultexcludes add="**/.*" />
+                <checksum totalproperty="public.hash" todir="${project.build.directory}/hashes" forceoverwrite="true">
+                  <fileset dir=".." includes="pom.xml lab?-*/src/main/ grader/src/main/ grader/*/src/main/">
+                    <exclude name="lab?-*/src/main/java/io/multiraft/lab?/" />
+                    <exclude name="grader/testing/" />
+                    <exclude name="**/grader/tests/hidden/" />
+                  </fileset>
+                </checksum>
+                <checksum totalproperty="hidden.hash" todir="${project.build.directory}/hashes" forceoverwrite="true">
+                  <fileset dir=".." includes="pom.xml grader/src/main/**/tests/hidden/ grader/*/src/main/**/tests/hidden/" />
+                </checksum>
+                <defaultexcludes default="true" />
+                <echo file="${project.build.outputDirectory}/io/multiraft/grader/version.txt" message="${public.hash}" />
+                <echo file="${project.build.outputDirectory}/io/multiraft/grader/tests/hidden/version.txt" message="${hidden.hash}" />
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

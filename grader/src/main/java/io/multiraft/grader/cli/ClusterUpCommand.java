@@ -156,7 +156,8 @@ final class ClusterUpCommand extends Subcommand {
     /** A Raft counts as unfinished until step 2D. With {@code --raft-only}, the reference must not replace it. */
     private Implementations loadServers(LocalCluster cluster) {
         return raftOnly
-                ? new Implementations(new LayerCompiler(LabHome.path()).compile(layers.choice(), List.of(Layer.RAFT)))
+                ? new Implementations(new LayerCompiler(LabHome.path())
+                        .compile(layers.choiceInCourse(List.of(Layer.RAFT), this::printNotice), List.of(Layer.RAFT)))
                 : layers.loadRunnable(LabStep::isOptional, cluster.layers(), this::printNotice);
     }
 

@@ -8,6 +8,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.plan.CourseReview;
+import io.multiraft.grader.publish.EarlierHandouts;
 import io.multiraft.grader.publish.ReferenceFiles;
 import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
@@ -55,7 +56,10 @@ final class CourseUpdateCommand extends Subcommand {
             throw new IllegalArgumentException(
                     "--labs cannot remove a lab, and " + folder + " has " + String.join(", ", present));
         }
-        RepositoryUpdate.apply(new StudentRepository(home, labs, StudentRepository.languageOf(repository)), repository)
+        List<EarlierHandouts> earlier = EarlierHandouts.neededIn(repository, present, home);
+        RepositoryUpdate.apply(
+                        new StudentRepository(home, labs, StudentRepository.languageOf(repository), earlier),
+                        repository)
                 .forEach(this::printLine);
         new ReferenceFiles(repository, this::printLine).write(home, labs);
         Course course = Course.of(home);
@@ -63,6 +67,7 @@ final class CourseUpdateCommand extends Subcommand {
             printLine("note: the course file has later labs than this repository; add them with --labs 1-"
                     + ofCourse.size());
         }
+        earlier.forEach(handouts -> printLine("note: " + handouts.note()));
         warnOfOldSkeleton(course, repository, labs);
         printLine("next command: ./lab course check " + folder);
         return ExitCode.OK;
@@ -88,7 +93,7 @@ final class CourseUpdateCommand extends Subcommand {
                     && !prepared.contains(step.name())) {
                 printLine("warning: step " + step.name() + " counts, but the skeleton in " + folder
                         + " has no methods for it;"
-                        + " give your students the files of today's skeleton that are missing there");
+                        + " students get them with ./lab skeleton . --lab " + step.lab() + " --replace-lab");
             }
         }
     }

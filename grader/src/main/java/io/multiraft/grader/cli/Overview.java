@@ -9,6 +9,7 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
+import io.multiraft.grader.progress.WrittenSteps;
 import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.run.TestCatalogue;
@@ -79,6 +80,9 @@ final class Overview {
                     step.shownTitle(),
                     Text.page(LabStep.named(step.step()).page()),
                     LabStep.REQUIRED.get(0).name());
+        }
+        if (step.passed() == 0 && new WrittenSteps(LabHome.path()).awaitsGrading(step)) {
+            return Text.of("cli.current-step-not-graded", step.step(), step.shownTitle());
         }
         Text task = progress.tasksOf(step.step())
                 .current()

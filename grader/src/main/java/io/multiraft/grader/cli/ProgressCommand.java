@@ -9,6 +9,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
+import io.multiraft.grader.progress.WrittenSteps;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.TestCatalogue;
@@ -27,6 +28,8 @@ import picocli.CommandLine.Option;
 final class ProgressCommand extends Subcommand {
     @Option(names = "--json")
     private boolean json;
+
+    private final WrittenSteps written = new WrittenSteps(LabHome.path());
 
     @Override
     public Integer call() {
@@ -99,7 +102,7 @@ final class ProgressCommand extends Subcommand {
         return step.optional() ? " " + Text.format("course.optional") : "";
     }
 
-    private static String row(StepProgress step, boolean isCurrent) {
+    private String row(StepProgress step, boolean isCurrent) {
         return String.format(
                 "%s %s  %s %3d/%-3d  %s%s",
                 isCurrent ? ">" : " ",
@@ -111,7 +114,12 @@ final class ProgressCommand extends Subcommand {
                 step.outdated() ? " *" : "");
     }
 
-    private static String describe(StepProgress step) {
+    private String describe(StepProgress step) {
+        if (written.awaitsGrading(step)) {
+            return step.passed() == 0
+                    ? Text.format("cli.step-not-graded")
+                    : Text.format("cli.step-partly-graded", step.passed(), step.tests());
+        }
         return switch (step.status()) {
             case PASSED -> Text.format("cli.step-passed");
             case NOT_STARTED ->

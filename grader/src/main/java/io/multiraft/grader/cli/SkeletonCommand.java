@@ -8,8 +8,10 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.skeleton.EarlierSkeleton;
 import io.multiraft.grader.skeleton.LabPackage;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.skeleton.SkeletonFolder;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.io.File;
@@ -38,35 +40,66 @@ final class SkeletonCommand extends Subcommand {
     @Option(names = "--replace-lab")
     private boolean replacesLab;
 
+    @Option(names = "--lab", paramLabel = "LAB")
+    private String labName;
+
     @Override
     public Integer call() {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
             throw new IllegalArgumentException(Text.format("skeleton.not-a-folder", folder));
         }
         Optional<LabStep> lastStep = Optional.ofNullable(lastFinishedStep).map(LabStep::named);
-        if (Skeleton.labs(LabHome.path()).isEmpty()) {
-            throw new IllegalArgumentException(Text.format("skeleton.no-reference"));
+        boolean hasReference = !Skeleton.labs(LabHome.path()).isEmpty();
+        if (!hasReference && lastStep.isPresent()) {
+            throw new IllegalArgumentException(
+                    Text.format("skeleton.only-fresh", lastStep.get().lab()));
         }
+        List<String> labs = chosenLabs();
         if (!replacesLab) {
-            writeAllLabs(lastStep);
+            writeLabs(labs, lastStep, hasReference);
         } else if (keepsEdited) {
             throw new IllegalArgumentException(Text.format("skeleton.replace-or-keep"));
+        } else if (lastStep.isPresent() && labs.contains(lastStep.get().lab())) {
+            replaceLab(lastStep.get().lab(), lastStep);
+        } else if (lastStep.isEmpty() && labName != null) {
+            replaceLab(labs.get(0), lastStep);
         } else {
-            replaceLab(lastStep.orElseThrow(
-                    () -> new IllegalArgumentException(Text.format("skeleton.replace-needs-step"))));
+            throw new IllegalArgumentException(
+                    Text.format(hasReference ? "skeleton.replace-needs-step" : "skeleton.replace-needs-lab"));
         }
         return ExitCode.OK;
     }
 
-    private void writeAllLabs(Optional<LabStep> lastStep) {
-        List<LabPackage> packages = Skeleton.labs(LabHome.path()).stream()
+    private List<String> chosenLabs() {
+        List<String> available = Skeleton.availableLabs(LabHome.path());
+        if (available.isEmpty()) {
+            throw new IllegalArgumentException(Text.format("skeleton.no-reference"));
+        }
+        if (labName == null) {
+            return available;
+        }
+        String lab = labName.replaceFirst("(?i)^(lab)?", "lab");
+        if (!available.contains(lab)) {
+            throw new IllegalArgumentException(Text.format("skeleton.no-such-lab", labName, Text.list(available)));
+        }
+        return List.of(lab);
+    }
+
+    private void writeLabs(List<String> labs, Optional<LabStep> lastStep, boolean hasReference) {
+        for (String lab : labs) {
+            if (EarlierSkeleton.in(folder, lab).isPresent()) { // files of two skeletons do not compile together
+                throw new IllegalArgumentException(Text.format("skeleton.cannot-mix", lab));
+            }
+        }
+        List<LabPackage> packages = labs.stream()
                 .map(lab -> new LabPackage(LabHome.path(), folder, lab))
                 .toList();
         List<String> edited = packages.stream()
                 .flatMap(each -> each.editedFiles().keySet().stream())
                 .toList();
         if (!edited.isEmpty() && !keepsEdited) {
-            throw new IllegalArgumentException(Text.format("skeleton.edited", String.join(", ", edited)));
+            throw new IllegalArgumentException(Text.format(
+                    hasReference ? "skeleton.edited" : "skeleton.edited-in-course", String.join(", ", edited)));
         }
         Optional<Language> translation = packages.stream()
                 .flatMap(each -> each.language().stream())
@@ -81,9 +114,7 @@ final class SkeletonCommand extends Subcommand {
                 changeSteps(each, lastStep.map(LabStep::name).orElse(""));
             }
         }
-        if (translates && packages.get(0).isInClone()) {
-            printLine(Text.format("skeleton.before-update", quoted(folder)));
-        } else if (!translates && translation.isPresent()) {
+        if (!translates && translation.isPresent()) {
             printLine(Text.format(
                     "skeleton.language-changed",
                     quoted(folder),
@@ -129,32 +160,40 @@ final class SkeletonCommand extends Subcommand {
                 .reduce(step, (earlier, later) -> later);
     }
 
-    private void replaceLab(LabStep step) {
-        LabPackage lab = new LabPackage(LabHome.path(), folder, step.lab());
+    private void replaceLab(String name, Optional<LabStep> lastStep) {
+        boolean hadEarlierSkeleton = EarlierSkeleton.in(folder, name).isPresent();
+        LabPackage lab = new LabPackage(LabHome.path(), folder, name);
         Optional<Path> saved = lab.moveAside().map(path -> folder.resolve(path).normalize());
         saved.ifPresent(path -> printLine(Text.format("skeleton.saved", lab.lab(), path)));
         // a reader who has chosen Chinese comments keeps them
         write(
                 lab,
-                step.name(),
+                lastStep.map(LabStep::name).orElse(""),
                 lab.language().filter(old -> old != Language.ENGLISH).orElse(Language.current()));
-        printLine(Text.format("skeleton.replaced", lab.lab(), step.name()));
+        lastStep.ifPresentOrElse(this::printFilledSteps, () -> printLine(Text.format("skeleton.fresh", name)));
+        saved.ifPresent(path -> printWayBack(lab, path, hadEarlierSkeleton));
+        if (lab.isInClone()) {
+            lastStep.flatMap(step -> new TestCatalogue().stepAfter(step))
+                    .ifPresent(next -> printLine(Text.format("skeleton.next-step", next.name())));
+        }
+    }
+
+    private void printFilledSteps(LabStep step) {
+        printLine(Text.format("skeleton.replaced", step.lab(), step.name()));
         step.extendsLayer()
                 .ifPresent(layer ->
                         printLine(Text.format("skeleton.also-in-lab", step.name(), layer.lab(), quoted(folder))));
-        if (saved.isPresent()) {
-            String mine = quoted(saved.get());
-            String replaced = quoted(folder.resolve(lab.folder()).normalize());
-            printLine(Text.format("skeleton.compare", mine, replaced));
-            printLine(
-                    File.separatorChar == '\\'
-                            ? Text.format("skeleton.go-back-on-windows", mine, replaced)
-                            : Text.format("skeleton.go-back", mine, replaced));
-        }
-        if (lab.isInClone()) {
-            new TestCatalogue()
-                    .stepAfter(step)
-                    .ifPresent(next -> printLine(Text.format("skeleton.next-step", next.name())));
+    }
+
+    private void printWayBack(LabPackage lab, Path saved, boolean hadEarlierSkeleton) {
+        boolean isWindows = File.separatorChar == '\\';
+        String mine = quoted(saved);
+        String replaced = quoted(folder.resolve(lab.folder()).normalize());
+        printLine(Text.format("skeleton.compare", mine, replaced));
+        printLine(Text.format(isWindows ? "skeleton.go-back-on-windows" : "skeleton.go-back", mine, replaced));
+        if (hadEarlierSkeleton) { // without the hashes, the earlier handout applies again
+            printLine((isWindows ? "  del " : "  rm ")
+                    + quoted(SkeletonFolder.hashFile(folder, lab.lab()).normalize()));
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.launcher.ExitCode;
@@ -31,6 +32,10 @@ final class TodoCommand extends Subcommand {
     @Override
     public Integer call() {
         LabStep step = HintCommand.stepOrCurrent(stepName);
+        if (Course.of(LabHome.path()).gives(step.lab())) {
+            printLine(Text.format("cli.lab-is-given", step.lab()));
+            return ExitCode.OK;
+        }
         List<UnwrittenMethod> open = methodsToWrite(step);
         printLine(
                 open.isEmpty()
@@ -66,7 +71,10 @@ final class TodoCommand extends Subcommand {
         } else if (open.isEmpty()) {
             printLine(Text.format("cli.run-tests", step.name()));
         } else {
-            printLine(Text.format("cli.see-handout", Text.page(step.handout())));
+            step.earlierSkeleton()
+                    .ifPresent(earlier -> printLine(
+                            Text.format("skeleton.earlier", earlier.lab(), earlier.release(), earlier.freshStart())));
+            printLine(Text.format("cli.see-handout", Text.page(step.instructions())));
         }
         return ExitCode.OK;
     }

@@ -7,12 +7,15 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.docs.DocumentLinks;
 import io.multiraft.grader.docs.TryIt;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.GraderVersion;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import java.net.URL;
 import java.io.IOException;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +76,21 @@ class CourseTest {
         assertThat(FileAccess.filesIn(labs().resolve("grader/puzzles")))
                 .isNotEmpty()
                 .allMatch(file -> file.toString().endsWith(".toml"));
+    }
+
+    @Test
+    @Order(2)
+    void studentsHaveTheInstructorsVersionOfTheGraderExceptForTheHiddenTests() throws IOException {
+        URL[] classPath = {labs().resolve("grader/grader.jar").toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(classPath, null)) {
+            GraderVersion version = GraderVersion.of(loader);
+
+            assertThat(version.forStudents())
+                    .matches("\\p{XDigit}{32}")
+                    .isEqualTo(GraderVersion.current().forStudents());
+            assertThat(version.withHiddenTests())
+                    .isNotEqualTo(GraderVersion.current().withHiddenTests());
+        }
     }
 
     @Test

@@ -42,7 +42,7 @@ class EarlierCodeTest {
         assertPassesATestOfAllLayers(old, old);
     }
 
-    /** The changelog tells students to keep their own version of each file whose gaps they have filled. */
+    /** The changelog of 1.5.0 tells students to keep their own version of each file whose gaps they have filled. */
     @Test
     @Tag("ci")
     void finishedLabsStillWorkAfterAnUpdateHasMergedTheFilesWithoutGaps() throws Exception {

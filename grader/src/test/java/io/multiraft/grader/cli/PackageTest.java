@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.testing.Releases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -32,6 +33,10 @@ class PackageTest {
         String version = run(home, 0, "--version");
         assertThat(version).containsPattern("^Multi-Raft labs \\d+\\.\\d+\\.\\d+ \\(commit \\w+\\)");
         assertThat(run(home, 0, "grade", TEST, "--impl", "reference")).containsPattern("total +1/1");
+
+        Path patches = Releases.unpack("59b75270", "patches", temporary).resolve("mutants");
+        assertThat(run(home, 0, "mutants", "cs-05-leave-all-keeps-owner", "--dir", patches.toString(), "--jobs=1"))
+                .contains("code of an earlier release", "killed 1/1");
 
         Path students = temporary.resolve("for students");
         run(home, 0, "course", "new", students.toString());

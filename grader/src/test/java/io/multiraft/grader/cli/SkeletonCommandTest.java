@@ -99,7 +99,7 @@ class SkeletonCommandTest {
         skeleton(0, "");
         String hashes = text("lab1-raft/skeleton.sha256");
 
-        assertThat(skeleton(0, "--lang zh --up-to 1B")).contains("git pull");
+        skeleton(0, "--lang zh --up-to 1B");
         assertThat(text("lab1-raft/skeleton.sha256")).isEqualTo(hashes);
         assertThat(skeleton(0, "--lang en")).contains("up to step 1B");
     }

@@ -5,6 +5,7 @@ import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.Points;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.run.TestCatalogue;
@@ -66,6 +67,25 @@ record StudentCourse(Path home, TestCatalogue catalogue) {
                 .filter(test -> !test.hidden() && (named.contains(test.name()) || named.contains(test.step())))
                 .map(test -> test.name() + " = " + test.points() + "\n")
                 .collect(Collectors.joining());
+    }
+
+    /** The first step after the warm-up that students write. */
+    LabStep firstStep() {
+        return catalogue.course().steps().stream()
+                .filter(step -> !step.isWarmUp())
+                .findFirst()
+                .orElse(LabStep.REQUIRED.get(0));
+    }
+
+    /** The sentences of the README that lead to the first page to read. */
+    Text beginning() {
+        Course course = catalogue.course();
+        if (firstStep().lab().equals(Layer.RAFT.lab())) {
+            return Text.of("plan.begin-with-warm-up");
+        }
+        return course.gives("lab1") && course.gives("lab2")
+                ? Text.of("plan.begin-with-multi-raft")
+                : Text.of("plan.begin-with-model");
     }
 
     /** The section of the README about the assignments; empty without a course file. */

@@ -15,6 +15,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.run.Scenarios;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
+import io.multiraft.grader.skeleton.EarlierSkeleton;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -81,6 +82,7 @@ public final class StudentRepository {
     private final Path home;
     private final List<String> labs;
     private final Language language;
+    private final List<EarlierHandouts> earlierHandouts;
     private final TestCatalogue catalogue;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
@@ -90,11 +92,13 @@ public final class StudentRepository {
      * @param home root of the instructor's repository, which must contain the reference
      * @param labs names of the labs that students do
      * @param language language of the READMEs and of the skeletons; the handouts come in all
+     * @param earlierHandouts those that an existing repository needs for its skeletons
      */
-    public StudentRepository(Path home, List<String> labs, Language language) {
+    public StudentRepository(Path home, List<String> labs, Language language, List<EarlierHandouts> earlierHandouts) {
         this.home = home;
         this.labs = labs;
         this.language = language;
+        this.earlierHandouts = earlierHandouts;
         catalogue = new TestCatalogue(home);
         if (language != Language.ENGLISH) {
             add(LANGUAGE, language.code() + "\n");
@@ -219,6 +223,9 @@ public final class StudentRepository {
         addPage(
                 "README.md",
                 readme("student-readme")
+                        .replace(
+                                "{beginning}",
+                                new StudentCourse(home, catalogue).beginning().in(language))
                         .replace("{assignments}\n", new StudentCourse(home, catalogue).readmeSection(language))
                         .replace("{labs}\n", labRows()));
         addPage("AGENTS.md", readme("for-assistants"));
@@ -237,19 +244,42 @@ public final class StudentRepository {
             SCALING.forEach(file -> addPage(file, read(file)));
         }
         addTranslations();
+        earlierHandouts.forEach(this::addEarlierHandouts);
         for (String page :
                 files.keySet().stream().filter(name -> name.endsWith(".md")).toList()) {
-            String text = new String(files.get(page), StandardCharsets.UTF_8);
+            String text = textOf(page);
             StudentText.linkedFiles(page, text)
                     .filter(file -> file.startsWith(HANDOUT_PICTURES) && file.endsWith(".svg"))
+                    .filter(picture -> Files.exists(home.resolve(picture))) // an earlier handout may have had others
                     .forEach(picture -> copy(picture, svg -> svg));
             add(page, StudentText.withoutDeadLinks(page, text, this::exists));
         }
     }
 
+    private void addEarlierHandouts(EarlierHandouts handouts) {
+        EarlierSkeleton skeleton = handouts.skeleton();
+        add(EarlierSkeleton.fileOf(skeleton.lab()), skeleton.release() + "\n");
+        for (String page : handouts.pages()) {
+            for (Language each : Language.values()) {
+                String name = Text.page(page).in(each);
+                addPage(skeleton.versionOf(name), handouts.earlierText(page, each));
+                add(name, handouts.textOfToday(page, textOf(name), each));
+            }
+        }
+        List.copyOf(files.keySet()).stream()
+                .filter(name -> name.contains("README"))
+                .forEach(name -> add(name, handouts.redirectLinks(textOf(name))));
+    }
+
+    private String textOf(String name) {
+        return new String(files.get(name), StandardCharsets.UTF_8);
+    }
+
     private String readme(String name) {
         return FileAccess.resource(StudentRepository.class, name + language.suffix() + ".md")
-                .replace("{first}", catalogue.course().assignments().get(0).name());
+                .replace("{first}", catalogue.course().assignments().get(0).name())
+                .replace(
+                        "{step}", new StudentCourse(home, catalogue).firstStep().name());
     }
 
     /** The grader links to the pages in the language of each student, so the repository has both. */
@@ -261,10 +291,13 @@ public final class StudentRepository {
                 .forEach(name -> addPage(name, read(name)));
     }
 
-    /** One row of a table for each lab, with the title of its handout. */
+    /** One row of a table for each lab that is not given, with the title of its handout. */
     private String labRows() {
         StringBuilder rows = new StringBuilder();
         for (String lab : labs) {
+            if (catalogue.course().gives(lab)) {
+                continue;
+            }
             String module = Skeleton.of(home, lab).module();
             String original = LabDescription.named(lab).handout();
             String handout = existing(Text.page(original).in(language), original);

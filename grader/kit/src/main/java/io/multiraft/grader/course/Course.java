@@ -3,6 +3,8 @@ package io.multiraft.grader.course;
 
 import com.google.common.collect.Lists;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a course consists of. Without the {@link CourseFile}, each lab is an assignment with its required steps.
@@ -129,6 +132,13 @@ public record Course(List<Assignment> assignments, List<LabStep> given, TomlValu
     public boolean gives(String lab) {
         return given.stream().anyMatch(step -> step.lab().equals(lab))
                 && assignments.stream().noneMatch(each -> each.labs().contains(lab));
+    }
+
+    /** Chooses the reference for the labs that this course {@link #gives}, except for layers that were chosen by name. */
+    public ImplementationChoice withGivenLabs(ImplementationChoice choice) {
+        return choice.withReferenceFor(Stream.of(Layer.values())
+                .filter(layer -> gives(layer.lab()) && !choice.overrides().containsKey(layer))
+                .toList());
     }
 
     /** Whether {@code part} is handed in, and not later than {@code other}. */

@@ -43,6 +43,9 @@ public record LabTask(LabStep step, int number, String check, List<String> metho
 
     /** The tasks of the step with this name, in their order; an optional step has none. */
     public static List<LabTask> of(String step) {
+        if (LabStep.find(step).flatMap(LabStep::earlierSkeleton).isPresent()) {
+            return List.of(); // the tasks describe today's skeleton
+        }
         return ALL.stream().filter(task -> task.step.name().equals(step)).toList();
     }
 

@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests;
 
 import io.multiraft.grader.campaign.Dimensions;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
@@ -39,7 +40,9 @@ public final class GradingSession {
     public static GradingSession current() {
         GradingSession session = CURRENT.get();
         if (session == null) {
-            session = new GradingSession(Implementations.fromSystemProperties(), Long.getLong("lab.seed", 1L));
+            session = new GradingSession(
+                    Implementations.fromSystemProperties(Course.of(Implementations.home())::withGivenLabs),
+                    Long.getLong("lab.seed", 1L));
             session.isInIde = true;
             Long run = Long.getLong("lab.run");
             if (run != null) {

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The factories of the layers under test. Each layer is loaded when one of its factories is first requested. */
@@ -91,13 +92,18 @@ public final class Implementations {
      * first requested.
      */
     public static Implementations fromSystemProperties() {
+        return fromSystemProperties(choice -> choice);
+    }
+
+    /** The same, where {@code adjustment} may change the choice. */
+    public static Implementations fromSystemProperties(UnaryOperator<ImplementationChoice> adjustment) {
         ImplementationChoice choice = ImplementationChoice.all(System.getProperty("lab.impl", "mine"));
         for (Layer layer : Layer.values()) {
             String chosen = System.getProperty(layer.systemProperty());
             choice = chosen == null ? choice : choice.with(layer, chosen);
         }
         LayerCompiler compiler = new LayerCompiler(home());
-        ImplementationChoice finalChoice = choice;
+        ImplementationChoice finalChoice = adjustment.apply(choice);
         return new Implementations(loadingFrom(
                 new LoadedPackages()::loader,
                 layer -> compiler.compile(finalChoice, layer),

@@ -32,7 +32,7 @@ public final class LabPackage {
 
     private final SortedMap<String, String> edited = new TreeMap<>();
 
-    /** Reads the package of {@code lab} in the folder {@code root}. The repository {@code home} has the reference. */
+    /** Reads the package of {@code lab} in the folder {@code root}. The repository {@code home} has the skeleton. */
     public LabPackage(Path home, Path root, String lab) {
         this.home = home;
         this.root = root;
@@ -47,7 +47,13 @@ public final class LabPackage {
             }
         }
         recognise("");
-        stepsWithGaps(plain.files().values()).forEach(this::recognise);
+        if (Skeleton.labs(home).contains(lab)) {
+            stepsWithGaps(plain.files().values()).forEach(this::recognise);
+        }
+    }
+
+    private Skeleton upTo(String step) {
+        return step.isEmpty() ? plain : Skeleton.upTo(step, home, lab);
     }
 
     /** A file is not edited if it is the reference up to {@code step}, in any language. */
@@ -55,8 +61,7 @@ public final class LabPackage {
         if (edited.isEmpty()) {
             return;
         }
-        Map<String, String> candidates =
-                new TreeMap<>(Skeleton.upTo(step, home, lab).files());
+        Map<String, String> candidates = new TreeMap<>(upTo(step).files());
         candidates.keySet().retainAll(edited.keySet());
         for (Language language : Language.values()) {
             new Skeleton(plain.module(), candidates).in(language).files().forEach((name, text) -> {
@@ -143,7 +148,7 @@ public final class LabPackage {
 
     /** Writes the reference up to {@code lastStep} into the unedited files, and returns their number. */
     public int write(String lastStep, Language language) {
-        Skeleton stage = Skeleton.upTo(lastStep, home, lab).in(language);
+        Skeleton stage = upTo(lastStep).in(language);
         // In a clone, Git tracks the hashes. If a learner's choices changed them, each update would conflict there.
         new SkeletonFolder(root).write(stage, editedFiles().keySet(), isInClone() ? plain : stage);
         return stage.files().size() - edited.size();

@@ -47,16 +47,31 @@ public record Skeleton(String module, Map<String, String> files) {
     /**
      * The reference solution of {@code lab} with the code of all steps removed.
      *
-     * @param home root of the repository, which must contain the reference
+     * @param home root of the repository, which must contain the reference or the {@link #PUBLISHED} skeletons
      */
     public static Skeleton of(Path home, String lab) {
-        return upTo("", home, lab);
+        return published(home)
+                .filter(each -> each.module.startsWith(lab + "-"))
+                .findFirst()
+                .orElseGet(() -> upTo("", home, lab));
+    }
+
+    /** The labs whose skeletons the repository {@code home} can write. */
+    public static List<String> availableLabs(Path home) {
+        return Stream.concat(labs(home).stream(), published(home).map(each -> each.module.replaceAll("-.*", "")))
+                .distinct()
+                .toList();
+    }
+
+    private static Stream<Skeleton> published(Path home) {
+        Path file = home.resolve(PUBLISHED);
+        return Files.exists(file) ? Stream.of(Json.read(file, Skeleton[].class)) : Stream.empty();
     }
 
     /** The text of each file with which the students of the repository {@code home} have started, by its path. */
     public static SortedMap<String, String> allFiles(Path home) {
         Stream<Skeleton> skeletons = Files.exists(home.resolve(PUBLISHED))
-                ? Stream.of(Json.read(home.resolve(PUBLISHED), Skeleton[].class))
+                ? published(home)
                 : labs(home).stream().map(lab -> of(home, lab));
         SortedMap<String, String> all = new TreeMap<>();
         skeletons.forEach(each -> each.files.forEach((name, text) -> all.put(each.module + "/" + name, text)));

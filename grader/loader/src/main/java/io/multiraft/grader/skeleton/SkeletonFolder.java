@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.Layer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,11 @@ public final class SkeletonFolder {
         Skeleton.labs(LabHome.path()).stream()
                 .map(lab -> Skeleton.without(step -> !steps.contains(step), LabHome.path(), lab))
                 .forEach(new SkeletonFolder(Path.of(args[0]))::write);
+    }
+
+    /** The hashes of {@code lab}. A students' repository has them only after {@code ./lab skeleton} has written the lab. */
+    public static Path hashFile(Path root, String lab) {
+        return root.resolve(Layer.firstOf(lab).module()).resolve(HASHES);
     }
 
     /** Paths, relative to the folder, of the edited files that {@code skeleton} would overwrite. */

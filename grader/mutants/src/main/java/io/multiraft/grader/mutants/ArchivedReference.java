@@ -3,18 +3,13 @@ package io.multiraft.grader.mutants;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import com.google.common.io.MoreFiles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
-import java.io.IOException;
-import java.lang.module.ModuleDescriptor.Version;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
+import io.multiraft.grader.skeleton.ReleaseArchive;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -22,36 +17,22 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The reference of a release, for the patches that users have written against it. Students never get these archives.
+ * The reference of a release, for the patches that users have written against it.
  *
  * @param sources the text of each file, by the path that it would have in today's repository
  */
 record ArchivedReference(Map<Path, String> sources) {
-    /** Has a file {@code VERSION.zip} for each release. */
-    static final String FOLDER = "solutions/src/main/releases";
-
-    /** The archives in the repository {@code home}, from the newest to the oldest. */
+    /** The references in the repository {@code home}, from the newest to the oldest. */
     static List<ArchivedReference> allIn(Path home) {
-        return FileAccess.filesIn(home.resolve(FOLDER)).stream()
-                .filter(file -> file.getFileName().toString().matches("(\\d+\\.)+zip"))
-                .sorted(Comparator.comparing(ArchivedReference::versionOf).reversed())
-                .map(file -> read(file, home))
+        return ReleaseArchive.allIn(home).stream()
+                .map(release -> of(release, home))
                 .toList();
     }
 
-    private static Version versionOf(Path archive) {
-        return Version.parse(MoreFiles.getNameWithoutExtension(archive));
-    }
-
-    private static ArchivedReference read(Path archive, Path home) {
+    private static ArchivedReference of(ReleaseArchive release, Path home) {
         Map<Path, String> sources = new HashMap<>();
-        try (FileSystem zip = FileSystems.newFileSystem(archive)) {
-            FileAccess.readAll(zip.getPath("/"))
-                    .forEach((name, content) ->
-                            sources.put(home.resolve(name).normalize(), TextFile.read(name, content)));
-        } catch (IOException e) {
-            throw new IllegalArgumentException(archive + " is damaged; get this file again", e);
-        }
+        release.filesIn("solutions")
+                .forEach((name, text) -> sources.put(home.resolve(name).normalize(), text));
         return new ArchivedReference(sources);
     }
 
@@ -110,7 +91,7 @@ record ArchivedReference(Map<Path, String> sources) {
             return new Difference(
                     Sets.symmetricDifference(
                             ChangedDeclarations.visibleNames(one), ChangedDeclarations.visibleNames(other)),
-Sets.symmetricDifference(tokensOf(one), tokensOf(other)));
+                    Sets.symmetricDifference(tokensOf(one), tokensOf(other)));
         }
 
         private static Set<String> tokensOf(String source) {

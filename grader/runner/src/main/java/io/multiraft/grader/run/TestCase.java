@@ -164,7 +164,7 @@ public record TestCase(
 
     /** Section of the handout about the test's step. */
     public String handoutSection() {
-        return LabStep.named(step).handout();
+        return LabStep.named(step).instructions();
     }
 
     /** The kind of the test, which follows from the name of its class and {@link #hasRandomRuns}. */

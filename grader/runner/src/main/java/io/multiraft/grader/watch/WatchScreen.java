@@ -350,7 +350,8 @@ final class WatchScreen {
                 .ifPresent(method -> paragraphs.print(
                         Text.format("report.label-source"), home.relativize(method.file()) + ":" + method.line()));
         paragraphs.print(
-                Text.format("report.label-handout"), Text.page(step.handout()).shown());
+                Text.format("report.label-handout"),
+                Text.page(step.instructions()).shown());
         printHint(paragraphs, HintText.forStep(home, step.name()));
     }
 

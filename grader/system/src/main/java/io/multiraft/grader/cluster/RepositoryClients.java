@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster;
 
 import io.multiraft.config.ConfigClient;
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
@@ -59,7 +60,10 @@ public final class RepositoryClients implements KvClientFactory, ShardClientFact
         ImplementationChoice choice = chosen != null
                 ? ImplementationChoice.all(chosen)
                 : compiler.replaceUnfinishedLayers(
-                        ImplementationChoice.all("mine"), LabStep::isOptional, List.of(layer), notice -> {});
+                        Course.of(Implementations.home()).withGivenLabs(ImplementationChoice.all("mine")),
+                        LabStep::isOptional,
+                        List.of(layer),
+                        notice -> {});
         return new Implementations(compiler.compile(choice, List.of(layer)));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.options;
 
+import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
@@ -58,9 +59,22 @@ public abstract class LayerOptions {
      */
     public final ImplementationChoice runnableChoice(
             Predicate<String> isOptional, List<Layer> layers, Consumer<String> onNotice) {
+        ImplementationChoice choice = choiceInCourse(layers, onNotice);
         return implementation == null
-                ? new LayerCompiler(LabHome.path()).replaceUnfinishedLayers(choice(), isOptional, layers, onNotice)
-                : choice();
+                ? new LayerCompiler(LabHome.path()).replaceUnfinishedLayers(choice, isOptional, layers, onNotice)
+                : choice;
+    }
+
+    /** The requested implementations, with the reference for the labs that the course gives. */
+    public final ImplementationChoice choiceInCourse(List<Layer> layers, Consumer<String> onNotice) {
+        ImplementationChoice requested = choice();
+        ImplementationChoice choice = Course.of(LabHome.path()).withGivenLabs(requested);
+        layers.stream()
+                .filter(layer -> !choice.of(layer).equals(requested.of(layer)))
+                .map(Layer::lab)
+                .distinct()
+                .forEach(lab -> onNotice.accept(Text.format("load.running-given-lab", lab)));
+        return choice;
     }
 
     /** Compiles and loads the {@link #runnableChoice}. */
