@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.host.storage.VolatileStorage;
+import io.multiraft.host.transport.ReservedPorts;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
@@ -70,10 +71,7 @@ class HostFailureTest extends HostTestBase {
 
     @Test
     void callsToADeadPeerUseBoundedMemory() throws Exception {
-        Address dead;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            dead = new Address("127.0.0.1:" + socket.getLocalPort());
-        }
+        Address dead = new Address("127.0.0.1:" + ReservedPorts.choose(1).get(0));
         AtomicInteger dropped = new AtomicInteger();
         Host node = start(
                 serverConfig().withLimits(withMaxQueuedBytes(1 << 20)).withListener(countingDrops(dropped)),

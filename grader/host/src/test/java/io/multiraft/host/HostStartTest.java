@@ -12,6 +12,7 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
 import io.multiraft.host.storage.VolatileStorage;
+import io.multiraft.host.transport.ReservedPorts;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
@@ -19,10 +20,7 @@ import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.Keys;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -39,15 +37,8 @@ class HostStartTest extends HostTestBase {
 
     /** Chooses addresses in advance, because the members must know each other before any of them listens. */
     private static List<Address> freeAddresses(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream()
-                .map(socket -> new Address("127.0.0.1:" + socket.getLocalPort()))
+        return ReservedPorts.choose(count).stream()
+                .map(port -> new Address("127.0.0.1:" + port))
                 .toList();
     }
 

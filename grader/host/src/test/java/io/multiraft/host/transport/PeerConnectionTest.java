@@ -10,8 +10,6 @@ import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,10 +18,7 @@ import org.junit.jupiter.api.Test;
 class PeerConnectionTest {
     @Test
     void attemptsToReachAServerThatHasLeftComeToAnEnd() throws Exception {
-        Address gone;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            gone = new Address("127.0.0.1:" + socket.getLocalPort());
-        }
+        Address gone = new Address("127.0.0.1:" + ReservedPorts.choose(1).get(0));
         MultiThreadIoEventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         EventLoop loop = threads.next();
         ManagedChannel channel = NettyChannelBuilder.forAddress(SocketAddresses.resolve(gone))

@@ -15,6 +15,7 @@ import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
+import io.multiraft.host.transport.ReservedPorts;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.kv.KvLimits;

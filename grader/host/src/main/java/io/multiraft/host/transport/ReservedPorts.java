@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.cluster;
+package io.multiraft.host.transport;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +18,7 @@ import java.util.List;
  * not choose its port again, but a server can still listen on it. Other systems would refuse the server, so the ports
  * are not reserved there.
  */
-final class ReservedPorts {
+public final class ReservedPorts {
     private static final int MAX_RESERVED = System.getProperty("os.name").equals("Linux") ? 512 : 0;
 
     /** The oldest socket comes first. */
@@ -27,7 +27,7 @@ final class ReservedPorts {
     private ReservedPorts() {}
 
     /** Chooses {@code count} different ports. They stay reserved until the process ends, or has chosen many others. */
-    static synchronized List<Integer> choose(int count) throws IOException {
+    public static synchronized List<Integer> choose(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Socket socket = new Socket();
