@@ -15,6 +15,7 @@ import io.multiraft.shard.rpc.StatusRequest;
 import io.multiraft.txn.TxnCoordinator;
 import io.multiraft.txn.rpc.Leftovers;
 import io.multiraft.txn.rpc.TxnRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,6 +35,8 @@ import java.util.function.IntFunction;
 final class Sweeper {
     private static final int UNSEEN_BUCKETS_PER_SWEEP = 200;
     private static final int LISTED_BUCKETS_PER_SWEEP = 1_000;
+    private static final int INSPECTED_BUCKETS_PER_EVENT = 200;
+    private static final Duration PAUSE_BETWEEN_EVENTS = Duration.ofMillis(10);
     private static final long DELAY_MICROS = TxnCoordinator.RECOVERY_DELAY.toNanos() / 1_000;
 
     /** A client may prepare one bucket after the other, and must have time for all of them. */
@@ -48,6 +51,7 @@ final class Sweeper {
     private final Set<Integer> owned = new HashSet<>();
     private final Set<Integer> unseen = new LinkedHashSet<>();
     private final Set<Integer> watched = new TreeSet<>();
+    private final Set<Integer> due = new LinkedHashSet<>();
 
     /** By bucket: when each of its records was first seen or last recovered. */
     private final Map<Integer, Map<TxnRecord, Long>> waitingSince = new HashMap<>();
@@ -87,9 +91,20 @@ final class Sweeper {
         findOwnedBuckets();
         unseen.stream().limit(UNSEEN_BUCKETS_PER_SWEEP).forEach(watched::add);
         watched.forEach(unseen::remove);
-        List<Integer> due = watched.stream().filter(this::mayBeOwned).toList();
+        watched.stream().filter(this::mayBeOwned).forEach(due::add);
         watched.clear();
-        due.forEach(bucket -> inspect(bucket, ByteString.EMPTY, new ArrayList<>()));
+        inspectDueBuckets();
+    }
+
+    /** Transactions may have touched any number of buckets since the last sweep, so this can take several events. */
+    private void inspectDueBuckets() {
+        for (int bucket : due.stream().limit(INSPECTED_BUCKETS_PER_EVENT).toList()) {
+            due.remove(bucket);
+            inspect(bucket, ByteString.EMPTY, new ArrayList<>());
+        }
+        if (!due.isEmpty()) {
+            context.setTimer("txn/inspect", PAUSE_BETWEEN_EVENTS, this::inspectDueBuckets);
+        }
     }
 
     private StatusReply statusFrom(int bucket) {

@@ -2,6 +2,7 @@
 package io.multiraft.txn.layer;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.config.Config;
 import io.multiraft.config.ConfigClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
@@ -66,7 +67,11 @@ final class TxnMember implements ShardMember {
 
     private boolean knowsBuckets() {
         if (bucketCount == 0) {
-            bucketCount = member.status(StatusRequest.getDefaultInstance()).getBucketCount();
+            // a page without buckets, whose records the member would count
+            StatusRequest request = StatusRequest.newBuilder()
+                    .setFirstBucket(Config.MAX_BUCKETS)
+                    .build();
+            bucketCount = member.status(request).getBucketCount();
         }
         return bucketCount > 0;
     }

@@ -29,8 +29,8 @@ final class EngineRecords {
         }
     }
 
-    void addBatch(byte[] record) throws IOException {
-        LevelDbBatch.decode(record).forEach(this::add);
+    void addBatch(List<InternalEntry> entries) {
+        entries.forEach(this::add);
     }
 
     /** Returns false if the entry belongs to a later keyspace. */

@@ -340,6 +340,7 @@ final class LevelDb implements AutoCloseable {
         /** The next record is the first one whose key is not lower. */
         private PhysicalKey position;
 
+        private Optional<EmptyRanges> emptyRanges = Optional.empty();
         private boolean isClosed;
 
         private RangeIterator(ReadSnapshot snapshot, KeyRange range, boolean ownsSnapshot) {
@@ -349,15 +350,24 @@ final class LevelDb implements AutoCloseable {
             this.position = range.first();
         }
 
+        /** Makes this iterator skip the {@code known} ranges, and add the one that it finds at its end. */
+        RangeIterator skipping(EmptyRanges known) {
+            emptyRanges = Optional.of(known);
+            return this;
+        }
+
         @Override
         public Optional<PhysicalRecord> next() {
             requireOpen();
+            emptyRanges.ifPresent(known -> position = known.skip(position));
             if (range.contains(position)) {
                 Optional<PhysicalRecord> record = snapshot.firstFrom(position);
                 if (record.isPresent() && range.contains(record.get().key())) {
                     position = record.get().key().successor();
                     return record;
                 }
+                PhysicalKey nextKey = record.map(PhysicalRecord::key).orElse(KeyRange.ALL.endExclusive());
+                emptyRanges.ifPresent(known -> known.add(position, nextKey));
                 position = range.endExclusive();
             }
             return Optional.empty();
@@ -431,7 +441,8 @@ final class LevelDb implements AutoCloseable {
                 Map.Entry<byte[], byte[]> record = iterator.next();
                 PhysicalKey key = PhysicalKey.wrap(record.getKey());
                 position = key.successor();
-                return Optional.of(new PhysicalRecord(key, UnsafeByteOperations.unsafeWrap(record.getValue())));
+                return Optional.of(new PhysicalRecord(
+                        key, UnsafeByteOperations.unsafeWrap(record.getValue()), /* isUnresolved= */ true));
             });
         }
 

@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.iq80.leveldb.impl.InternalEntry;
+import org.iq80.leveldb.impl.ValueType;
 
 /**
  * Checks LevelDB's files before LevelDB opens them: no file may be missing, all checksums must be valid, and only the
@@ -27,6 +29,9 @@ final class LevelDbFileChecker {
      * LevelDB would not find the footer of such a table, so the size is corrected.
      */
     private static final int JAVA_TABLE_SIZE_EXCESS = 4;
+
+    /** Tombstones are counted in one of so many blocks, because decoding all of them would delay the start. */
+    private static final int BLOCKS_PER_SAMPLE = 8;
 
     private final DataDirectory directory;
     private final LevelDbFolder folder;
@@ -42,6 +47,7 @@ final class LevelDbFileChecker {
     private Manifest manifest = Manifest.empty();
     private Path manifestFile;
     private boolean hasLostManifest;
+    private long tombstones;
 
     private LevelDbFileChecker(DataDirectory directory) throws IOException {
         this.directory = directory;
@@ -81,6 +87,11 @@ final class LevelDbFileChecker {
 
     EngineRecords engineRecords() {
         return engineRecords;
+    }
+
+    /** The approximate number of tombstones in the tables and logs. */
+    long tombstones() {
+        return tombstones;
     }
 
     private void checkManifest() throws IOException, DataDirectoryException {
@@ -136,7 +147,29 @@ final class LevelDbFileChecker {
         }
         if (manifest.hasTable(table.number())) {
             engineRecords.addTable(path);
+            sampleTombstones(path);
         }
+    }
+
+    private void sampleTombstones(Path table) throws IOException {
+        try (TableFile file = new TableFile(table)) {
+            for (int block = 0; block < file.blockCount(); block += BLOCKS_PER_SAMPLE) {
+                tombstones +=
+                        Math.min(BLOCKS_PER_SAMPLE, file.blockCount() - block) * countTombstones(file.entriesOf(block));
+            }
+        }
+    }
+
+    private static long countTombstones(List<InternalEntry> entries) {
+        return entries.stream()
+                .filter(entry -> entry.getKey().getValueType() == ValueType.DELETION)
+                .count();
+    }
+
+    private void readBatch(byte[] record) throws IOException {
+        List<InternalEntry> entries = LevelDbBatch.decode(record);
+        engineRecords.addBatch(entries);
+        tombstones += countTombstones(entries);
     }
 
     private static OptionalLong lengthIfIntact(Manifest.Table table, Path path) throws IOException {
@@ -166,7 +199,7 @@ final class LevelDbFileChecker {
     private boolean checkLog(Path path, boolean mayBeTorn) throws IOException, DataDirectoryException {
         try (LogReader reader = LogReader.openMemoryMapped(path)) {
             for (Optional<byte[]> next = reader.nextRecord(); next.isPresent(); next = reader.nextRecord()) {
-                engineRecords.addBatch(next.get());
+                readBatch(next.get());
             }
             LogFile.Tail tail = reader.skipToTail();
             if (tail == LogFile.Tail.CLEAN || (tail == LogFile.Tail.TORN && mayBeTorn)) {
@@ -185,7 +218,7 @@ final class LevelDbFileChecker {
             for (Optional<byte[]> next = reader.nextIntactRecord();
                     next.isPresent();
                     next = reader.nextIntactRecord()) {
-                engineRecords.addBatch(next.get());
+                readBatch(next.get());
                 ByteBuffer encoded = LogFile.encode(next.get(), kept.size());
                 kept.write(encoded.array(), encoded.arrayOffset(), encoded.limit());
             }

@@ -116,6 +116,7 @@ public final class LevelDbStorage implements DurableStorage {
     private final ValueCollector collector;
     private final Map<String, Integer> keyspaceNumbers = new HashMap<>();
     private final AbsentKeys absentKeys = new AbsentKeys();
+    private EmptyRanges emptyRanges = new EmptyRanges();
 
     private Memtable memtable;
 
@@ -157,6 +158,7 @@ public final class LevelDbStorage implements DurableStorage {
             ValueFiles valueFiles,
             WriteAheadLog log,
             Memtable recovered,
+            SpaceReclaimer reclaimer,
             Limits limits,
             Background background) {
         this.directory = directory;
@@ -167,7 +169,7 @@ public final class LevelDbStorage implements DurableStorage {
         this.limits = limits;
         this.background = background;
         this.repeatedValues = new RepeatedValues(limits.largeValueBytes());
-        this.reclaimer = new SpaceReclaimer(db, directory, limits);
+        this.reclaimer = reclaimer;
         this.collector = new ValueCollector(db, valueFiles, directory.freeSpace(), limits);
         loadKeyspaceNumbers();
         startFlush(CollectionPolicy.UNDER_LOAD);
@@ -391,8 +393,8 @@ public final class LevelDbStorage implements DurableStorage {
 
     /** Reads a range of physical keys. */
     Cursor scan(KeyRange range) {
-        MergingCursor cursor =
-                new MergingCursor(memtable, immutableMemtable, valueFiles.iterate(range), valueFiles, range);
+        MergingCursor cursor = new MergingCursor(
+                memtable, immutableMemtable, valueFiles.iterate(range).skipping(emptyRanges), valueFiles, range);
         cursorsOnMemtable.removeIf(MergingCursor::isClosed);
         cursorsOnMemtable.add(cursor);
         return cursor;
@@ -535,6 +537,7 @@ public final class LevelDbStorage implements DurableStorage {
         // Only cursors and views can still need the oldest memtable, and each of them also reads LevelDB.
         memtable = db.hasReaders() ? new Memtable() : immutableMemtable.recycle();
         immutableMemtable = flushed;
+        emptyRanges = new EmptyRanges();
         loggedBytesSinceFlush = 0;
         reclaimsSinceFlush = 0;
         startInBackground(throttle -> {

@@ -168,8 +168,7 @@ final class Memtable {
     RangeSet<PhysicalKey> emptyRanges() {
         RangeSet<PhysicalKey> empty = TreeRangeSet.create();
         for (Range<PhysicalKey> range : deletedRanges.asRanges()) {
-            Map.Entry<PhysicalKey, Optional<ByteString>> next = ceilingEntry(range.lowerEndpoint());
-            if (next == null || !range.contains(next.getKey())) {
+            if (firstEntry(range.lowerEndpoint(), range.upperEndpoint()) == null) {
                 empty.add(range);
             }
         }
@@ -184,15 +183,16 @@ final class Memtable {
                 .toList();
     }
 
-    /** The first entry whose key is not lower than {@code key}, or null. An absent value marks a deleted key. */
-    Map.Entry<PhysicalKey, Optional<ByteString>> ceilingEntry(PhysicalKey key) {
+    /** The first entry from {@code key} up to, but not including, {@code end}, or null. An absent value marks a deleted key. */
+    Map.Entry<PhysicalKey, Optional<ByteString>> firstEntry(PhysicalKey key, PhysicalKey end) {
         IndexPage page = pageOf(key);
         int position = page.countBefore(key);
         if (position < page.size()) {
-            return Map.entry(page.key(position), page.value(position));
+            PhysicalKey found = page.key(position);
+            return found.compareTo(end) < 0 ? Map.entry(found, page.value(position)) : null;
         }
         PhysicalKey nextBound = pages.higherKey(key);
-        return nextBound == null ? null : ceilingEntry(nextBound);
+        return nextBound == null ? null : firstEntry(nextBound, end);
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.StoredRecord;
 import java.util.NoSuchElementException;
@@ -10,14 +11,15 @@ import java.util.Optional;
 final class MergingCursor implements Cursor {
     private final LevelDb.RangeIterator stored;
     private final MergingIterator merged;
+    private final ValueFiles valueFiles;
     private boolean closed;
     private Optional<RecordIterator.PhysicalRecord> nextRecord;
 
     /** Creates a cursor. {@code stored} is closed together with the cursor. */
     MergingCursor(Memtable newer, Memtable older, LevelDb.RangeIterator stored, ValueFiles valueFiles, KeyRange range) {
         this.stored = stored;
-        this.merged =
-                new MergingIterator(newer, new MergingIterator(older, valueFiles.resolveAll(stored), range), range);
+        this.valueFiles = valueFiles;
+        this.merged = new MergingIterator(newer, new MergingIterator(older, stored, range), range);
         this.nextRecord = merged.next();
     }
 
@@ -43,7 +45,9 @@ final class MergingCursor implements Cursor {
         RecordIterator.PhysicalRecord record =
                 nextRecord.orElseThrow(() -> new NoSuchElementException("there are no more records"));
         nextRecord = merged.next();
-        return new StoredRecord(record.key().logicalKey(), record.value());
+        // A large value is read only now, and not for a record that is deleted or that the caller never asks for.
+        ByteString value = record.isUnresolved() ? valueFiles.resolve(record.value()) : record.value();
+        return new StoredRecord(record.key().logicalKey(), value);
     }
 
     @Override

@@ -22,7 +22,7 @@ final class MergingIterator implements RecordIterator {
         this.memtable = memtable;
         this.older = older;
         this.range = range;
-        this.entry = memtable.ceilingEntry(range.first());
+        this.entry = memtable.firstEntry(range.first(), range.endExclusive());
         this.olderRecord = nextOlderRecord();
     }
 
@@ -33,10 +33,10 @@ final class MergingIterator implements RecordIterator {
 
     @Override
     public Optional<PhysicalRecord> next() {
-        while (entry != null && range.contains(entry.getKey()) && !hasOlderRecordBefore(entry.getKey())) {
+        while (entry != null && !hasOlderRecordBefore(entry.getKey())) {
             PhysicalKey key = entry.getKey();
             Optional<ByteString> value = entry.getValue();
-            entry = memtable.ceilingEntry(key.successor());
+            entry = memtable.firstEntry(key.successor(), range.endExclusive());
             if (olderRecord.isPresent() && olderRecord.get().key().equals(key)) {
                 olderRecord = nextOlderRecord();
             }
@@ -51,7 +51,7 @@ final class MergingIterator implements RecordIterator {
 
     @Override
     public void seek(PhysicalKey key) {
-        entry = memtable.ceilingEntry(key);
+        entry = memtable.firstEntry(key, range.endExclusive());
         if (hasOlderRecordBefore(key)) {
             older.seek(key);
             olderRecord = nextOlderRecord();

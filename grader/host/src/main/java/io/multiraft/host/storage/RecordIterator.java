@@ -6,8 +6,16 @@ import java.util.Optional;
 
 /** Iterates over the records of a {@link KeyRange} in key order. */
 interface RecordIterator {
-    /** A record as stored in LevelDB. */
-    record PhysicalRecord(PhysicalKey key, ByteString value) {}
+    /**
+     * A record as stored in LevelDB.
+     *
+     * @param isUnresolved whether a cursor must still {@linkplain ValueFiles#resolve resolve} the value
+     */
+    record PhysicalRecord(PhysicalKey key, ByteString value, boolean isUnresolved) {
+        PhysicalRecord(PhysicalKey key, ByteString value) {
+            this(key, value, false);
+        }
+    }
 
     /** Returns the next record and advances; empty if there are no more. */
     Optional<PhysicalRecord> next();

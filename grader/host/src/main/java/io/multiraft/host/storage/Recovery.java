@@ -46,10 +46,11 @@ record Recovery(DataDirectory directory, LevelDbStorage.Limits limits, Consumer<
                 LevelDb.open(compatible(factory), directory.databasePath(), files.isNew(), limits.writeBufferBytes());
         try {
             ValueFiles valueFiles = new ValueFiles(db, directory, listed);
-            Memtable memtable = replay(segments, checkpoint, db, valueFiles);
+            SpaceReclaimer reclaimer = new SpaceReclaimer(db, directory, limits, files.tombstones());
+            Memtable memtable = replay(segments, checkpoint, db, valueFiles, reclaimer);
             WriteAheadLog log = startLog(segments, background);
             try {
-                return new LevelDbStorage(directory, db, valueFiles, log, memtable, limits, background);
+                return new LevelDbStorage(directory, db, valueFiles, log, memtable, reclaimer, limits, background);
             } catch (RuntimeException e) {
                 log.close();
                 throw e;
@@ -93,10 +94,14 @@ record Recovery(DataDirectory directory, LevelDbStorage.Limits limits, Consumer<
         return LevelDb.pureJavaFactory();
     }
 
-    private Memtable replay(WriteAheadLogRecovery segments, long checkpoint, LevelDb db, ValueFiles valueFiles)
+    private Memtable replay(
+            WriteAheadLogRecovery segments,
+            long checkpoint,
+            LevelDb db,
+            ValueFiles valueFiles,
+            SpaceReclaimer reclaimer)
             throws IOException {
-        MemtableFlush flush = new MemtableFlush(
-                db, valueFiles, directory, limits, Throttle.off(), new SpaceReclaimer(db, directory, limits));
+        MemtableFlush flush = new MemtableFlush(db, valueFiles, directory, limits, Throttle.off(), reclaimer);
         if (directory.freeSpace().isTight()) {
             flush.collect(CollectionPolicy.AT_REST);
             directory.freeSpace().requireAtStart();

@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 
 /**
  * Frees the disk space of deleted and overwritten records. LevelDB drops them only in a compaction, and only further
- * writes make it start one. Used by one flush at a time.
+ * writes make it start one. Until then, each deleted record also slows down scans, however small it is. Used by one
+ * flush at a time.
  */
 final class SpaceReclaimer {
     /** A compaction also rewrites the live records between the deleted ones, so it must free this part of the database. */
@@ -27,11 +28,18 @@ final class SpaceReclaimer {
     /** Approximate size of a record in a table, without its key and its value. */
     private static final int OVERHEAD_BYTES = 12;
 
+    /** A scan passes fewer tombstones in a few milliseconds. */
+    static final int MIN_TOMBSTONES = 5_000;
+
+    /** A compaction that frees little space may rewrite this many bytes for each tombstone that it drops. */
+    private static final int MAX_BYTES_PER_TOMBSTONE = 8 << 10;
+
     private final LevelDb db;
     private final DataDirectory directory;
     private final LevelDbStorage.Limits limits;
     private final Map<Integer, Garbage> garbageByKeyspace = new HashMap<>();
     private final RangeSet<PhysicalKey> toCompact = TreeRangeSet.create();
+    private final long tombstonesAtStart;
     private boolean hasCheckedEarlierRuns;
     private boolean hasMeasured;
     private boolean isSettled;
@@ -41,23 +49,24 @@ final class SpaceReclaimer {
 
     private long writesSinceMeasurement;
 
-    private record Garbage(Range<PhysicalKey> span, long bytes) {
+    private record Garbage(Range<PhysicalKey> span, long bytes, long records) {
         Garbage plus(Garbage other) {
-            return new Garbage(span.span(other.span), bytes + other.bytes);
+            return new Garbage(span.span(other.span), bytes + other.bytes, records + other.records);
         }
     }
 
-    SpaceReclaimer(LevelDb db, DataDirectory directory, LevelDbStorage.Limits limits) {
+    SpaceReclaimer(LevelDb db, DataDirectory directory, LevelDbStorage.Limits limits, long tombstonesAtStart) {
         this.db = db;
         this.directory = directory;
         this.limits = limits;
+        this.tombstonesAtStart = tombstonesAtStart;
     }
 
     /** Counts a record that the current flush deletes from LevelDB. */
     void recordDeletion(PhysicalKey key, ByteString value) {
         garbageByKeyspace.merge(
                 key.keyspaceNumber(),
-                new Garbage(Range.closedOpen(key, key.successor()), sizeOf(key, value)),
+                new Garbage(Range.closedOpen(key, key.successor()), sizeOf(key, value), 1),
                 Garbage::plus);
     }
 
@@ -140,17 +149,25 @@ final class SpaceReclaimer {
     private void selectRanges() {
         long databaseBytes = FreeSpace.databaseBytes(directory.path());
         long minBytes = minGarbageBytes(databaseBytes);
-        Predicate<Garbage> isLarge = garbage -> garbage.bytes() >= minBytes;
+        Predicate<Garbage> isLarge =
+                garbage -> garbage.bytes() >= minBytes || areTooMany(garbage.records(), databaseBytes);
         garbageByKeyspace.values().stream().filter(isLarge).forEach(garbage -> toCompact.add(garbage.span()));
         garbageByKeyspace.values().removeIf(isLarge);
-        // The counts are not stored. After a start, all is compacted if the live records fill less than half of the
-        // files.
-        if (!hasCheckedEarlierRuns
-                && databaseBytes / 2 >= minBytes
-                && head(KeyRange.ALL, databaseBytes / 2).equals(KeyRange.ALL)) {
+        // Where earlier runs have deleted records is not stored.
+        if (!hasCheckedEarlierRuns && (areTooMany(tombstonesAtStart, databaseBytes) || isHalfGarbage(databaseBytes))) {
             selectAll();
         }
         hasCheckedEarlierRuns = true;
+    }
+
+    private boolean areTooMany(long tombstones, long databaseBytes) {
+        return tombstones >= Math.max(MIN_TOMBSTONES, databaseBytes / MAX_BYTES_PER_TOMBSTONE)
+                && !directory.freeSpace().isTight();
+    }
+
+    private boolean isHalfGarbage(long databaseBytes) {
+        return databaseBytes / 2 >= minGarbageBytes(databaseBytes)
+                && head(KeyRange.ALL, databaseBytes / 2).equals(KeyRange.ALL);
     }
 
     private long minGarbageBytes(long databaseBytes) {

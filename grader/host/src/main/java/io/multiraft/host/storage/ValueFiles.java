@@ -135,21 +135,6 @@ final class ValueFiles {
         }
     }
 
-    /** The records of {@code stored}, with values in place of pointers. */
-    RecordIterator resolveAll(RecordIterator stored) {
-        return new RecordIterator() {
-            @Override
-            public Optional<PhysicalRecord> next() {
-                return stored.next().map(record -> new PhysicalRecord(record.key(), resolve(record.value())));
-            }
-
-            @Override
-            public void seek(PhysicalKey key) {
-                stored.seek(key);
-            }
-        };
-    }
-
     // ---- Writes ----------------------------------------------------------------------------------------------------
 
     /** Creates a file for records of one keyspace, and returns what the caller must {@link #write} in their place. */

@@ -92,10 +92,10 @@ class MemtableTest {
 
     private static void compare(Memtable memtable, Model model, KeyRange range, RandomGenerator random) {
         List<Map.Entry<PhysicalKey, Optional<ByteString>>> scanned = new ArrayList<>();
-        Map.Entry<PhysicalKey, Optional<ByteString>> entry = memtable.ceilingEntry(range.first());
-        while (entry != null && range.contains(entry.getKey())) {
+        Map.Entry<PhysicalKey, Optional<ByteString>> entry = memtable.firstEntry(range.first(), range.endExclusive());
+        while (entry != null) {
             scanned.add(entry);
-            entry = memtable.ceilingEntry(entry.getKey().successor());
+            entry = memtable.firstEntry(entry.getKey().successor(), range.endExclusive());
         }
         assertThat(scanned).isEqualTo(model.entriesIn(range));
         for (int i = 0; i < 100; i++) {
