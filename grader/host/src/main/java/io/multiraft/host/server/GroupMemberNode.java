@@ -151,6 +151,7 @@ final class GroupMemberNode implements Node {
                 .setTerm(status.term())
                 .setLeader(leaderIn(status).map(Address::text).orElse(""))
                 .setLastIndex(status.lastIndex())
+                .setCommitIndex(status.commitIndex())
                 .setLastApplied(status.lastApplied());
         latestMembers().ifPresent(members -> view.setLatest(members.toMessage()));
         if (!request.getAllGroups()) {

@@ -10,13 +10,17 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Transfers the leadership of a server that is about to stop, so that its group need not wait for an election timeout.
- * The target is the first voter that replies and has all entries that were committed at the beginning.
+ * The target is the first voter that has applied all entries that were committed at the beginning. If none does so in
+ * time, it is the voter that has applied the most of them, because an election might choose a worse one.
  */
 final class LeaderHandover {
     private static final String TIMER = "host/handover";
@@ -24,6 +28,9 @@ final class LeaderHandover {
 
     /** The server stops anyway if it still leads after this time. */
     private static final long LIMIT_MICROS = 2_000_000;
+
+    /** The last part of that time, in which the server no longer waits for a voter to catch up. */
+    private static final long FALLBACK_MICROS = 500_000;
 
     /**
      * How long the former leader still redirects clients. A client that calls a stopped server gets no reply, and waits
@@ -35,6 +42,10 @@ final class LeaderHandover {
     private final Supplier<RaftStatus> status;
     private final Function<Address, Result> transfer;
     private final Runnable onDone;
+
+    /** Of the voters whose logs have all entries that were committed at the beginning. */
+    private final Map<Address, Long> appliedIndices = new LinkedHashMap<>();
+
     private boolean isImplemented = true;
 
     /** Prepares the handover; {@code onDone} is called once, when the server may stop. */
@@ -65,21 +76,33 @@ final class LeaderHandover {
         } else if (!isImplemented || context.nowMicros() >= endMicros) {
             onDone.run();
         } else {
-            voters.forEach(voter -> transferIfUpToDate(voter, commitIndex));
+            if (context.nowMicros() >= endMicros - FALLBACK_MICROS) {
+                appliedIndices.keySet().stream()
+                        .max(Comparator.comparing(appliedIndices::get))
+                        .ifPresent(this::transferTo);
+            }
+            voters.forEach(voter -> transferIfCaughtUp(voter, commitIndex));
             context.setTimer(TIMER, POLL_INTERVAL, () -> poll(voters, commitIndex, endMicros));
         }
     }
 
     /** Raft rejects further transfers while one is in progress, and after it has succeeded. */
-    private void transferIfUpToDate(Address voter, long commitIndex) {
+    private void transferTo(Address voter) {
+        isImplemented = isImplemented && transfer.apply(voter) != Result.NOT_IMPLEMENTED;
+    }
+
+    private void transferIfCaughtUp(Address voter, long commitIndex) {
         context.call(
                 voter,
                 GroupServiceGrpc.getDescribeMethod(),
                 DescribeRequest.getDefaultInstance(),
                 CallOptions.DEFAULT,
                 view -> {
-                    if (isImplemented && view.getLastIndex() >= commitIndex) {
-                        isImplemented = transfer.apply(voter) != Result.NOT_IMPLEMENTED;
+                    if (view.getLastIndex() >= commitIndex) {
+                        appliedIndices.put(voter, CatchUp.appliedIndexOf(view));
+                    }
+                    if (CatchUp.appliedIndexOf(view) >= commitIndex) {
+                        transferTo(voter);
                     }
                 });
     }

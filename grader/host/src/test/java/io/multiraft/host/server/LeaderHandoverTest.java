@@ -57,6 +57,38 @@ class LeaderHandoverTest {
         assertThat(completions).isEqualTo(1);
     }
 
+    private void setApplied(String voter, long index) {
+        context.views.put(
+                voter,
+                GroupView.newBuilder()
+                        .setLastIndex(COMMIT_INDEX)
+                        .setCommitIndex(COMMIT_INDEX)
+                        .setLastApplied(index)
+                        .build());
+    }
+
+    @Test
+    void theLeaderWaitsForAFollowerThatHasAppliedItsLog() {
+        setApplied("lagging", 0);
+        setApplied("current", COMMIT_INDEX - 1);
+        start(Result.ACCEPTED);
+        context.run(Duration.ofSeconds(1));
+        assertThat(targets).isEmpty();
+
+        setApplied("current", COMMIT_INDEX);
+        context.run(Duration.ofMillis(50));
+        assertThat(targets).containsOnly("current");
+    }
+
+    @Test
+    void ifNoFollowerCatchesUpTheLeaderChoosesTheOneThatHasAppliedMost() {
+        setApplied("lagging", 2);
+        setApplied("current", 7);
+        start(Result.ACCEPTED);
+        context.run(Duration.ofMillis(1_900));
+        assertThat(targets).containsOnly("current");
+    }
+
     @Test
     void aLeaderWhoseTransfersFailStopsAfterTwoSeconds() {
         start(Result.ACCEPTED);

@@ -10,11 +10,14 @@ import io.multiraft.host.rpc.ChangeMembersRequest.Kind;
 import io.multiraft.host.rpc.GroupChangeReply.Result;
 import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.host.server.CatchUp;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +47,9 @@ public final class GroupAdmin implements AutoCloseable {
     private final UnaryCalls calls;
     private final GroupClient client;
     private final long deadlineNanos;
+
+    /** The servers for which the current step waits. */
+    private final Map<Address, CatchUp> catchUps = new HashMap<>();
 
     /** The leader, and what the group has said while it was the leader. */
     private record Leader(Address address, GroupSurvey survey) {
@@ -134,7 +140,9 @@ public final class GroupAdmin implements AutoCloseable {
         if (successor.isEmpty()) {
             return replyOf(target.map(List::of).orElse(leader.members().votersExcept(leader.address())));
         }
-        if (calls.nanoTime() - nextAttemptNanos.get() >= 0) {
+        if (!hasCaughtUp(leader, successor.get())) {
+            return Optional.of(Text.of("group.successor", successor.get()));
+        } else if (calls.nanoTime() - nextAttemptNanos.get() >= 0) {
             Optional<Result> result = client.transfer(leader.address(), successor.get());
             requireImplemented(result, Text.of("group.lacks-transfer", leader.address()));
             if (result.equals(Optional.of(Result.ACCEPTED))) {
@@ -142,6 +150,15 @@ public final class GroupAdmin implements AutoCloseable {
             }
         }
         return Optional.of(Text.of("group.handover", leader.address()));
+    }
+
+    /** Whether {@code server}, which has replied, has applied what the leader has committed. */
+    private boolean hasCaughtUp(Leader leader, Address server) {
+        long appliedIndex = CatchUp.appliedIndexOf(leader.survey().views().get(server));
+        long commitIndex =
+                Math.max(leader.view().getCommitIndex(), leader.view().getLastApplied());
+        return catchUps.computeIfAbsent(server, any -> new CatchUp())
+                .observe(appliedIndex, commitIndex, calls.nanoTime() / 1_000);
     }
 
     // ---- members ----------------------------------------------------------------------------------------------------
@@ -238,7 +255,9 @@ public final class GroupAdmin implements AutoCloseable {
         if (!leader.survey().views().containsKey(server)) {
             return Optional.of(Text.of("group.admission", server));
         }
-        request(leader, Kind.PROMOTE, server);
+        if (hasCaughtUp(leader, server)) {
+            request(leader, Kind.PROMOTE, server);
+        }
         return Optional.of(Text.of("group.catch-up", server));
     }
 
@@ -267,8 +286,13 @@ public final class GroupAdmin implements AutoCloseable {
                     .filter(voter -> !replying.contains(voter))
                     .toList());
         }
-        if (leader.address().equals(server) && mayTransfer.getAndSet(false)) {
-            client.transfer(server, leader.bestSuccessor().orElseThrow());
+        if (leader.address().equals(server) && mayTransfer.get()) {
+            Address successor = leader.bestSuccessor().orElseThrow();
+            if (!hasCaughtUp(leader, successor)) {
+                return Optional.of(Text.of("group.successor", successor));
+            }
+            mayTransfer.set(false);
+            client.transfer(server, successor);
         } else {
             request(leader, Kind.REMOVE, server);
         }
@@ -302,6 +326,7 @@ public final class GroupAdmin implements AutoCloseable {
      * @return the leader of the last call
      */
     private Leader repeat(Function<Leader, Optional<Text>> step) {
+        catchUps.clear();
         Optional<Text> previous = Optional.empty();
         long noticeNanos = Long.MAX_VALUE;
         while (true) {

@@ -83,27 +83,28 @@ final class GroupProblems {
                         Text.format("cluster.leader-not-named", server.leader(), Addresses.format(server.members())));
     }
 
-    /**
-     * Whether a follower lacked committed entries at the time of {@code before}, and has done nothing since. A follower
-     * that receives a snapshot applies nothing, but its files grow.
-     */
-    static boolean isStalled(ServerStatus leader, ServerStatus before, ServerStatus now) {
-        return before.reachable()
-                && now.reachable()
-                && !now.isWaitingForAdmission()
-                && now.lastApplied() < leader.commitIndex()
-                && now.lastApplied().equals(before.lastApplied())
-                && now.lastIndex().equals(before.lastIndex())
-                && now.diskBytes() <= before.diskBytes();
+    /** Whether {@code server}, which may be the leader itself, has not applied all that {@code leader} had committed. */
+    static boolean lags(ServerStatus leader, ServerStatus server) {
+        return server.reachable() && !server.isWaitingForAdmission() && server.lastApplied() < leader.commitIndex();
     }
 
-    /** The problem of a follower that {@linkplain #isStalled is stalled}. */
-    static String describeStall(ServerStatus leader, ServerStatus follower) {
-        return Text.format(
-                "cluster.no-progress",
-                follower.address(),
-                follower.lastApplied(),
-                leader.address(),
-                leader.commitIndex());
+    /** The problem of a server that lagged {@code before}, if it still does. */
+    static Optional<String> ofLag(ServerStatus leader, ServerStatus before, ServerStatus now) {
+        if (!lags(leader, now)) {
+            return Optional.empty();
+        }
+        // A follower that receives a snapshot applies nothing, but its files grow.
+        boolean isStalled = now.lastApplied().equals(before.lastApplied())
+                && now.lastIndex().equals(before.lastIndex())
+                && now.diskBytes() <= before.diskBytes();
+        return Optional.of(
+                isStalled
+                        ? Text.format(
+                                "cluster.no-progress",
+                                now.address(),
+                                now.lastApplied(),
+                                leader.address(),
+                                leader.commitIndex())
+                        : Text.format("cluster.catching-up", now.address(), now.lastApplied(), leader.commitIndex()));
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster;
 import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.host.server.CatchUp;
 import io.multiraft.node.Address;
 import java.util.Comparator;
 import java.util.List;
@@ -35,11 +36,13 @@ record GroupSurvey(Map<Address, GroupView> views) {
         return view.getLeader().equals(server.text());
     }
 
-    /** The one among {@code candidates} that has replied with the longest log. */
+    /** The one among {@code candidates} that has applied the most entries; among equals, that with the longest log. */
     Optional<Address> mostUpToDate(List<Address> candidates) {
         return candidates.stream()
                 .filter(views::containsKey)
-                .max(Comparator.comparingLong(server -> views.get(server).getLastIndex()));
+                .max(Comparator.comparing(
+                        views::get,
+                        Comparator.comparingLong(CatchUp::appliedIndexOf).thenComparingLong(GroupView::getLastIndex)));
     }
 
     /** The {@link #otherGroups} and the surveyed one. */

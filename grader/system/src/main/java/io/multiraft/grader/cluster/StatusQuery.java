@@ -22,14 +22,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Queries the status of servers. */
 public final class StatusQuery {
     private static final int TIMEOUT_MILLIS = 5_000;
 
-    /** A follower that lags and does nothing for this long is reported. */
-    private static final Duration STALL_TIME = Duration.ofSeconds(3);
+    /** A server that needs longer to apply the committed entries is reported. */
+    private static final Duration CATCH_UP_TIME = Duration.ofSeconds(3);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -178,7 +179,7 @@ public final class StatusQuery {
     }
 
     /**
-     * Like {@link #query}, but for the {@link CurrentMembers}. Also watches followers that lag, for up to a few seconds,
+     * Like {@link #query}, but for the {@link CurrentMembers}. Also watches servers that lag, for up to a few seconds,
      * to see if they catch up.
      */
     public static GroupStatus examine(List<Address> servers) {
@@ -186,24 +187,24 @@ public final class StatusQuery {
         Optional<ServerStatus> leader = group.servers().stream()
                 .filter(server -> server.address().equals(group.leader()))
                 .findFirst();
-        return leader.map(found -> group.withProblems(findStalled(found, group.servers())))
-                .orElse(group);
+        return leader.map(found -> watchLagging(found, group.servers())).orElse(group);
     }
 
-    private static List<String> findStalled(ServerStatus leader, List<ServerStatus> servers) {
-        List<ServerStatus> suspects = new ArrayList<>(servers);
-        suspects.removeIf(server -> !GroupProblems.isStalled(leader, server, server));
-        long deadline = System.nanoTime() + STALL_TIME.toNanos();
-        while (!suspects.isEmpty() && System.nanoTime() - deadline < 0) {
+    private static GroupStatus watchLagging(ServerStatus leader, List<ServerStatus> before) {
+        List<ServerStatus> now = new ArrayList<>(before);
+        long deadline = System.nanoTime() + CATCH_UP_TIME.toNanos();
+        while (now.stream().anyMatch(server -> GroupProblems.lags(leader, server))
+                && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            suspects.removeIf(before -> !GroupProblems.isStalled(
-                    leader,
-                    before,
-                    query(List.of(new Address(before.address()))).servers().get(0)));
+            now.replaceAll(server -> GroupProblems.lags(leader, server)
+                    ? query(List.of(new Address(server.address()))).servers().get(0)
+                    : server);
         }
-        return suspects.stream()
-                .map(server -> GroupProblems.describeStall(leader, server))
-                .toList();
+        return GroupStatus.of(now)
+                .withProblems(IntStream.range(0, now.size())
+                        .mapToObj(i -> GroupProblems.ofLag(leader, before.get(i), now.get(i)))
+                        .flatMap(Optional::stream)
+                        .toList());
     }
 
     /** Queries all {@code servers} at once; those that do not reply within a few seconds count as unreachable. */

@@ -8,8 +8,11 @@ import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupProblemsTest {
+    private static final long COMMIT_INDEX = 100;
+
     /** The roles {@code down} and {@code empty} stand for servers that do not vote. */
     @ParameterizedTest
     @CsvSource({
@@ -32,7 +35,24 @@ class GroupProblemsTest {
         assertThat(problems.contains("./lab kv export")).isEqualTo(advisesExport);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"leader", "follower", "learner"})
+    void aServerWithTheWholeLogIsAProblemUntilItHasAppliedIt(String role) {
+        ServerStatus leader = server("leader");
+        ServerStatus before = server(role, 10);
+
+        assertThat(GroupProblems.ofLag(leader, before, before).orElseThrow()).contains("makes no progress");
+        assertThat(GroupProblems.ofLag(leader, before, server(role, 20)).orElseThrow())
+                .contains("still catching up", "index 20");
+        assertThat(GroupProblems.ofLag(leader, before, server(role, COMMIT_INDEX)))
+                .isEmpty();
+    }
+
     private static ServerStatus server(String role) {
+        return server(role, COMMIT_INDEX);
+    }
+
+    private static ServerStatus server(String role, long appliedIndex) {
         return new ServerStatus(
                 role,
                 !role.equals("down"),
@@ -40,10 +60,10 @@ class GroupProblemsTest {
                 role,
                 1L,
                 "",
-                0L,
-                0L,
+                COMMIT_INDEX,
+                appliedIndex,
                 1L,
-                0L,
+                COMMIT_INDEX,
                 0L,
                 0L,
                 0L,
