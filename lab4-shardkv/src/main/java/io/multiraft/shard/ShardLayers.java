@@ -45,8 +45,8 @@ public record ShardLayers(RaftFactory raft, ServiceFactory service, KvStoreFacto
         RaftAccess access = new RaftAccess(raft, position);
         ShardLayers layers = new ShardLayers(access, service, store, shard);
         ConfigLink link = new ConfigLink(gid, configServers);
-        ConfigClient configClient = new ReportingConfigClient(
-                RetryingConfigClient.learningServers(configServers, options.configClient()), gid, link);
+        ConfigClient retrying = RetryingConfigClient.learningServers(configServers, options.configClient());
+        ConfigClient configClient = new ReportingConfigClient(new MaskingConfigClient(retrying, gid, link), gid, link);
         ShardServer server = new ShardServer(layers, gid, position.membersWithSelf(), configClient, options);
         NodeIdentity identity = new NodeIdentity(KIND, gid + "-" + position.id());
         return ServerDefinition.groupMember(identity, access, SERVICES, server, server::status)

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.cluster.ClusterFile;
+import io.multiraft.grader.cluster.LocalMembers;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,6 +81,34 @@ class ShardedMistakesTest {
         LabCommand withoutConfig = lab("cluster up --impl reference", inData);
         assertThat(withoutConfig.exitCode()).isEqualTo(ExitCode.CANNOT_START);
         assertThat(withoutConfig.err()).contains("config-1,config-2,config-3", "missing or empty");
+    }
+
+    @Test
+    @Tag("release")
+    void aDeletedGroupOfALocalClusterStartsAndJoinsOnceItIsForgotten() throws Exception {
+        Path data = folder.resolve("cluster");
+        String inData = "--data=" + data;
+        LabProcess cluster = servers.start("cluster up --port 0 --replicas 1", data);
+        cluster.awaitLine("The cluster is running");
+        for (int i = 0; i < KEYS; i++) {
+            outputOf("kv put key" + i + " value" + i + " --impl reference", inData);
+        }
+        outputOf("config leave 1", inData);
+        outputOf("cluster status --wait 120", inData);
+        cluster.terminate();
+        Files.move(data.resolve("shard-1-1"), folder.resolve("deleted"));
+        servers.start("cluster up", data).awaitLine("The cluster is running");
+
+        String join =
+                "config join 1 " + new LocalMembers(data).servers("shard 1").get(0);
+        assertThat(lab(join, inData).err()).contains("./lab config forget 1", "nothing was changed");
+        assertThat(lab("config forget 2", inData).err()).contains("still runs");
+        outputOf("config forget 1", inData);
+        outputOf(join, inData);
+        outputOf("cluster status --wait 120", inData);
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(outputOf("kv get key" + i + " --impl reference", inData)).isEqualTo("value" + i + "\n");
+        }
     }
 
     private static String configFollower(Path data) throws IOException {

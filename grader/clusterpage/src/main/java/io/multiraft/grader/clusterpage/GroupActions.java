@@ -5,10 +5,13 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.ReceiverCheck;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Starts groups and changes the configuration of a sharded cluster. */
 record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions configs, CommandLines commands) {
@@ -67,6 +70,12 @@ record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions conf
     }
 
     private ActionResult change(ConfigCommand command, Text effect) {
+        Optional<Text> obstacle = configs.latest()
+                .flatMap(latest ->
+                        ReceiverCheck.findObstacle(cluster.layout().configServers(), latest, command, Duration.ZERO));
+        if (obstacle.isPresent()) {
+            return ActionResult.failed(Text.of("cluster.change-refused-early", obstacle.get()));
+        }
         try (BlockingConfigClient client = clients.openConfigClient()) {
             ConfigResult result = client.execute(command);
             if (result instanceof ConfigResult.Changed changed) {

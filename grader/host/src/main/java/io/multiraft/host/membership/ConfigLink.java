@@ -13,6 +13,7 @@ public final class ConfigLink {
 
     private final long gid;
     private final List<Address> servers;
+    private long firstVersion;
     private boolean hasJoined;
     private List<Address> listedAddresses = List.of();
     private Optional<String> failure = Optional.empty();
@@ -43,6 +44,15 @@ public final class ConfigLink {
     public void recordFailure(String reason) {
         failure = failure().or(() -> Optional.of(reason));
         failureNanos = System.nanoTime();
+    }
+
+    /** In configurations before this version, the gid stands for an earlier group, whose directories are lost. */
+    public long firstVersion() {
+        return firstVersion;
+    }
+
+    void setFirstVersion(long version) {
+        firstVersion = version;
     }
 
     long gid() {

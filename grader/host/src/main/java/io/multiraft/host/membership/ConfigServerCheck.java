@@ -54,6 +54,7 @@ final class ConfigServerCheck {
         this.network = network;
         this.problems = problems;
         link.servers().forEach(address -> servers.add(address.text()));
+        link.setFirstVersion(member.identity().getGeneration().getFirstVersion());
     }
 
     /** Greets the config servers again, if {@code address} is that of one. */
@@ -160,15 +161,26 @@ final class ConfigServerCheck {
         // Before its admission, a server stores nothing that its peers would adopt.
         if (accepted.isPresent() && Identities.isEstablished(member.identity())) {
             member.update(Identities.withGroupOf(member.identity(), accepted.get()));
+            matching.forEach(this::learnGeneration);
             isConfirmed = others.isEmpty() && matching.stream().allMatch(this::isUpToDate);
         }
+    }
+
+    private void learnGeneration(Identity configServer) {
+        Identities.laterGeneration(member.identity(), configServer).ifPresent(generation -> {
+            member.update(
+                    member.identity().toBuilder().setGeneration(generation).build());
+            link.setFirstVersion(generation.getFirstVersion());
+        });
     }
 
     /** Whether a config server knows the latest members of this group, or need not know the group yet. */
     private boolean isUpToDate(Identity configServer) {
         KnownGroup known =
                 configServer.getOtherGroupsMap().get(member.identity().getGroup());
-        return known == null ? !hasClaimed : known.getMembers().getIndex() >= announcedIndex;
+        return known == null
+                ? !hasClaimed
+                : !KnownGroups.isForgotten(known) && known.getMembers().getIndex() >= announcedIndex;
     }
 
     private String describeOtherServer(String address, Identity server) {

@@ -159,13 +159,20 @@ record Conflict(String message, Optional<String> culprit) {
 
     private static Optional<Conflict> ofReplacedGroup(Identity server, Identity configServer) {
         KnownGroup known = configServer.getOtherGroupsMap().get(server.getGroup());
-        return known == null
-                        || !isEstablished(server)
-                        || KnownGroups.isSameGroup(known, Identities.asKnownGroup(server))
+        if (known == null || !isEstablished(server)) {
+            return Optional.empty();
+        }
+        KnownGroup own = Identities.asKnownGroup(server);
+        if (KnownGroups.isLost(own, known.getGeneration())) {
+            return mutual("the data directory of " + server.getAddress() + " belongs to an earlier group '"
+                    + server.getGroup() + "', which was given up with ./lab config forget. Start the server with"
+                    + " the directory of the new group, or with an empty one if that group has not run yet.");
+        }
+        return KnownGroups.isForgotten(known) || KnownGroups.isSameGroup(known, own)
                 ? Optional.empty()
                 : mutual("the group '" + server.getGroup() + "' has joined with the data directories of cluster "
                         + known.getCluster() + ", but " + server.getAddress() + " has a new or another one, of cluster "
-                        + server.getCluster() + ". Put the group's own directories back; a new group needs a gid that"
-                        + " has never joined.");
+                        + server.getCluster() + ". Put the group's own directories back. If they are lost, run"
+                        + " ./lab config forget with its gid, and start this server again.");
     }
 }

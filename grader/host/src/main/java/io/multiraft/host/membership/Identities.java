@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
+import io.multiraft.host.rpc.Generation;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownDirectory;
 import io.multiraft.host.rpc.KnownGroup;
@@ -8,6 +9,7 @@ import io.multiraft.raft.rpc.MemberList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -201,14 +203,42 @@ final class Identities {
                 .build();
     }
 
+    /** What {@code server} has stored about the group {@code name}; the default values if it does not know the group. */
+    static KnownGroup otherGroup(Identity server, String name) {
+        return server.getOtherGroupsOrDefault(name, KnownGroup.getDefaultInstance());
+    }
+
+    /** The generation of the group of {@code server}, if {@code configServer} knows a later one than the server itself. */
+    static Optional<Generation> laterGeneration(Identity server, Identity configServer) {
+        return Optional.of(otherGroup(configServer, server.getGroup()).getGeneration())
+                .filter(known -> known.getNumber() > server.getGeneration().getNumber());
+    }
+
+    /** {@code configServer} after it has refused or accepted the directories of the group {@code name}. */
+    static Identity withRefusal(Identity configServer, String name, boolean isRefused) {
+        Set<String> refused = new TreeSet<>(configServer.getRefusedGroupsList());
+        if (isRefused) {
+            refused.add(name);
+        } else {
+            refused.remove(name);
+        }
+        return configServer.toBuilder()
+                .clearRefusedGroups()
+                .addAllRefusedGroups(refused)
+                .build();
+    }
+
     /** What other groups store about the group of an established server. */
     static KnownGroup asKnownGroup(Identity server) {
         Set<String> addresses = new TreeSet<>(server.getMembersList());
         addresses.addAll(directories(server).keySet());
         addresses.addAll(memberAddresses(server));
         addresses.addAll(server.getListedAddressesList());
-        return KnownGroup.newBuilder()
-                .setMembers(members(server))
+        KnownGroup.Builder group = KnownGroup.newBuilder();
+        if (server.hasGeneration()) {
+            group.setGeneration(server.getGeneration());
+        }
+        return group.setMembers(members(server))
                 .addAllAddresses(addresses)
                 .setCluster(server.getCluster())
                 .addAllDirectories(directories(server).values().stream()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
+import io.multiraft.host.rpc.Generation;
 import io.multiraft.host.rpc.KnownGroup;
 import java.util.Collections;
 
@@ -18,8 +19,26 @@ public final class KnownGroups {
         return group.getMembers().getIndex() > 0;
     }
 
-    /** {@code other} if it describes the same group with later members or further addresses; otherwise {@code known}. */
+    /** Whether the group's directories are lost, and no empty servers have taken their place yet. */
+    public static boolean isForgotten(KnownGroup group) {
+        return group.hasGeneration() && group.getDirectoriesCount() == 0;
+    }
+
+    /** Whether {@code group} belongs to a generation before {@code generation}. */
+    public static boolean isLost(KnownGroup group, Generation generation) {
+        return !Collections.disjoint(group.getDirectoriesList(), generation.getLostDirectoriesList());
+    }
+
+    /**
+     * {@code other} if it has taken the place of {@code known}, or describes the same group with later members or further
+     * addresses; otherwise {@code known}.
+     */
     public static KnownGroup newer(KnownGroup known, KnownGroup other) {
+        if (isLost(known, other.getGeneration())) {
+            return other;
+        } else if (isForgotten(known)) {
+            return other.getGeneration().getNumber() >= known.getGeneration().getNumber() ? other : known;
+        }
         long lead = other.getMembers().getIndex() - known.getMembers().getIndex();
         boolean isLater = lead > 0 || (lead == 0 && other.getAddressesCount() > known.getAddressesCount());
         return isLater && isSameGroup(known, other) ? other : known;

@@ -158,11 +158,19 @@ final class Member {
         } else if ((request.getClaim() || identity.containsOtherGroups(sender.getGroup()))
                 && identity.getGroup().equals(CONFIG_GROUP)
                 && isEstablished(identity)
-                && isEstablished(sender)
-                && Conflict.betweenGroups(identity, sender).isEmpty()) {
-            update(Identities.withGroupOf(identity, sender));
+                && isEstablished(sender)) {
+            recordGroupOf(sender);
         }
         return greeting().build();
+    }
+
+    /** A config server also stores a refusal, by which commands tell a group that is lost from one that is only stopped. */
+    private void recordGroupOf(Identity sender) {
+        if (Conflict.betweenGroups(identity, sender).isEmpty()) {
+            update(Identities.withRefusal(Identities.withGroupOf(identity, sender), sender.getGroup(), false));
+        } else if (identity.containsOtherGroups(sender.getGroup())) {
+            update(Identities.withRefusal(identity, sender.getGroup(), true));
+        }
     }
 
     /** Whether to accept a stream with this header. */
@@ -170,7 +178,10 @@ final class Member {
         if (isCallToSelf(header)) {
             return true;
         } else if (!isFromMember(header)) {
-            return Conflict.betweenGroups(identity, header.getIdentity()).isEmpty();
+            // Until a server knows its generation, it would take the configurations of a lost group for its own.
+            return Conflict.betweenGroups(identity, header.getIdentity()).isEmpty()
+                    && Identities.laterGeneration(header.getIdentity(), identity)
+                            .isEmpty();
         }
         Identity sender = header.getIdentity();
         if (examine(header).isPresent() || !isAdmitted(identity) || !isAdmitted(sender)) {

@@ -4,6 +4,7 @@ package io.multiraft.host.membership;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.multiraft.host.rpc.Generation;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.Identity;
@@ -158,6 +159,7 @@ public final class Membership implements ConnectionGuard {
                 .setAddress(identity.getAddress())
                 .setJoined(identity.getJoined())
                 .setOwnsBuckets(options.configLink().isPresent())
+                .addAllRefusedGroups(identity.getRefusedGroupsList())
                 .putAllOtherGroups(identity.getOtherGroupsMap());
     }
 
@@ -216,6 +218,16 @@ public final class Membership implements ConnectionGuard {
             runUnlessClosed(
                     () -> member.update(Identities.withGroup(member.identity(), Identities.CONFIG_GROUP, group)));
         }
+    }
+
+    /** Lets a config server accept the generation {@code next} of the group {@code name}. Returns whether it now does. */
+    public boolean forget(String name, Generation next) {
+        KnownGroup known = Identities.otherGroup(member.identity(), name);
+        if (options.configLink().isEmpty() && (KnownGroups.isLost(known, next) || KnownGroups.isForgotten(known))) {
+            KnownGroup forgotten = KnownGroup.newBuilder().setGeneration(next).build();
+            runUnlessClosed(() -> member.update(Identities.withGroup(member.identity(), name, forgotten)));
+        }
+        return Identities.otherGroup(member.identity(), name).getGeneration().equals(next);
     }
 
     @Override

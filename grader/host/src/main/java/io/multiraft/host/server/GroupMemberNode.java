@@ -9,6 +9,7 @@ import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.membership.Membership;
 import io.multiraft.host.rpc.ChangeMembersRequest;
 import io.multiraft.host.rpc.DescribeRequest;
+import io.multiraft.host.rpc.ForgetRequest;
 import io.multiraft.host.rpc.GroupChangeReply;
 import io.multiraft.host.rpc.GroupChangeReply.Result;
 import io.multiraft.host.rpc.GroupServiceGrpc;
@@ -79,6 +80,7 @@ final class GroupMemberNode implements Node {
         services.handle(GroupServiceGrpc.getDescribeMethod(), this::view);
         services.handle(GroupServiceGrpc.getTransferMethod(), request -> toReply(transfer(request.getTarget())));
         services.handle(GroupServiceGrpc.getChangeMembersMethod(), request -> toReply(changeMembers(request)));
+        services.handle(GroupServiceGrpc.getForgetMethod(), request -> toReply(forget(request)));
         services.handleTask(HAND_OVER, (none, reply) -> handOver(() -> reply.send(ByteString.EMPTY)));
         checkMembers();
     }
@@ -183,6 +185,10 @@ final class GroupMemberNode implements Node {
             return Result.INVALID;
         }
         return tryChange(raft -> raft.changeMembers(new MemberChange(kind, server)));
+    }
+
+    private Result forget(ForgetRequest request) {
+        return membership.forget(request.getName(), request.getNext()) ? Result.ACCEPTED : Result.INVALID;
     }
 
     /** Whether this server knows that a group of its cluster has or had {@code address}. */

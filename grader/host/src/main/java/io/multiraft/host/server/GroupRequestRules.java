@@ -60,6 +60,14 @@ final class GroupRequestRules {
                     requireAddress("target", request.getTarget());
                     return request;
                 })
+                .with(GroupServiceGrpc.getForgetMethod(), (request, caller) -> {
+                    RequestRules.require(!request.getName().isBlank(), "name is missing");
+                    RequestRules.require(
+                            request.getNext().getNumber() > 0
+                                    && request.getNext().getFirstVersion() > 0,
+                            "number and first_version must be positive");
+                    return request;
+                })
                 .with(GroupServiceGrpc.getChangeMembersMethod(), (request, caller) -> {
                     requireAddress("server", request.getServer());
                     return request;

@@ -251,7 +251,9 @@ final class GroupRouter extends ForwardingNodeContext {
 
     private void assign(Address address, Group group) {
         Group previous = groups.getOrDefault(address, group);
-        if (group.equals(previous) || group.claimOn(address) >= previous.claimOn(address)) {
+        if (group.equals(previous)
+                || KnownGroups.isLost(previous.known, group.known.getGeneration())
+                || group.claimOn(address) >= previous.claimOn(address)) {
             groups.put(address, group);
             group.inUseUntilMicros = Math.max(group.inUseUntilMicros, previous.inUseUntilMicros);
             if (isInUse(group)) {

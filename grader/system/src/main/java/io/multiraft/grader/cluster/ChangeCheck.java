@@ -60,7 +60,7 @@ public final class ChangeCheck {
                                 "cluster.not-a-member", silent.address(), gid, Addresses.format(member.members()))));
     }
 
-    /** A line for each group that has joined, or must transfer buckets, but does not answer. */
+    /** A line for each group that has joined, or must transfer buckets, but does not answer or has no successor. */
     public static List<String> warnings(Config before, Config after) {
         List<String> warnings = new ArrayList<>();
         concernedGroups(before, after).forEach((gid, servers) -> {
@@ -77,7 +77,16 @@ public final class ChangeCheck {
                         .shown());
             }
         });
+        warnings.addAll(ofLastGroups(before, after));
         return warnings;
+    }
+
+    static List<String> ofLastGroups(Config before, Config after) {
+        return after.groups().isEmpty()
+                ? concernedGroups(before, after).keySet().stream()
+                        .map(gid -> Text.format("cluster.last-group-has-left", gid))
+                        .toList()
+                : List.of();
     }
 
     private static SortedMap<Long, List<Address>> concernedGroups(Config before, Config after) {

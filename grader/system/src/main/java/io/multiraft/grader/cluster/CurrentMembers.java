@@ -8,7 +8,6 @@ import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
-import io.multiraft.shard.ShardLayers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +28,12 @@ public final class CurrentMembers {
     /** Asks {@code configServers} which groups have changed. */
     public static CurrentMembers knownTo(List<Address> configServers) {
         try (GroupClient client = new GroupClient(configServers)) {
-            return new CurrentMembers(Maps.filterValues(client.survey().allGroups(), KnownGroups::hasChanged));
+            return knownTo(client.survey());
         }
+    }
+
+    static CurrentMembers knownTo(GroupSurvey configServers) {
+        return new CurrentMembers(Maps.filterValues(configServers.allGroups(), KnownGroups::hasChanged));
     }
 
     /** The members of the group of {@code named} if one of these replies that they have changed; otherwise {@code named}. */
@@ -58,7 +61,7 @@ public final class CurrentMembers {
 
     /** The members of the group {@code gid}, which has joined with the addresses {@code joined}. */
     public List<Address> of(long gid, List<Address> joined) {
-        KnownGroup changed = changedGroups.get(ShardLayers.KIND + " " + gid);
+        KnownGroup changed = changedGroups.get(GroupSurvey.nameOf(gid));
         return changed == null ? joined : addressesOf(changed);
     }
 

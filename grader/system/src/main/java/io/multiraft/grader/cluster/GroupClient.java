@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import io.grpc.MethodDescriptor;
 import io.multiraft.config.ConfigLayers;
 import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.ChangeMembersRequest;
@@ -125,8 +126,7 @@ final class GroupClient implements AutoCloseable {
     Optional<Result> transfer(Address leader, Address target) {
         TransferLeaderRequest request =
                 TransferLeaderRequest.newBuilder().setTarget(target.text()).build();
-        return resultOf(calls.call(leader, GroupServiceGrpc.getTransferMethod(), request))
-                .map(GroupChangeReply::getResult);
+        return call(leader, GroupServiceGrpc.getTransferMethod(), request).map(GroupChangeReply::getResult);
     }
 
     /** Asks {@code leader} to change the members; empty if it does not reply. */
@@ -135,8 +135,12 @@ final class GroupClient implements AutoCloseable {
                 .setKind(kind)
                 .setServer(server.text())
                 .build();
-        return resultOf(calls.call(leader, GroupServiceGrpc.getChangeMembersMethod(), request))
-                .map(GroupChangeReply::getResult);
+        return call(leader, GroupServiceGrpc.getChangeMembersMethod(), request).map(GroupChangeReply::getResult);
+    }
+
+    /** Calls any server; empty if it does not reply. */
+    <Q, R> Optional<R> call(Address server, MethodDescriptor<Q, R> method, Q request) {
+        return resultOf(calls.call(server, method, request));
     }
 
     private <R> Optional<R> resultOf(CompletableFuture<Optional<R>> call) {

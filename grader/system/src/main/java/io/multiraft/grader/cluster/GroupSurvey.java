@@ -6,10 +6,13 @@ import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.host.server.CatchUp;
 import io.multiraft.node.Address;
+import io.multiraft.raft.Members;
+import io.multiraft.shard.ShardLayers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -43,6 +46,32 @@ record GroupSurvey(Map<Address, GroupView> views) {
                 .max(Comparator.comparing(
                         views::get,
                         Comparator.comparingLong(CatchUp::appliedIndexOf).thenComparingLong(GroupView::getLastIndex)));
+    }
+
+    /** Whether the surveyed servers have the directories of {@code known}. */
+    boolean isOf(KnownGroup known) {
+        return group().filter(found -> KnownGroups.isSameGroup(known, found)).isPresent();
+    }
+
+    /** Whether {@code servers} include a majority of the group's voters. */
+    boolean isMajority(Set<Address> servers) {
+        return group().filter(found -> Members.of(found.getMembers()).isMajority(servers))
+                .isPresent();
+    }
+
+    /** What the surveyed config servers have stored about the group {@code gid}. */
+    Optional<KnownGroup> shardGroup(long gid) {
+        return Optional.ofNullable(otherGroups().get(nameOf(gid)));
+    }
+
+    /** Whether the group {@code gid} last came to one of the surveyed config servers with other directories than its own. */
+    boolean hasRefused(long gid) {
+        return views.values().stream()
+                .anyMatch(view -> view.getRefusedGroupsList().contains(nameOf(gid)));
+    }
+
+    static String nameOf(long gid) {
+        return ShardLayers.KIND + " " + gid;
     }
 
     /** The {@link #otherGroups} and the surveyed one. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.RateLimiter;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
@@ -11,6 +12,8 @@ import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.membership.KnownGroups;
+import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.DataDirectoryException;
@@ -207,9 +210,11 @@ public record LocalCluster(
         String portAdvice = existing.isEmpty()
                 ? Text.format("cluster.free-port-of-new-cluster")
                 : Text.format("cluster.free-port-of-old-cluster");
+        List<Group> lostGroups = new ArrayList<>();
         for (Group group : all) {
             if (hasData && !group.hasData()) {
                 reportLostGroup(group, group.equals(all.get(0)), foreground);
+                lostGroups.add(group);
                 continue;
             }
             Set<Path> lost = group.lostFounders();
@@ -233,8 +238,29 @@ public record LocalCluster(
             startAddedServers(code, foreground, routes, seen);
             if (oncePerSecond.tryAcquire()) {
                 foreground.forEachStatus(removals::observe);
+                startForgottenGroups(lostGroups, foreground, routes);
             }
         });
+    }
+
+    /** Starts those of {@code lostGroups} anew that the config servers have forgotten, unless their members had changed. */
+    private void startForgottenGroups(List<Group> lostGroups, ForegroundServers foreground, Routes routes) {
+        lostGroups.removeIf(group -> !new LocalMembers(folder)
+                .servers(group.name())
+                .equals(newFile().firstServers(folder).get(group.name())));
+        if (lostGroups.isEmpty()) {
+            return;
+        }
+        try (GroupClient client = new GroupClient(new LocalMembers(folder).servers(ConfigLayers.KIND))) {
+            Map<String, KnownGroup> forgotten =
+                    Maps.filterValues(client.survey().otherGroups(), KnownGroups::isForgotten);
+            for (Group group : List.copyOf(lostGroups)) {
+                if (forgotten.containsKey(group.name())) {
+                    lostGroups.remove(group);
+                    foreground.add(Maps.transformValues(group.servers(), Supplier::get), routes);
+                }
+            }
+        }
     }
 
     private ClusterFile newFile() {
@@ -276,7 +302,7 @@ public record LocalCluster(
     }
 
     /** The definitions of the servers of a group, by their data directories; {@code founders} are those of the first. */
-    private record Group(Map<Path, Supplier<ServerDefinition>> servers, Set<Path> founders) {
+    private record Group(String name, Map<Path, Supplier<ServerDefinition>> servers, Set<Path> founders) {
         Set<Path> directories() {
             return servers.keySet();
         }
@@ -334,7 +360,7 @@ public record LocalCluster(
                 .mapToObj(id -> folder.resolve(ClusterFile.directoryName(name, id)))
                 .filter(servers::containsKey)
                 .collect(Collectors.toSet());
-        return new Group(servers, founders);
+        return new Group(name, servers, founders);
     }
 
     /** A single directory of a newer format must not leave the others migrated. */
@@ -356,7 +382,8 @@ public record LocalCluster(
         if (isEssential) {
             throw new CannotRunException(problem);
         }
-        foreground.printError(problem);
+        foreground.printError(Text.sentences(Text.verbatim(problem), Text.of("cluster.if-directories-are-lost"))
+                .shown());
     }
 
     /** Whether a majority of the config servers, or of the single group, is left after the start. */

@@ -2,8 +2,10 @@
 package io.multiraft.grader.cluster;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.config.Config;
 import io.multiraft.config.ConfigClient;
 import io.multiraft.config.ConfigClientOptions;
+import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigLayers;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.RetryingConfigClient;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -217,12 +220,22 @@ final class SimulatedCluster {
 
     /** Changes the configuration, and returns whether that was acknowledged. */
     boolean configure(ConfigCommand command, Duration limit) {
+        return execute(command, limit)
+                .filter(ConfigResult.Changed.class::isInstance)
+                .isPresent();
+    }
+
+    Config query(long version) {
+        return ((ConfigResult.Found)
+                        execute(ConfigCommands.query(version), PATIENCE).orElseThrow())
+                .config();
+    }
+
+    private Optional<ConfigResult> execute(ConfigCommand command, Duration limit) {
         ConfigClient client =
                 RetryingConfigClient.learningServers(groups.get(0).addresses(), ConfigClientOptions.DEFAULT);
         try (SimulatedClient process = new SimulatedClient(hosts, client)) {
-            return process.<ConfigResult>execute(done -> client.execute(command, done), limit)
-                    .filter(ConfigResult.Changed.class::isInstance)
-                    .isPresent();
+            return process.<ConfigResult>execute(done -> client.execute(command, done), limit);
         }
     }
 

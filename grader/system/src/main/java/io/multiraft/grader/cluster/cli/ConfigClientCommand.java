@@ -74,6 +74,11 @@ public final class ConfigClientCommand {
         return runner.change(ConfigCommands.move(bucket, gid));
     }
 
+    @Command(name = "forget", mixinStandardHelpOptions = true, sortOptions = false)
+    int forget(@Parameters(paramLabel = "GID", descriptionKey = "GID") long gid, @Mixin ConfigCommandRunner runner) {
+        return runner.forget(gid);
+    }
+
     /** Shows a configuration. The standard help options are not mixed in, because they define another --version. */
     @Command(name = "query", sortOptions = false)
     int query(

@@ -7,10 +7,14 @@ import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.ChangeCheck;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.CurrentMembers;
 import io.multiraft.grader.cluster.ExpectedServers;
+import io.multiraft.grader.cluster.GroupChangeException;
+import io.multiraft.grader.cluster.LostGroup;
+import io.multiraft.grader.cluster.ReceiverCheck;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -20,7 +24,9 @@ import io.multiraft.node.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,6 +35,9 @@ import picocli.CommandLine.Option;
 final class ConfigCommandRunner extends CommandOutput {
     /** Environment variable with the addresses of the config servers. */
     static final String CONFIG_SERVERS_VARIABLE = "LAB_CONFIG_SERVERS";
+
+    /** How long a change waits for a group that may be starting. A group of one server needs four seconds for that. */
+    private static final int START_SECONDS = 10;
 
     @Option(names = "--servers", paramLabel = "HOST:PORT,…", descriptionKey = "servers-of-config")
     private String servers;
@@ -44,28 +53,75 @@ final class ConfigCommandRunner extends CommandOutput {
      * Returns the exit code.
      */
     int change(ConfigCommand command) {
-        return execute(command, config -> "");
+        return withClient((client, configServers) -> {
+            ConfigResult latest = await(client, configServers, ConfigCommands.query(ConfigCommands.LATEST));
+            Optional<Text> obstacle = findObstacle(configServers, latest, command);
+            if (obstacle.isPresent()) {
+                return refuse(obstacle.get().shown());
+            }
+            ConfigResult result = await(client, configServers, command);
+            int exitCode = print(result, command, config -> "");
+            if (result instanceof ConfigResult.Changed changed) {
+                warnOfSilentGroups(client, changed.version(), CurrentMembers.knownTo(configServers));
+            }
+            return exitCode;
+        });
     }
 
-    /** Executes a command and prints its result; {@code format} formats a configuration. Returns the exit code. */
+    private Optional<Text> findObstacle(List<Address> configServers, ConfigResult latest, ConfigCommand change) {
+        if (latest instanceof ConfigResult.Found found) {
+            Duration patience = Duration.ofSeconds(Math.min(timeout, START_SECONDS));
+            return ReceiverCheck.findObstacle(configServers, found.config(), change, patience);
+        }
+        return latest instanceof ConfigResult.GaveUp gaveUp
+                ? Optional.of(Text.verbatim(gaveUp.reason()))
+                : Optional.empty();
+    }
+
+    /** Lets empty servers take the place of the lost group {@code gid}. Returns the exit code. */
+    int forget(long gid) {
+        return withClient((client, configServers) -> {
+            try {
+                query(client, configServers, ConfigCommands.LATEST); // waits for config servers that are starting
+                LostGroup.forget(gid, configServers, version -> query(client, configServers, version));
+                return print(Text.format("cluster.forgotten", gid));
+            } catch (GroupChangeException | CannotRunException e) {
+                return printError(e.getMessage());
+            }
+        });
+    }
+
+    private Config query(BlockingConfigClient client, List<Address> configServers, long version) {
+        ConfigResult result = await(client, configServers, ConfigCommands.query(version));
+        if (result instanceof ConfigResult.Found found) {
+            return found.config();
+        }
+        throw new CannotRunException(Text.format(
+                "cluster.query-failed", result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result));
+    }
+
+    /** Executes a query and prints its result; {@code format} formats a configuration. Returns the exit code. */
     int execute(ConfigCommand command, Function<Config, String> format) {
+        return withClient((client, configServers) -> print(await(client, configServers, command), command, format));
+    }
+
+    private int withClient(ToIntBiFunction<BlockingConfigClient, List<Address>> action) {
         if (timeout < 1) {
             throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
         }
         List<Address> configServers = addresses();
         try (BlockingConfigClient client = BlockingConfigClient.open(configServers, Duration.ofSeconds(timeout))) {
-            ConfigResult result = WaitingNotice.execute(
-                    () -> client.execute(command),
-                    timeout,
-                    () -> StatusQuery.query(StatusQuery.allMembers(configServers))
-                            .describeMissingLeader(Text.of("cluster.config-servers")),
-                    this::printError);
-            int exitCode = print(result, command, format);
-            if (result instanceof ConfigResult.Changed changed) {
-                warnOfSilentGroups(client, changed.version(), CurrentMembers.knownTo(configServers));
-            }
-            return exitCode;
+            return action.applyAsInt(client, configServers);
         }
+    }
+
+    private ConfigResult await(BlockingConfigClient client, List<Address> configServers, ConfigCommand command) {
+        return WaitingNotice.execute(
+                () -> client.execute(command),
+                timeout,
+                () -> StatusQuery.query(StatusQuery.allMembers(configServers))
+                        .describeMissingLeader(Text.of("cluster.config-servers")),
+                this::printError);
     }
 
     private void warnOfSilentGroups(BlockingConfigClient client, long version, CurrentMembers members) {

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import static io.multiraft.grader.cluster.SimulatedCluster.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.cluster.SimulatedCluster.Client;
+import io.multiraft.grader.cluster.SimulatedCluster.Group;
+import io.multiraft.grader.cluster.SimulatedCluster.Kind;
+import io.multiraft.grader.text.Text;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sequences of commands around the loss of all directories of group 1. At first, each of two groups owns one bucket. */
+class LostGroupTest {
+    private static final List<String> KEYS = List.of("a", "b", "c", "d", "e", "f");
+    private static final List<String> STEPS = List.of("leave", "wipe", "join", "move", "replace");
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1);
+    private Group config;
+    private Group one;
+    private Group two;
+
+    private void start(int size) {
+        config = cluster.addGroup(Kind.CONFIG, size);
+        one = cluster.addGroup(Kind.SHARD, size);
+        two = cluster.addGroup(Kind.SHARD, 1);
+        config.founders.forEach(server -> server.start(true));
+        config.command(GroupAdmin::members);
+        change(ConfigCommands.join(Map.of(2L, two.addresses()))); // a new group may join before its servers run
+        change(join());
+        two.founders.forEach(server -> server.start(true));
+        one.founders.forEach(server -> server.start(true));
+        try (Client client = cluster.connect(config.addresses())) {
+            assertThat(KEYS).allMatch(key -> client.put(key, PATIENCE));
+        }
+        cluster.run(3);
+    }
+
+    @Test
+    void aGroupThatHasLeftJoinsOnlyWithItsOwnDirectoriesOrWhenTheyAreForgotten() {
+        start(3);
+        change(leave());
+        assertThat(obstacleTo(join())).isEmpty();
+        assertThatThrownBy(this::forget).hasMessageContaining("still runs");
+        wipe();
+        assertThat(obstacleTo(join())).contains("has run in this cluster before", "./lab config forget 1");
+
+        forget();
+        forget();
+        one.founders.forEach(SimulatedServer::putOwnDirectoryBack);
+        one.founders.forEach(server -> server.restore(server.backUp()));
+        startFounders();
+        assertThat(one.founders)
+                .allMatch(server -> server.refusal().orElseThrow().contains("was given up"));
+        wipe();
+        change(join());
+        startFounders();
+        requireAllKeys();
+    }
+
+    @Test
+    void aStoppedGroupMayGetBucketsButARefusedOneMayNot() {
+        start(1);
+        one.founders.forEach(SimulatedServer::stop);
+        assertThat(obstacleTo(move())).isEmpty();
+
+        wipe();
+        startFounders();
+        assertThat(obstacleTo(move())).contains("without their own data directories");
+        assertThat(obstacleTo(ConfigCommands.leave(List.of(2L)))).contains("without their own data directories");
+
+        one.founders.forEach(SimulatedServer::putOwnDirectoryBack);
+        startFounders();
+        one.founders.forEach(SimulatedServer::stop);
+        assertThat(obstacleTo(move())).isEmpty();
+    }
+
+    /** Earlier releases and other clients make these changes without a check. */
+    @ParameterizedTest
+    @ValueSource(strings = {"join", "join leave", "join move", "join leave join leave"})
+    void bucketsThatWaitForALostGroupBecomeAvailableAgain(String changes) {
+        start(3);
+        for (int generation = 1; generation <= 2; generation++) {
+            apply(leave());
+            wipe();
+            startFounders();
+            Splitter.on(' ')
+                    .split(changes)
+                    .forEach(step -> assertThat(apply(commandOf(step))).isTrue());
+            config.founders.get(generation).stop();
+
+            forget();
+            config.founders.forEach(SimulatedServer::start);
+            startFounders();
+            requireAllKeys();
+        }
+    }
+
+    @Test
+    void aGroupWithTheOnlyCopyOfABucketIsNotForgotten() {
+        start(1);
+        wipe();
+        assertThatThrownBy(this::forget).hasMessageContainingAll("only copy of bucket", "Put them back");
+        apply(leave());
+        assertThatThrownBy(this::forget).hasMessageContaining("only copy of bucket");
+        apply(join());
+        two.founders.forEach(SimulatedServer::stop);
+        assertThatThrownBy(this::forget).hasMessageContaining("no leader of theirs answers: 2");
+
+        two.founders.forEach(SimulatedServer::start);
+        one.founders.forEach(SimulatedServer::putOwnDirectoryBack);
+        startFounders();
+        requireAllKeys();
+    }
+
+    @Test
+    void theLastGroupIsNotForgottenAfterItHasLeft() {
+        start(1);
+        change(ConfigCommands.leave(List.of(1L, 2L)));
+        wipe();
+
+        assertThatThrownBy(this::forget).hasMessageContaining("only copy of bucket");
+        assertThat(ChangeCheck.ofLastGroups(cluster.query(2), cluster.query(3)))
+                .hasSize(2)
+                .allMatch(line -> line.contains("Keep its data directories"));
+    }
+
+    @Test
+    void aLostGroupWhoseMembersHadChangedBeginsAgainAtItsFirstAddresses() {
+        everySequenceHasAWayOut(List.of("replace", "leave", "wipe", "join"));
+    }
+
+    static List<List<String>> sequences() {
+        return Lists.cartesianProduct(STEPS, STEPS, STEPS, STEPS);
+    }
+
+    /** The changes are made without a check. The directories are needed again exactly if the group had a bucket. */
+    @Tag("release")
+    @ParameterizedTest
+    @MethodSource("sequences")
+    void everySequenceHasAWayOut(List<String> steps) {
+        start(1);
+        boolean isWiped = false;
+        boolean hadBucket = false;
+        for (String step : steps) {
+            if (!step.equals("wipe") && !step.equals("replace")) {
+                apply(commandOf(step));
+            } else if (!isWiped && step.equals("replace")) {
+                one.replace(one.serversAt(one.members().voters()).get(0));
+                cluster.run(1);
+            } else if (!isWiped) {
+                isWiped = true;
+                hadBucket = cluster.query(ConfigCommands.LATEST).buckets().contains(1L);
+                wipe();
+            }
+        }
+        if (hadBucket) {
+            assertThatThrownBy(this::forget).hasMessageContaining("only copy");
+            one.servers.forEach(SimulatedServer::putOwnDirectoryBack);
+            one.servers.forEach(SimulatedServer::start);
+        } else if (isWiped) {
+            forget();
+            startFounders();
+        }
+        requireAllKeys();
+        apply(leave());
+        requireAllKeys();
+    }
+
+    private ConfigCommand commandOf(String step) {
+        return Map.of("join", join(), "leave", leave(), "move", move()).get(step);
+    }
+
+    private ConfigCommand join() {
+        return ConfigCommands.join(Map.of(1L, SimulatedCluster.addressesOf(one.founders)));
+    }
+
+    private static ConfigCommand leave() {
+        return ConfigCommands.leave(List.of(1L));
+    }
+
+    private ConfigCommand move() {
+        return ConfigCommands.move(
+                Math.max(0, cluster.query(ConfigCommands.LATEST).buckets().indexOf(2L)), 1);
+    }
+
+    private void change(ConfigCommand command) {
+        assertThat(obstacleTo(command)).isEmpty();
+        assertThat(apply(command)).isTrue();
+    }
+
+    private boolean apply(ConfigCommand command) {
+        boolean isAccepted = cluster.configure(command, PATIENCE);
+        cluster.run(6);
+        return isAccepted;
+    }
+
+    private String obstacleTo(ConfigCommand command) {
+        try (SimulatedClient calls = new SimulatedClient(cluster.hosts, (context, services) -> {})) {
+            return new ReceiverCheck(config.addresses(), calls)
+                    .findObstacle(cluster.query(ConfigCommands.LATEST), command, Duration.ofSeconds(1))
+                    .map(Text::toString)
+                    .orElse("");
+        }
+    }
+
+    private void forget() {
+        try (SimulatedClient calls = new SimulatedClient(cluster.hosts, (context, services) -> {})) {
+            new LostGroup(1, config.addresses(), calls).forget(cluster::query);
+        }
+    }
+
+    private void wipe() {
+        one.servers.forEach(SimulatedServer::wipe);
+    }
+
+    private void startFounders() {
+        one.founders.forEach(SimulatedServer::start);
+        cluster.run(8);
+    }
+
+    private void requireAllKeys() {
+        try (Client client = cluster.connect(config.addresses())) {
+            KEYS.forEach(client::requireStored);
+        }
+    }
+}
