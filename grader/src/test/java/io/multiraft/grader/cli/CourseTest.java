@@ -73,6 +73,9 @@ class CourseTest {
         assertThat(check().out()).startsWith("no problems");
         assertThat(labs().resolve("solutions")).doesNotExist();
         assertThat(labs().resolve("grader/src")).doesNotExist();
+        assertThat(labs().resolve("grader/lab4"))
+                .as("the folder with the other designs")
+                .doesNotExist();
         assertThat(FileAccess.filesIn(labs().resolve("grader/puzzles")))
                 .isNotEmpty()
                 .allMatch(file -> file.toString().endsWith(".toml"));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.check.kv.ReadChecker;
 import io.multiraft.grader.check.kv.StateOracle;
@@ -61,6 +62,7 @@ public final class KvRun extends StoreRun {
                 simulation, schedule.nodes(), schedule.workload(RaftRun.CHECK_DURABILITY) != 0);
         this.reads = new ReadChecker(simulation, group.servers());
         simulation.addObserver(new StateOracle());
+        simulation.addObserver(new ChangeOracle(simulation));
         if (checksReads()) {
             simulation.addObserver(reads);
         }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.sim.RunningCommand;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.node.port.NodeEffect;
@@ -24,6 +23,7 @@ import java.util.function.UnaryOperator;
  * index, and which entries the service had already applied when it booted.
  *
  * @param serviceName the gRPC service whose commands are in the log
+ * @param changes records what each entry changes
  * @param afterChange called with the applied index after each applied entry and each installed snapshot
  * @param wrapContext applied to the context with which the service starts Raft
  */
@@ -31,14 +31,19 @@ record InstrumentedRaftFactory(
         RaftFactory delegate,
         String serviceName,
         Consumer<NodeEffect> report,
+        ChangeRecorder changes,
         Consumer<Long> afterChange,
         UnaryOperator<NodeContext> wrapContext)
         implements RaftFactory {
 
     /** Creates a wrapper that passes the service's context to Raft unchanged. */
     InstrumentedRaftFactory(
-            RaftFactory delegate, String serviceName, Consumer<NodeEffect> report, Consumer<Long> afterChange) {
-        this(delegate, serviceName, report, afterChange, UnaryOperator.identity());
+            RaftFactory delegate,
+            String serviceName,
+            Consumer<NodeEffect> report,
+            ChangeRecorder changes,
+            Consumer<Long> afterChange) {
+        this(delegate, serviceName, report, changes, afterChange, UnaryOperator.identity());
     }
 
     @Override
@@ -66,8 +71,7 @@ record InstrumentedRaftFactory(
         @Override
         public void apply(long index, ByteString command) {
             report.accept(new NodeEffect.Applied(index, command));
-            RunningCommand.apply(
-                    index, () -> CommandText.describe(command, serviceName), () -> service.apply(index, command));
+            changes.apply(index, () -> CommandText.describe(command, serviceName), () -> service.apply(index, command));
             afterChange.accept(index);
         }
 

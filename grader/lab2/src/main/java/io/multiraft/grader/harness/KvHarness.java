@@ -59,9 +59,11 @@ public final class KvHarness {
         return report -> {
             Application<KvCommand> store = implementations.kvStore().create(limits);
             StateProbe probe = new StateProbe(store, report, hashes);
+            ChangeRecorder changes = new ChangeRecorder(report);
             InstrumentedRaftFactory raft = new InstrumentedRaftFactory(
-                    implementations.raft(), KvServiceGrpc.SERVICE_NAME, report, probe::afterChange);
-            ReplicatedService service = implementations.service().create(raft, members, store, options);
+                    implementations.raft(), KvServiceGrpc.SERVICE_NAME, report, changes, probe::afterChange);
+            ReplicatedService service =
+                    implementations.service().create(raft, members, changes.observe(store), options);
             probe.service = service;
             showStore(implementations, () -> service.state());
             return new KvServer(service);
@@ -101,8 +103,7 @@ public final class KvHarness {
             }
             List<ByteString> replies = new ArrayList<>(GETS.size());
             for (KvCommand get : GETS) {
-                replies.add(
-                        store.execute(get, new ReadOnlyState(service.state())).reply());
+                replies.add(ChangeRecorder.probe(store, get, service.state()));
             }
             report.accept(new NodeEffect.Report(STATE, hashes.of(replies), index));
         }

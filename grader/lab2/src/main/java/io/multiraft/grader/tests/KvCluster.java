@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.campaign.KvCaller;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.check.kv.ReadChecker;
 import io.multiraft.grader.check.kv.StateOracle;
@@ -58,6 +59,7 @@ public final class KvCluster extends ServerGroup {
         this.readChecker = new ReadChecker(simulation, members);
         simulation.addObserver(readChecker);
         simulation.addObserver(new StateOracle());
+        simulation.addObserver(new ChangeOracle(simulation));
         simulation.addObserver(new Observer() {
             @Override
             public void onEffect(SimNode node, NodeEffect effect) {

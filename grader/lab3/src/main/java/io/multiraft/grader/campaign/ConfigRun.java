@@ -14,6 +14,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.VersionOracle;
+import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.ConfigHarness;
 import io.multiraft.grader.load.Implementations;
@@ -70,6 +71,7 @@ public final class ConfigRun extends ReplicatedRun {
                 (int) schedule.workload(GROUPS),
                 List.of(Addresses.values()).get((int) schedule.workload(ADDRESSES, 0)));
         simulation.addObserver(new VersionOracle(history, simulation::eventCount));
+        simulation.addObserver(new ChangeOracle(simulation));
     }
 
     @Override

@@ -90,14 +90,16 @@ public final class ConfigHarness {
         return report -> {
             StateProbe probe = new StateProbe(implementations.config().create(nBuckets));
             ChangeReporter reporter = new ChangeReporter(probe, report);
+            ChangeRecorder changes = new ChangeRecorder(report);
             InstrumentedRaftFactory raft = new InstrumentedRaftFactory(
                     implementations.raft(),
                     ConfigServiceGrpc.SERVICE_NAME,
                     report,
+                    changes,
                     newChangeListener.apply(report, probe).andThen(index -> reporter.endEntry()));
             probe.service = implementations
                     .service()
-                    .create(raft, members, reportsEachChange ? reporter : probe.application, options);
+                    .create(raft, members, changes.observe(reportsEachChange ? reporter : probe.application), options);
             CreatedObjects.add(new ShownState.OfConfigs(() -> probe.service.state(), probe::query));
             return new ConfigServer(probe.service, nBuckets);
         };
@@ -163,9 +165,7 @@ public final class ConfigHarness {
         }
 
         ByteString query(long version) {
-            return application
-                    .execute(ConfigCommands.query(version), new ReadOnlyState(service.state()))
-                    .reply();
+            return ChangeRecorder.probe(application, ConfigCommands.query(version), service.state());
         }
     }
 }

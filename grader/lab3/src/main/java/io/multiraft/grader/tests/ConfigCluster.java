@@ -12,6 +12,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.VersionOracle;
+import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.ConfigHarness;
 import io.multiraft.grader.harness.ResultText;
@@ -49,6 +50,7 @@ public final class ConfigCluster extends ServerGroup {
         this.historyChecker = new ConfigHistoryChecker(nBuckets);
         this.keepsHistory = keepsHistory;
         simulation.addObserver(new VersionOracle(historyChecker, simulation::eventCount));
+        simulation.addObserver(new ChangeOracle(simulation));
         members.forEach(member -> simulation.addNode(
                 member, ConfigHarness.sampledServerFactory(implementations, members, options, nBuckets, keepsHistory)));
     }

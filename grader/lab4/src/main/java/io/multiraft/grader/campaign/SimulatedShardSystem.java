@@ -15,6 +15,7 @@ import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.check.shard.BucketOracle;
@@ -179,6 +180,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         ReplicaGroup group = new ReplicaGroup(servers, monitor);
         simulation.addObserver(new GroupObserver(servers, monitor));
         simulation.addObserver(new GroupObserver(servers, new StateOracle()));
+        simulation.addObserver(new GroupObserver(servers, new ChangeOracle(simulation)));
         simulation.faults().defineSelector(name, () -> servers);
         simulation
                 .faults()

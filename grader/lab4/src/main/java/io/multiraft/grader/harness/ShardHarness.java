@@ -43,14 +43,17 @@ public record ShardHarness(
         return report -> {
             InstrumentedShardFactory shard =
                     new InstrumentedShardFactory(implementations.shard(), report, keys, records, data);
+            ChangeRecorder changes = new ChangeRecorder(report);
             ShardLayers layers = new ShardLayers(
                     new InstrumentedRaftFactory(
                             implementations.raft(),
                             ShardKvServiceGrpc.SERVICE_NAME,
                             report,
+                            changes,
                             shard::afterChange,
                             data::observeRaft),
-                    implementations.service(),
+                    (raft, group, application, serviceOptions) ->
+                            implementations.service().create(raft, group, changes.observe(application), serviceOptions),
                     implementations.kvStore(),
                     shard);
             ShardServer server = new ShardServer(layers, gid, members, configServers, options);

@@ -2,6 +2,8 @@
 package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.kv.ChangeOracle;
+import io.multiraft.grader.harness.ChangeRecorder;
 import io.multiraft.grader.harness.KvHarness;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Scripted;
@@ -56,7 +58,7 @@ final class GroupUnderTest {
             address = new Address("g" + GID + "-" + number);
         }
 
-        private Node create() {
+        private Node create(ChangeRecorder changes) {
             ShardLayers layers = new ShardLayers(
                     (config, stateMachine, listener) -> {
                         throw new IllegalStateException("a scripted replica needs no Raft");
@@ -65,6 +67,7 @@ final class GroupUnderTest {
                         replica = new ScriptedReplica<>(
                                 log,
                                 application,
+                                changes,
                                 serviceOptions.requestTimeout(),
                                 saved.getLast().image(),
                                 saved.getLast().appliedIndex(),
@@ -168,7 +171,9 @@ final class GroupUnderTest {
 
     /** Starts the servers; the first one becomes the leader. */
     void boot() {
-        servers.forEach(server -> simulation.addNode(server.address, report -> server.create()));
+        simulation.addObserver(new ChangeOracle(simulation));
+        servers.forEach(
+                server -> simulation.addNode(server.address, report -> server.create(new ChangeRecorder(report))));
         changeLeader(servers.get(0), 0, true);
     }
 

@@ -3,7 +3,7 @@ package io.multiraft.grader.spec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.multiraft.grader.sim.RunningCommand;
+import io.multiraft.grader.harness.ChangeRecorder;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.node.Address;
 import io.multiraft.node.NodeContext;
@@ -67,6 +67,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
 
     private final ScriptedLog log;
     private final Application<C> application;
+    private final ChangeRecorder changes;
     private final Duration requestTimeout;
     private final boolean readsUseLog;
     private final Supplier<ScriptedReplica<?>> snapshotSource;
@@ -106,13 +107,15 @@ final class ScriptedReplica<C> implements ReplicatedService {
     ScriptedReplica(
             ScriptedLog log,
             Application<C> application,
+            ChangeRecorder changes,
             Duration requestTimeout,
             MemoryStorage.Image image,
             long appliedIndex,
             boolean readsUseLog,
             Supplier<ScriptedReplica<?>> snapshotSource) {
         this.log = log;
-        this.application = application;
+        this.application = changes.observe(application);
+        this.changes = changes;
         this.requestTimeout = requestTimeout;
         this.state = new ScriptedState(image);
         this.appliedIndex = appliedIndex;
@@ -293,7 +296,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
             return;
         }
         ScriptedLog.Entry entry = log.entry(++appliedIndex);
-        RunningCommand.apply(appliedIndex, entry::text, () -> apply(entry));
+        changes.apply(appliedIndex, entry::text, () -> apply(entry));
     }
 
     private void apply(ScriptedLog.Entry entry) {

@@ -8,6 +8,8 @@ import io.multiraft.node.port.NodeEffect;
  * an exception, for example a violation.
  */
 public interface Observer {
+    /** The kind of a report that only observers see. It is neither in the trace nor in its hash. */
+    String UNTRACED_REPORT = "untraced";
 
     /** A node has booted; its {@link SimNode#incarnation()} has increased. */
     default void onBoot(SimNode node) {}

@@ -86,7 +86,7 @@ final class RunTrace {
                         "index=" + applied.index() + " command="
                                 + describer.command(node.address(), applied.command()));
             }
-        } else if (effect instanceof NodeEffect.Report report) {
+        } else if (effect instanceof NodeEffect.Report report && !report.kind().equals(Observer.UNTRACED_REPORT)) {
             hash.add(report.number());
             if (describes()) {
                 simulation.record(node.address(), report.kind(), Long.toString(report.number()));
