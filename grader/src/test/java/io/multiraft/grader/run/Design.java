@@ -50,11 +50,15 @@ public record Design(Map<String, String> sources) {
     public Compiled compileIn(Path home) {
         writeTo(home);
         CompiledLayers classes = RunFixture.onReference(home, Layer.SHARD, Layer.usedBy("lab4"));
-        return new Compiled(classes, new TestRunner(new Implementations(classes)));
+        return new Compiled(classes);
     }
 
     /** A design that is ready to be graded. */
     public record Compiled(CompiledLayers classes, TestRunner runner) {
+        Compiled(CompiledLayers classes) {
+            this(classes, new TestRunner(new Implementations(classes)));
+        }
+
         /** Executes the first runs of a test, as {@code grade --seed} chooses them. */
         public RunOutcome run(String testName, long seed, int maxRuns) {
             TestCase test = RunFixture.test(testName).limitedTo(maxRuns);

@@ -48,15 +48,7 @@ final class PlantedBug {
         this.home = home;
         test = RunFixture.test(testName);
         Layer layer = Layer.firstOf(test.lab());
-        Skeleton written = Skeleton.without(step -> false, PatchFixture.home(), test.lab());
-        written.files().forEach((name, text) -> {
-            boolean hasBug = name.endsWith("/" + type + ".java");
-            if (hasBug) {
-                assertThat(text).containsPattern(correct);
-            }
-            FileAccess.write(
-                    home.resolve(written.module()).resolve(name), hasBug ? text.replaceFirst(correct, wrong) : text);
-        });
+        write(home, test.lab(), type, correct, wrong);
         ImplementationChoice mine = ImplementationChoice.all("mine");
         ImplementationChoice reference = ImplementationChoice.all("reference");
         classes = RunFixture.onReference(home, layer, test.layers());
@@ -74,6 +66,19 @@ final class PlantedBug {
         planned = new PlannedTest(test, reference.with(layer, "mine"), classes, Optional.empty());
         outcome = (RunOutcome.FailedInRun)
                 runner.execute(new RunRequest.SingleRun(test.method(), classes, new RunInput.Seed(test.firstSeed())));
+    }
+
+    /** Writes the finished {@code lab}, with that replacement, into the student's repository {@code home}. */
+    static void write(Path home, String lab, String type, String correct, String wrong) {
+        Skeleton written = Skeleton.without(step -> false, PatchFixture.home(), lab);
+        written.files().forEach((name, text) -> {
+            boolean hasBug = name.endsWith("/" + type + ".java");
+            if (hasBug) {
+                assertThat(text).containsPattern(correct);
+            }
+            FileAccess.write(
+                    home.resolve(written.module()).resolve(name), hasBug ? text.replaceFirst(correct, wrong) : text);
+        });
     }
 
     /** Writes the page, and sets {@link #failure} and {@link #timeline}. */

@@ -5,9 +5,15 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.RunningCommand;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
 import io.multiraft.node.port.NodeEffect;
+import io.multiraft.raft.RaftStatus;
 import io.multiraft.service.Application;
+import io.multiraft.service.ClientRequest;
 import io.multiraft.service.ExecutionResult;
+import io.multiraft.service.Outcome;
+import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.State;
 import io.multiraft.service.StateReader;
 import io.multiraft.storage.WriteBatch;
@@ -46,6 +52,11 @@ public final class ChangeRecorder {
     /** The application to pass to the service instead of {@code application}. */
     public <C> Application<C> observe(Application<C> application) {
         return new ObservedApplication<>(application);
+    }
+
+    /** The service to pass to a shard member instead of {@code service}. */
+    public ReplicatedService observe(ReplicatedService service) {
+        return new ObservedService(service);
     }
 
     /** Runs {@code apply}, in which the service applies an entry, and reports the changes. */
@@ -96,6 +107,49 @@ public final class ChangeRecorder {
         return recording;
     }
 
+    /** The reader of most services is their state, so code can cast it, and write outside the log. */
+    private StateReader observeCasts(StateReader reader) {
+        return reader instanceof State writable ? recordingOf(writable) : reader;
+    }
+
+    private final class ObservedService implements ReplicatedService {
+        private final ReplicatedService service;
+
+        ObservedService(ReplicatedService service) {
+            this.service = service;
+        }
+
+        @Override
+        public StateReader state() {
+            return observeCasts(service.state());
+        }
+
+        @Override
+        public void start(NodeContext context, Services services) {
+            service.start(context, services);
+        }
+
+        @Override
+        public void submit(ClientRequest request, Consumer<Outcome> onOutcome) {
+            service.submit(request, onOutcome);
+        }
+
+        @Override
+        public void proposeInternal(ByteString encoded, Consumer<Outcome> onOutcome) {
+            service.proposeInternal(encoded, onOutcome);
+        }
+
+        @Override
+        public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
+            service.read(request, onOutcome);
+        }
+
+        @Override
+        public RaftStatus status() {
+            return service.status();
+        }
+    }
+
     private final class ObservedApplication<C> implements Application<C> {
         private final Application<C> application;
 
@@ -122,7 +176,7 @@ public final class ChangeRecorder {
 
         @Override
         public ByteString read(C decoded, StateReader state) {
-            return application.read(decoded, state);
+            return application.read(decoded, observeCasts(state));
         }
 
         @Override
@@ -132,7 +186,7 @@ public final class ChangeRecorder {
 
         @Override
         public void stateReplaced(StateReader state) {
-            application.stateReplaced(state instanceof State writable ? recordingOf(writable) : state);
+            application.stateReplaced(observeCasts(state));
         }
     }
 }

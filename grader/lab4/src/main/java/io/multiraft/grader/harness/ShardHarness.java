@@ -52,8 +52,9 @@ public record ShardHarness(
                             changes,
                             shard::afterChange,
                             data::observeRaft),
-                    (raft, group, application, serviceOptions) ->
-                            implementations.service().create(raft, group, changes.observe(application), serviceOptions),
+                    (raft, group, application, serviceOptions) -> changes.observe(implementations
+                            .service()
+                            .create(raft, group, changes.observe(application), serviceOptions)),
                     implementations.kvStore(),
                     shard);
             ShardServer server = new ShardServer(layers, gid, members, configServers, options);

@@ -73,7 +73,7 @@ final class GroupUnderTest {
                                 saved.getLast().appliedIndex(),
                                 readsUseLog,
                                 GroupUnderTest.this::mostAdvanced);
-                        return replica;
+                        return changes.observe(replica);
                     },
                     limits -> store = new StoreProbe(
                             implementations.kvStore().create(limits),

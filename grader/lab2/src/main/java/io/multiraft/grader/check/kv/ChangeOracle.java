@@ -151,20 +151,18 @@ public final class ChangeOracle implements Observer {
 
     private static Violation violation(Observed first, Observed second, Text difference) {
         long index = first.changes().index();
-        Text command = first.changes().command().get();
-        Text facts = first.node().equals(second.node())
-                ? Text.sentences(
-                        Text.of("kv.changes-differ-after-restart", first.node(), index, command, first.event()),
-                        difference)
-                : Text.sentences(
-                        Text.of("kv.changes-differ", first.node(), second.node(), index, command, first.event()),
-                        difference,
-                        restorations(first, second));
-        if (first.changes().wasExecuted() == second.changes().wasExecuted()) {
-            return new Violation(Property.DETERMINISM, facts);
-        }
-        return new Violation(
-                Property.DETERMINISM, Property.EXACTLY_ONCE, Text.sentences(facts, Text.of("kv.executed-only-once")));
+        boolean isSameServer = first.node().equals(second.node());
+        boolean wasSkippedOnce =
+                first.changes().wasExecuted() != second.changes().wasExecuted();
+        Text facts = Text.sentences(
+                isSameServer
+                        ? Text.of("kv.changes-differ-after-restart", first.node(), index, first.event())
+                        : Text.of("kv.changes-differ", first.node(), second.node(), index, first.event()),
+                difference,
+                wasSkippedOnce ? Text.of("kv.executed-only-once") : Text.EMPTY,
+                isSameServer ? Text.EMPTY : restorations(first, second),
+                Text.of("kv.content-of-entry", first.changes().command().get()));
+        return new Violation(Property.DETERMINISM, wasSkippedOnce ? Property.EXACTLY_ONCE : null, facts);
     }
 
     private static Text restorations(Observed first, Observed second) {

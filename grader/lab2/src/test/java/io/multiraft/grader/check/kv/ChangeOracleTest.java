@@ -49,8 +49,9 @@ class ChangeOracleTest {
         n1.apply(4, put("c", "5"));
 
         assertThatThrownBy(() -> n2.apply(4, NOTHING))
-                .hasMessage("n1 and n2 have changed their State differently when they applied entry 4 (a command). "
-                        + "Under the key \"c\", n1 stored \"5\", but n2 left the earlier value \"3\" unchanged.");
+                .hasMessage("n1 and n2 have changed their State differently when they applied entry 4. "
+                        + "Under the key \"c\", n1 stored \"5\", but n2 left the earlier value \"3\" unchanged. "
+                        + "The entry contains: a command.");
     }
 
     @Test
@@ -59,7 +60,7 @@ class ChangeOracleTest {
         n1.apply(3, delete("b"));
 
         assertThatThrownBy(() -> n2.apply(2, deleteFrom("b")))
-                .hasMessageEndingWith("\"b\", n1 left the earlier value \"2\" unchanged, but n2 deleted the record.");
+                .hasMessageContaining("\"b\", n1 left the earlier value \"2\" unchanged, but n2 deleted the record.");
     }
 
     @Test
@@ -67,7 +68,7 @@ class ChangeOracleTest {
         n1.apply(2, put("\1", ""));
 
         assertThatThrownBy(() -> n2.apply(2, delete("\1")))
-                .hasMessageEndingWith("Under the key \"\\x01\", n1 stored \"\", but n2 changed nothing.");
+                .hasMessageContaining("Under the key \"\\x01\", n1 stored \"\", but n2 changed nothing.");
     }
 
     @Test
@@ -75,7 +76,7 @@ class ChangeOracleTest {
         n1.apply(2, put("a", "x".repeat(999) + "1"));
 
         assertThatThrownBy(() -> n2.apply(2, put("a", "x".repeat(999) + "2")))
-                .hasMessageEndingWith(
+                .hasMessageContaining(
                         "n1 stored …\"xxxxxxxx1\" (1000 bytes), but n2 stored …\"xxxxxxxx2\" (1000 bytes).");
     }
 
@@ -108,7 +109,7 @@ class ChangeOracleTest {
         n1.apply(4, drop);
 
         assertThatThrownBy(() -> n2.apply(4, merge))
-                .hasMessageEndingWith(
+                .hasMessageContaining(
                         "For the session \"c1\" of scope 7, n1 deleted the record, but n2 changed nothing.");
     }
 
