@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
@@ -14,6 +15,7 @@ import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.JUnitXml;
 import io.multiraft.grader.report.PrimaryFailure;
+import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.ProgressLine;
@@ -23,9 +25,12 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -86,6 +91,12 @@ final class GradeCommand extends Subcommand {
                 sandbox,
                 workers,
                 progress);
+        // a brief report of another folder is that of a submission, and in a hunt, the task would give away the bug
+        if (sandbox.isEmpty()
+                && !LabHome.isHunt(LabHome.path())
+                && (!brief || layers.choice().defaultImplementation().equals("mine"))) {
+            grading.findTasksIn(stepsWithTasks(work));
+        }
         ProgressFile savedProgress = new ProgressFile(LabHome.path());
         Supplier<GradeReport> grade = () -> work.grade(
                 grading,
@@ -120,6 +131,23 @@ final class GradeCommand extends Subcommand {
         return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
     }
 
+    /** The steps that are selected as a whole, or by the name of a task. A test that is named runs alone. */
+    private Set<String> stepsWithTasks(GradedWork work) {
+        Set<String> steps = new HashSet<>(LabStep.namesOf(LabStep.REQUIRED));
+        work.catalogue().all().stream()
+                .filter(test -> !work.tests().contains(test))
+                .map(TestCase::step)
+                .forEach(steps::remove);
+        namedTasks(work).forEach(task -> steps.add(task.step().name()));
+        return steps;
+    }
+
+    private Stream<LabTask> namedTasks(GradedWork work) {
+        return Stream.concat(targets.stream(), Stream.of(String.join(" ", targets)))
+                .filter(target -> !work.catalogue().course().defines(target))
+                .flatMap(target -> LabTask.named(target).stream());
+    }
+
     private GradedWork selectedWork() {
         TestCatalogue catalogue = new TestCatalogue();
         Optional<CurrentHunt> hunt = CurrentHunt.find();
@@ -140,7 +168,13 @@ final class GradeCommand extends Subcommand {
             printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
         }
         new TextReport(out(), LabHome.path(), coverage).print(report, seconds);
-        boolean isSuccess = finishHunt(work.isSuccess(report));
+        // a check has tests without points
+        boolean areTasksDone = namedTasks(work)
+                .allMatch(task ->
+                        TaskProgress.of(task.step().name(), report.allTests().toList())
+                                        .statusOf(task)
+                                == GradeReport.Status.PASSED);
+        boolean isSuccess = finishHunt(work.isSuccess(report) && areTasksDone);
 
         if (json != null) {
             Json.write(json, report);

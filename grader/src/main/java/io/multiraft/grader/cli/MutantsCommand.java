@@ -16,6 +16,7 @@ import io.multiraft.grader.mutants.MutantReport.MutantResult;
 import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.mutants.PatchRunner;
+import io.multiraft.grader.mutants.TaskEvaluation;
 import io.multiraft.grader.mutants.VariantEvaluation;
 import io.multiraft.grader.mutants.VariantReport;
 import io.multiraft.grader.mutants.VariantReport.VariantResult;
@@ -58,6 +59,9 @@ final class MutantsCommand extends Subcommand {
     @Option(names = "--hints")
     private boolean hints;
 
+    @Option(names = "--tasks")
+    private boolean tasks;
+
     @Option(names = "--pages", paramLabel = "DIR")
     private Path pages;
 
@@ -90,6 +94,10 @@ final class MutantsCommand extends Subcommand {
         if (hints && variants) {
             throw new IllegalArgumentException("variants get no hints: use only one of --hints and --variants");
         }
+        if (tasks && (hints || variants || schedules != null)) {
+            throw new IllegalArgumentException(
+                    "--tasks runs only the checks of tasks: leave out --hints, --variants and --schedules");
+        }
         if (pages != null && !hints) {
             throw new IllegalArgumentException("--pages needs --hints");
         }
@@ -103,7 +111,13 @@ final class MutantsCommand extends Subcommand {
             return listPatches(entries);
         }
         try (PatchRunner runner = newRunner(entries.size())) {
-            if (hints) {
+            if (tasks) {
+                long startNanos = System.nanoTime();
+                TaskEvaluation evaluation = new TaskEvaluation(LabHome.path(), runner);
+                return finishTasks(
+                        runner.evaluateAll(entries, (same, entry) -> evaluation.evaluate(entry), this::print),
+                        startNanos);
+            } else if (hints) {
                 return evaluateHints(runner, entries);
             }
             return variants ? evaluateVariants(runner, entries) : evaluateMutants(runner, entries);
@@ -130,6 +144,9 @@ final class MutantsCommand extends Subcommand {
             return ExitCode.OK;
         }
         try (PatchRunner runner = newRunner(Integer.MAX_VALUE)) {
+            if (tasks) {
+                return finishTasks(mutants.evaluateTasks(runner, this::print), startNanos);
+            }
             String options = "seed" + seed + (schedules == null ? "" : "-schedules" + schedules);
             GeneratedMutants.Report report = mutants.evaluate(runner, options, this::printLine);
             finish(report, startNanos, "killed " + report.killed() + "/" + report.total());
@@ -197,6 +214,20 @@ final class MutantsCommand extends Subcommand {
             case BAD_PATCH -> pathOfPatch(mutant.lab(), mutant.id()) + " " + mutant.reason();
         };
         print(mutant.status(), mutant.lab(), mutant.id(), mutant.schedules(), mutant.seconds(), details);
+    }
+
+    private void print(TaskEvaluation.Result result) {
+        printLine(String.format(
+                        "%-14s %-56s %-9s %s",
+                        result.status(), result.lab() + "/" + result.id(), result.task(), result.test())
+                .strip());
+    }
+
+    private int finishTasks(List<TaskEvaluation.Result> results, long startNanos) {
+        TaskEvaluation.Report report = TaskEvaluation.Report.of(results);
+        report.byLab().forEach((lab, ofLab) -> printLine(lab + ": " + ofLab.summary()));
+        finish(report, startNanos, "killed " + report.killed() + "/" + report.total());
+        return report.killed() == report.total() ? ExitCode.OK : ExitCode.FAILURE;
     }
 
     private int evaluateHints(PatchRunner runner, List<PatchRepository.Entry> entries) {

@@ -46,11 +46,18 @@ class ScriptsTest {
     }
 
     @Test
+    void theChecksOfTheTasksMustKillTheirShareOfMutants() throws Exception {
+        String withResult = "echo 'echo killed RESULT; exit 1' >lab; .ci/release tasks";
+        assertThat(run(0, withResult.replace("RESULT", "99/100"))).contains("tasks: passed");
+        assertThat(run(1, withResult.replace("RESULT", "1/100"))).contains("the checks of lab4 must kill");
+    }
+
+    @Test
     void thePartsHaveEachJobOnceAndTheJobsEachPatch() throws Exception {
         assertThat(run(0, ".ci/release --list --part 1/2; .ci/release --list --part 2/2")
                         .lines())
                 .contains("counts", "oldest-jdk", "tests", "mutants-lab1", "mutants-lab2", "variants-1", "variants-6")
-                .hasSize(14)
+                .hasSize(15)
                 .doesNotHaveDuplicates();
         run(0, ".ci/release mutants-lab{1,2} variants-{1..6}");
         assertThat(Files.readAllLines(folder.resolve("calls")))

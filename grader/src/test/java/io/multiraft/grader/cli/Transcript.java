@@ -10,7 +10,7 @@ import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.Points;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.run.TaskStages;
+import io.multiraft.grader.mutants.TaskStages;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import io.multiraft.grader.testing.Releases;
@@ -128,7 +128,9 @@ final class Transcript {
                 assertThat(run(words) + "$").as("%s%n%s", rest, output).isEqualTo(verb);
             }
             case "read" -> read(path.apply(0));
-            case "tasks" -> new TaskStages(LabStep.named(words.get(0))).write(Integer.parseInt(words.get(1)), home);
+            case "tasks" ->
+                new TaskStages(SampleFiles.HOME, LabStep.named(words.get(0)))
+                        .write(Integer.parseInt(words.get(1)), home);
             case "+" -> {
                 assertThat(output.replaceAll(" +", " ")).contains(rest);
                 unexpectedWarnings.removeIf(warning ->

@@ -78,7 +78,7 @@ class PublicNamesTest {
                 ShardKvServiceGrpc.getServiceDescriptor())) {
             names.addService(((ProtoServiceDescriptorSupplier) service.getSchemaDescriptor()).getServiceDescriptor());
         }
-        CATALOGUE.all().stream()
+        CATALOGUE.allWithChecks().stream()
                 .filter(test -> !test.hidden())
                 .forEach(test -> names.add("test", test.step(), test.name()));
         TODAY.addAll(names.lines());

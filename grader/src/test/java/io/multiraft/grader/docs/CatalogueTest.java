@@ -12,6 +12,7 @@ import com.sun.source.tree.NewClassTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
@@ -179,7 +180,8 @@ class CatalogueTest {
         LabStep.ALL.forEach(step -> titles.add(step.lab() + ".step." + step.name()));
         LabStep.ALL.forEach(step ->
                 LabTask.of(step.name()).forEach(task -> titles.add(task.title().key())));
-        new TestCatalogue().all().forEach(test -> titles.add(test.lab() + ".test." + test.name()));
+        LabStep.ALL.forEach(step -> Hints.notesAboutBook(step.lab()).forEach(note -> titles.add(note.id())));
+        new TestCatalogue().allWithChecks().forEach(test -> titles.add(test.lab() + ".test." + test.name()));
         assertThat(CATALOGUE.keySet().stream()
                         .filter(key -> !key.startsWith("hints")) // see HintsTest
                         .filter(key -> !key.startsWith("why-")) // see RulesTest

@@ -94,7 +94,10 @@ class HandoutsTest {
                     + task.heading().in(language));
             expected.add(task.command());
             assertThat(Section.allOf(textOf(step, language)))
-                    .anyMatch(section -> task.handout().endsWith("#" + section.anchor()));
+                    .filteredOn(section -> task.handout().endsWith("#" + section.anchor()))
+                    .map(section -> all(LABEL, section.text()))
+                    .as("the rules of %s in tasks-%s.toml", task.name(), step.lab())
+                    .containsExactly(task.rules());
         }
         assertThat(all(TASK_OR_CHECK, textOf(step, language))).isNotEmpty().isEqualTo(expected);
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.report.GradeReport;
@@ -102,9 +101,10 @@ class ProgressFileTest {
     }
 
     private int currentTaskAfter(int task, Status status) {
-        List<TestCase> check = RunFixture.CATALOGUE.select(
-                List.of(LabTask.of("1A").get(task - 1).check()));
-        new ProgressFile(home).recordResults(report("mine", List.of(result(check.get(0), status))));
+        List<TestCase> check = RunFixture.CATALOGUE.select(List.of("1Atask" + task));
+        new ProgressFile(home)
+                .recordResults(report(
+                        "mine", check.stream().map(test -> result(test, status)).toList()));
         return new ProgressFile(home).tasksOf("1A").current().orElseThrow().number();
     }
 

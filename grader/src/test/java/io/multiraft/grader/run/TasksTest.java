@@ -9,6 +9,7 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.mutants.TaskStages;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.TextReport;
 import java.io.PrintWriter;
@@ -52,7 +53,7 @@ class TasksTest {
     @ParameterizedTest
     @MethodSource("steps")
     void theTasksAreSmallAndHaveAllCodeOfTheStep(LabStep step) {
-        TaskStages stages = new TaskStages(step);
+        TaskStages stages = new TaskStages(HOME, step);
         List<LabTask> tasks = LabTask.of(step.name());
         List<Integer> sizes = tasks.stream().map(stages::linesOf).toList();
         System.out.println("The tasks of " + step.name() + " have " + sizes + " lines.");
@@ -67,20 +68,28 @@ class TasksTest {
     @ParameterizedTest
     @MethodSource("steps")
     void eachTaskTurnsItsCheckGreenAndTheReportNamesTheNext(LabStep step, @TempDir Path repository) {
-        TaskStages stages = new TaskStages(step);
+        TaskStages stages = new TaskStages(HOME, step);
         List<LabTask> tasks = LabTask.of(step.name());
         List<String> checks = tasks.stream().map(LabTask::check).toList();
-        assertThat(checks).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(tasks.stream().flatMap(task -> task.tests().stream()))
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
         SoftAssertions softly = new SoftAssertions();
         for (int done = 0; done <= tasks.size(); done++) {
             stages.write(done, repository);
-            GradeReport report = grade(step, RunFixture.CATALOGUE.select(checks), repository);
+            List<String> justDone = done == 0 ? List.of() : tasks.get(done - 1).tests();
+            List<String> selected =
+                    Stream.concat(justDone.stream(), checks.stream().skip(done)).toList();
+            GradeReport report = grade(step, RunFixture.CATALOGUE.select(selected), repository);
+            softly.assertThat(report.allTests().map(GradeReport.Test::status))
+                    .as("untouched stubs after task %d", done)
+                    .doesNotContain(GradeReport.Status.FAILED);
             StringWriter screen = new StringWriter();
             new TextReport(new PrintWriter(screen), HOME, false).print(report, 1);
 
             softly.assertThat(passed(report))
                     .as("the checks that pass after task %d%n%s", done, screen)
-                    .containsExactlyInAnyOrderElementsOf(checks.subList(0, done));
+                    .containsExactlyInAnyOrderElementsOf(justDone);
             softly.assertThat(screen.toString())
                     .contains(done < tasks.size() ? "next is task " + (done + 1) + " of " + tasks.size() : "last task");
             if (PRINTS) {

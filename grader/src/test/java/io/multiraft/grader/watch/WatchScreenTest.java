@@ -31,7 +31,7 @@ class WatchScreenTest {
 
     private static WatchScreen screen(Optional<TestCase> failedBefore) {
         return new WatchScreen(
-                HOME, new TestCatalogue(), LabStep.named("1A"), TESTS, failedBefore, new StepStart(false, false));
+                HOME, new TestCatalogue(), LabStep.named("1A"), TESTS, failedBefore, StepStart.WITHOUT_GAPS);
     }
 
     private static GradeReport.Test passed(TestCase test) {
@@ -78,7 +78,7 @@ class WatchScreenTest {
     void onlyAHuntKeepsThePlaceToItself(@TempDir Path folder) {
         FileAccess.writeAll(folder, SampleFiles.below(SampleFiles.LAB1, SampleFiles.skeleton()));
         WatchScreen inFolder = new WatchScreen(
-                folder, new TestCatalogue(), LabStep.named("1A"), TESTS, Optional.empty(), new StepStart(false, false));
+                folder, new TestCatalogue(), LabStep.named("1A"), TESTS, Optional.empty(), StepStart.WITHOUT_GAPS);
         inFolder.finished(failed(TESTS.get(0), "n1 voted twice"));
         assertThat(inFolder.lines(100)).anyMatch(line -> line.contains("RaftNode"));
 
@@ -151,7 +151,12 @@ class WatchScreenTest {
                 .map(task -> RunFixture.CATALOGUE.select(List.of(task.check())).get(0))
                 .toList();
         WatchScreen halfDone = new WatchScreen(
-                HOME, RunFixture.CATALOGUE, LabStep.named("4B"), checks, Optional.empty(), new StepStart(true, true));
+                HOME,
+                RunFixture.CATALOGUE,
+                LabStep.named("4B"),
+                checks,
+                Optional.empty(),
+                new StepStart(true, true, List.of()));
         halfDone.finished(passed(checks.get(0)));
         halfDone.finished(failed(checks.get(2), "a later stub did nothing"));
         halfDone.finished(result(
@@ -162,6 +167,22 @@ class WatchScreenTest {
 
         halfDone.finished(failed(checks.get(1), "the chunk is wrong"));
         assertThat(String.join("\n", halfDone.lines(100))).contains("task 2 of 7", "FAILED", "the chunk is wrong");
+    }
+
+    @Test
+    void aWrongFirstTaskIsShownAlthoughNoTestHasPassed() {
+        List<TestCase> checks = RunFixture.CATALOGUE.select(
+                LabTask.of("4B").stream().map(LabTask::check).toList());
+        StepStart start = new StepStart(true, true, LabTask.of("4B").get(0).tests());
+        WatchScreen begun =
+                new WatchScreen(HOME, RunFixture.CATALOGUE, LabStep.named("4B"), checks, Optional.empty(), start);
+        begun.finished(failed(checks.get(0), "a version was skipped"));
+        begun.finished(result(
+                checks.get(1), Status.NOT_STARTED, GradeReport.Failure.ofMessage(Text.verbatim("4B: write it"))));
+
+        assertThat(String.join("\n", begun.lines(100)))
+                .contains("task 1 of 7", "FAILED", "a version was skipped")
+                .doesNotContain("NOT STARTED");
     }
 
     @Test

@@ -114,7 +114,7 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
         boolean hasOnlyChecks = tests.stream().map(TestCase::name).allMatch(catalogue.points()::isMereCheck);
         Set<String> mustPass = new HashSet<>();
         for (TestCase test : tests) {
-            if (hasOnlyChecks || countsForNothing(test) || (requiresNothing && isBonus(test))) {
+            if (hasOnlyChecks || test.isOnlyInCheck() || countsForNothing(test) || (requiresNothing && isBonus(test))) {
                 mustPass.add(test.name());
             }
         }

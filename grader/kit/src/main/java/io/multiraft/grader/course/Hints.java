@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,5 +88,21 @@ public final class Hints {
                 .filter(hint -> hint.appliesTo(finding, failed, test))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /**
+     * What the book does differently, if its code leads to {@code finding}. A resource like {@code book-lab4.toml} selects
+     * the findings in the same way as hints do.
+     */
+    public static Optional<Text> aboutBook(Finding finding, LabStep step, String test) {
+        return notesAboutBook(step.lab())
+                .filter(note -> note.appliesTo(finding, step, test))
+                .findFirst()
+                .map(note -> Text.of(note.id()));
+    }
+
+    /** The id of each is its key in the catalogue. */
+    public static Stream<Hint> notesAboutBook(String lab) {
+        return Hints.class.getResource("book-" + lab + ".toml") == null ? Stream.empty() : file("book-" + lab);
     }
 }

@@ -3,22 +3,37 @@ package io.multiraft.grader.course;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
+import io.multiraft.grader.load.Stubs;
 import io.multiraft.grader.text.Text;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * A small part of a step, which ends with a test that passes. A file such as {@code tasks-lab4.toml} lists the tasks of
+ * A small part of a step, which ends with a check that passes. A file such as {@code tasks-lab4.toml} lists the tasks of
  * each step in their order, and the catalogue has their titles. The handout has a section for each.
  *
  * @param number position in the step, from 1
- * @param check name of a test that fails before the task is done, and passes afterwards
+ * @param tests the names of the tests that form the task's check. They cover its rules, and need no later task. The first
+ *     fails until the task is done, and its name is the key of the title
+ * @param rules the rules that the task's section of the handout states
  * @param methods what a student writes or changes who follows the skeleton, such as {@code Chunks.read}. Only the check
  *     decides whether a task is done, so other designs need not have these methods
+ * @param withoutGap those of the {@code methods} for which the skeleton has no gap of this step
  */
-public record LabTask(LabStep step, int number, String check, List<String> methods) {
+public record LabTask(
+        LabStep step,
+        int number,
+        List<String> tests,
+        List<String> rules,
+        List<String> methods,
+        List<String> withoutGap) {
+    private static final Pattern TARGET = Pattern.compile("(?i)(\\d[A-Z])[ ,-]*task[ -]*(\\d+)");
+
     private static final List<LabTask> ALL =
             LabDescription.ALL.stream().flatMap(lab -> read(lab).stream()).toList();
 
@@ -33,12 +48,20 @@ public record LabTask(LabStep step, int number, String check, List<String> metho
             int number = 0;
             for (JsonNode task : table.path(step.name())) {
                 number++;
-                List<String> methods =
-                        LabDescription.strings(task.required("methods")).toList();
-                tasks.add(new LabTask(step, number, task.required("check").asText(), methods));
+                tasks.add(new LabTask(
+                        step,
+                        number,
+                        strings(task, "check"),
+                        strings(task, "rules"),
+                        strings(task, "methods"),
+                        strings(task, "withoutGap")));
             }
         }
         return tasks;
+    }
+
+    private static List<String> strings(JsonNode task, String key) {
+        return LabDescription.strings(task.path(key)).toList();
     }
 
     /** The tasks of the step with this name, in their order; an optional step has none. */
@@ -49,14 +72,50 @@ public record LabTask(LabStep step, int number, String check, List<String> metho
         return ALL.stream().filter(task -> task.step.name().equals(step)).toList();
     }
 
-    /** Whether the test with this name is the check of a task. */
+    /** Whether the test with this name is part of the check of a task. */
     public static boolean isCheck(String test) {
-        return ALL.stream().anyMatch(task -> task.check.equals(test));
+        return ALL.stream().anyMatch(task -> task.tests.contains(test));
+    }
+
+    /** The task whose check has the test with this name. */
+    public static Optional<LabTask> checkedBy(String test) {
+        return ALL.stream()
+                .filter(task ->
+                        task.tests.contains(test) && task.step.earlierSkeleton().isEmpty())
+                .findFirst();
+    }
+
+    /**
+     * The task that {@code target} names, as in {@code 4Atask3} or {@code 4A task 3}; empty if it has another form.
+     *
+     * @throws IllegalArgumentException if there is no such task
+     */
+    public static Optional<LabTask> named(String target) {
+        Matcher parts = TARGET.matcher(target);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        String step = LabStep.named(parts.group(1)).name();
+        return Optional.of(of(step).stream()
+                .filter(task -> parts.group(2).equals(Integer.toString(task.number)))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalArgumentException(Text.format("tasks.no-such-task", step, parts.group(2)))));
+    }
+
+    /** The name with which commands select the check, for example {@code 4Atask3}. */
+    public String name() {
+        return step.name() + "task" + number;
+    }
+
+    /** The name of the first test of the check. */
+    public String check() {
+        return tests.get(0);
     }
 
     /** What to do, as a sentence without a full stop. */
     public Text title() {
-        return Text.of("tasks-" + step.lab() + "." + check);
+        return Text.of("tasks-" + step.lab() + "." + check());
     }
 
     /** For example "task 4 of 7: Give each bucket its own keys". */
@@ -70,15 +129,29 @@ public record LabTask(LabStep step, int number, String check, List<String> metho
         return step.page() + "#" + words.replaceAll("[^a-z0-9 _-]", "").replace(' ', '-');
     }
 
-    /** Those of the {@code gaps} that belong to this task, in the order of its methods. */
-    public List<UnwrittenMethod> gapsAmong(List<UnwrittenMethod> gaps) {
+    /** Those of the {@code open} methods that belong to this task, in the order of its methods. */
+    public List<UnwrittenMethod> gapsAmong(List<UnwrittenMethod> open) {
         return methods.stream()
-                .flatMap(method -> gaps.stream().filter(gap -> gap.name().equals(method)))
+                .flatMap(method -> open.stream().filter(gap -> gap.name().equals(method)))
                 .toList();
+    }
+
+    /** The names of the gaps of the skeleton that this task fills. */
+    public List<String> gaps() {
+        return methods.stream().filter(method -> !withoutGap.contains(method)).toList();
+    }
+
+    /** Whether all gaps of this task are among the {@code open} methods, and are still as in the skeleton. */
+    public boolean isUntouched(List<UnwrittenMethod> open) {
+        return gapsAmong(open).stream()
+                .filter(Stubs::isUntouched)
+                .map(UnwrittenMethod::name)
+                .toList()
+                .containsAll(gaps());
     }
 
     /** The command that runs the check. */
     public String command() {
-        return Text.english("tasks.command", check);
+        return Text.english("tasks.command", name());
     }
 }

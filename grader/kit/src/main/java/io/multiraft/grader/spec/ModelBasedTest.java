@@ -2,8 +2,10 @@
 package io.multiraft.grader.spec;
 
 import com.google.common.collect.Lists;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.TodoException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -147,4 +149,20 @@ public abstract class ModelBasedTest<S> {
 
     /** The simulation in which the test takes place; empty if the code under test is called directly. */
     public abstract Optional<Simulation> simulation();
+
+    /**
+     * Runs {@code part} of the check of a task, which may lead into a later task. Returns false if it has reached a gap of the
+     * skeleton; the test must then end.
+     */
+    static boolean runUpToGap(Runnable part) {
+        try {
+            part.run();
+            return true;
+        } catch (NodeFailure | TodoException e) {
+            if (e instanceof TodoException || e.getCause() instanceof TodoException) {
+                return false;
+            }
+            throw e;
+        }
+    }
 }

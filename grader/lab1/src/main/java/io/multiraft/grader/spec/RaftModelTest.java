@@ -72,6 +72,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private final ScriptedRaftLeaders leaders;
     private final ScriptedRaftFollowers followers;
     private final RaftTestProfile profile;
+    private Optional<RaftStage> stage = Optional.empty();
     private InspectedServer server;
     private int commandCount;
 
@@ -118,6 +119,18 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 plainer -> new RaftModelTest(profile, factory, seed, plainer));
     }
 
+    /** The same, restricted to what a server can handle at {@code stage}. */
+    public static RandomSteps<?> random(RaftStage stage, RaftFactory factory, long seed) {
+        Situation situation = stage.restrict(stage.profile().dimensions().draw(seed));
+        List<RaftStep> steps = new RaftStepGenerator(stage.profile(), seed).drawSteps(situation);
+        steps.add(RaftStep.Wait.LONGEST);
+        return new RandomSteps<>(steps.stream().filter(stage::permits).toList(), situation, PLAIN_VALUES, plainer -> {
+            RaftModelTest test = new RaftModelTest(stage.profile(), factory, seed, stage.restrict(plainer));
+            test.stage = Optional.of(stage);
+            return test;
+        });
+    }
+
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(RaftTestProfile profile, RaftFactory factory, long seed) {
         return RaftCases.ofRun(profile, seed)
@@ -161,11 +174,27 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             return server;
         });
         try {
+            if (stage.isPresent()) {
+                executeAt(stage.get(), steps);
+                return;
+            }
             steps.forEach(this::execute);
             new RaftFinalChecks(this, profile, n1, readJudge, peers, leaders, followers).examine(extraChecks);
         } catch (Violation e) {
             followers.correctTranscript();
             throw e;
+        }
+    }
+
+    private void executeAt(RaftStage reached, List<RaftStep> steps) {
+        Runnable run = () -> steps.stream()
+                .takeWhile(
+                        step -> !reached.endsWith(n1.role(), judge.chunkRules().installedIndex() > 0))
+                .forEach(this::execute);
+        if (reached.canReachGap()) {
+            runUpToGap(run);
+        } else {
+            run.run();
         }
     }
 

@@ -11,6 +11,7 @@ import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.OptionalStepsCases;
 import io.multiraft.grader.spec.RaftModelTest;
+import io.multiraft.grader.spec.RaftStage;
 import io.multiraft.grader.spec.RaftTestProfile;
 import io.multiraft.grader.spec.RandomScripts;
 import io.multiraft.grader.spec.Script;
@@ -105,6 +106,11 @@ public final class RaftTrial extends Trial {
     public void runRandomEvents(RaftTestProfile profile) {
         execute(RaftModelTest.random(profile, raft, seed()));
         RaftModelTest.cases(profile, raft, seed()).forEach(this::execute);
+    }
+
+    /** Like {@link #runRandomEvents(RaftTestProfile)}, with those events that a server can handle at {@code stage}. */
+    public void runRandomEvents(RaftStage stage) {
+        execute(RaftModelTest.random(stage, raft, seed()));
     }
 
     /** Commits commands one after the other, and makes a remark if this would be too slow for rule 2A.6. */

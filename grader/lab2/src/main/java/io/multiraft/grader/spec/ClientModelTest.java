@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.KvDimensions;
@@ -12,6 +13,7 @@ import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
@@ -56,7 +58,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     static final KvClientOptions USUAL_OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(3));
 
     /** Some runs use different timeouts, to catch clients that hard-code them. */
-    private static final KvClientOptions SHORT_TIMEOUT_OPTIONS =
+    static final KvClientOptions SHORT_TIMEOUT_OPTIONS =
             new KvClientOptions(Duration.ofMillis(100), Duration.ofMillis(60), Duration.ofSeconds(2));
 
     /** In runs with long waits, a command has time for many attempts. */
@@ -64,6 +66,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     /** Shorter than the timeout of an attempt. */
     private static final long TRAFFIC_PAUSE = 90 * MILLI;
+
+    /** Twice the longest pause of rule 4A.14. */
+    private static final long MAX_TIME_WITHOUT_QUERY = 2_000 * MILLI;
 
     private final boolean endsWithSilence;
     private final KvClientOptions options;
@@ -77,6 +82,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     /** Commands whose results must still be judged. */
     private final List<ClientCommand> completed = new ArrayList<>();
 
+    private ClientStage stage = ClientStage.COMPLETE;
     private KvClient client;
     private int valueCounter;
 
@@ -143,6 +149,25 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                 }));
     }
 
+    /** Those of the {@code steps} that a client can handle at {@code stage}. */
+    static RandomSteps<?> ofStage(
+            ClientStage stage,
+            List<ClientStep> steps,
+            KvClientOptions options,
+            long seed,
+            Function<Simulation, ScriptedCluster> newCluster) {
+        return new RandomSteps<>(steps.stream().filter(stage::permits).toList(), () -> {
+            Simulation simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
+            ClientModelTest test = new ClientModelTest(
+                    /* endsWithSilence= */ !stage.handles(ErrorCode.OK),
+                    stage.restrict(options),
+                    simulation,
+                    newCluster.apply(simulation));
+            test.stage = stage;
+            return test;
+        });
+    }
+
     @Override
     protected Folding folding() {
         return Folding.NONE
@@ -162,11 +187,22 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         simulation.addObserver(new RequestCollector());
         cluster.servers().forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
         simulation.addNode(CLIENT, ignored -> new ClientNode());
-        steps.forEach(this::execute);
+        if (stage == ClientStage.ROUTING_QUEUE) {
+            execute(new ClientStep.ToggleConfigServers());
+        }
+        for (ClientStep step : steps) {
+            if (step instanceof ClientStep.UnhandledError last) {
+                replyWithUnhandled(last.error());
+                return;
+            }
+            execute(step);
+        }
         if (endsWithSilence) {
             advanceAndCheck(options.deadline().toNanos() / 1_000 + 600 * MILLI);
         }
-        recoverAndCheckLiveness();
+        if (stage.handles(ErrorCode.OK)) {
+            recoverAndCheckLiveness();
+        }
     }
 
     /** Keeps all requests, so that the servers can reply to them at any later time. */
@@ -293,6 +329,34 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         judge.checkProgress();
         completed.forEach(judge::judgeResult);
         completed.clear();
+        if (stage == ClientStage.ROUTING_QUEUE || stage == ClientStage.ROUTING_REQUESTS) {
+            long since = simulation.nowMicros() - MAX_TIME_WITHOUT_QUERY;
+            Violation.require(
+                    judge.pendingCommand()
+                                    .filter(command -> command.startMicros() < since
+                                            && cluster.groupFor(command.command())
+                                                    .isEmpty())
+                                    .isEmpty()
+                            || !cluster.hasOmittedQuerySince(since),
+                    Property.LIVENESS,
+                    () -> Text.of("kv-spec.client-stops-querying", MAX_TIME_WITHOUT_QUERY / MILLI));
+        }
+    }
+
+    /** What else the client does with the error belongs to a later task, even if it is wrong. */
+    private void replyWithUnhandled(ErrorCode error) {
+        if (requests.isEmpty()) {
+            return;
+        }
+        try {
+            reply(
+                    Iterables.getLast(requests),
+                    KvReply.newBuilder().setError(error).build());
+        } catch (NodeFailure | Violation e) {
+            completed.stream()
+                    .filter(command -> !(command.result().orElseThrow() instanceof KvResult.GaveUp))
+                    .forEach(judge::judgeResult);
+        }
     }
 
     private void reply(ClientStep.Reply step) {
@@ -364,7 +428,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
      */
     private KvReply okIfOwner(Message request) {
         KvCommand command = request.parse(KvRequest.parser()).getCommand();
-        return cluster.isResponsible(cluster.groupOf(request.to().text()), command)
+        return !stage.handles(ErrorCode.WRONG_GROUP)
+                        || cluster.isResponsible(cluster.groupOf(request.to().text()), command)
                 ? ok()
                 : KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP).build();
     }
@@ -394,7 +459,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         }
         cluster.recover();
         record(Text.of("kv-spec.faults-end"));
-        requests.clear();
+        if (stage.handlesTimeouts()) {
+            requests.clear();
+        }
         replyUntilDone();
         submit(0);
         replyUntilDone();
@@ -420,7 +487,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     private KvReply correctReply(Message request) {
         List<String> servers = cluster.groupOf(request.to().text()).servers();
         String leader = servers.get(servers.size() - 1);
-        if (!request.to().text().equals(leader)) {
+        if (stage.handles(ErrorCode.NOT_LEADER) && !request.to().text().equals(leader)) {
             return notLeader(leader);
         }
         return okIfOwner(request);

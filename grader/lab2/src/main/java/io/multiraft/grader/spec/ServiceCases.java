@@ -63,6 +63,10 @@ final class ServiceCases {
 
     private ServiceCases() {}
 
+    static List<List<ServiceStep>> all(ServiceTestProfile profile) {
+        return CASES.get(profile);
+    }
+
     static Stream<List<ServiceStep>> ofRun(ServiceTestProfile profile, long seed) {
         boolean hasFewRuns = profile == ServiceTestProfile.SNAPSHOTS || profile == ServiceTestProfile.READS;
         return Cases.ofRun(CASES.get(profile), hasFewRuns ? RUNS / 2 : RUNS, seed);

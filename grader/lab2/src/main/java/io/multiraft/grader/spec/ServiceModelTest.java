@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -63,6 +64,8 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private static final long TRAFFIC_PAUSE = 90 * MILLI;
 
     private static final ServiceStep.Key FIRST_KEY = new ServiceStep.Key(Pick.FIRST, false);
+
+    private static final int INPUTS_OF_STAGE = 64;
 
     /** More entries than any log has. */
     private static final int ALL_ENTRIES = 1_000;
@@ -137,12 +140,52 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(ServiceTestProfile profile, Implementations implementations, long seed) {
         return ServiceCases.ofRun(profile, seed)
-                .map(steps -> new RandomSteps<>(steps, () -> {
-                    ServiceModelTest test = new ServiceModelTest(
-                            profile, ServiceCases.SITUATION, /* endsWithExamination= */ false, implementations, seed);
-                    test.inspectsMembers = steps.stream().anyMatch(ServiceStep.InstallAndApply.class::isInstance);
-                    return test;
-                }));
+                .map(steps -> ofCase(profile, steps, ServiceCases.SITUATION, implementations, seed));
+    }
+
+    private static RandomSteps<?> ofCase(
+            ServiceTestProfile profile,
+            List<ServiceStep> steps,
+            Situation situation,
+            Implementations implementations,
+            long seed) {
+        return new RandomSteps<>(steps, () -> {
+            ServiceModelTest test =
+                    new ServiceModelTest(profile, situation, /* endsWithExamination= */ false, implementations, seed);
+            test.inspectsMembers = steps.stream().anyMatch(ServiceStep.InstallAndApply.class::isInstance);
+            return test;
+        });
+    }
+
+    /** The cases and some random inputs of a step, restricted to what the service can handle at {@code stage}. */
+    public static List<RandomSteps<?>> ofStage(ServiceStage stage, Implementations implementations, long seed) {
+        ServiceTestProfile profile = stage.profile();
+        List<RandomSteps<?>> inputs = new ArrayList<>();
+        for (List<ServiceStep> steps : ServiceCases.all(profile)) {
+            if (steps.stream().allMatch(stage::permits)) {
+                inputs.add(ofCase(profile, steps, stage.restrict(ServiceCases.SITUATION), implementations, seed));
+            }
+        }
+        LongStream.range(0, INPUTS_OF_STAGE).map(i -> seed + i).forEach(each -> {
+            Situation situation = stage.restrict(DIMENSIONS
+                    .get(profile)
+                    .draw(each)
+                    .with(KvDimensions.VALUE_BYTES, 24)
+                    .with(KvDimensions.LONG_RUN, each == seed + INPUTS_OF_STAGE - 1));
+            inputs.add(new RandomSteps<>(
+                    ServiceStepGenerator.drawSteps(profile, situation, each).stream()
+                            .filter(stage::permits)
+                            .toList(),
+                    ServiceSetup.complete(situation),
+                    ServiceSetup.PLAIN_VALUES,
+                    plainer -> {
+                        ServiceModelTest test = new ServiceModelTest(
+                                profile, stage.restrict(plainer), stage.permitsExamination(), implementations, each);
+                        test.inspectsMembers = stage != ServiceStage.DUPLICATES; // an inspection scans the sessions
+                        return test;
+                    }));
+        });
+        return inputs;
     }
 
     /** The fixed steps of {@code task}. Nothing happens after the last one. */

@@ -9,8 +9,11 @@ import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.spec.ClientModelTest;
 import io.multiraft.grader.spec.ClientPartitionTest;
+import io.multiraft.grader.spec.ClientStage;
+import io.multiraft.grader.spec.ClientStageInputs;
 import io.multiraft.grader.spec.RepeatedReplyTest;
 import io.multiraft.grader.spec.ServiceModelTest;
+import io.multiraft.grader.spec.ServiceStage;
 import io.multiraft.grader.spec.ServiceTask;
 import io.multiraft.grader.spec.ServiceTestProfile;
 import io.multiraft.grader.spec.SmallStoreTest;
@@ -90,6 +93,16 @@ public final class KvTrial extends Trial {
     /** Tests the service with the fixed events of {@code task}. */
     public void runEvents(ServiceTask task) {
         execute(ServiceModelTest.of(task, implementations(), seed()));
+    }
+
+    /** Tests the service with those random events that it can handle at {@code stage}. */
+    public void runRandomEvents(ServiceStage stage) {
+        executeAll(ServiceModelTest.ofStage(stage, implementations(), seed()));
+    }
+
+    /** Tests the client with those events that it can handle at {@code stage}. */
+    public void runClientSteps(ClientStage stage) {
+        executeAll(ClientStageInputs.ofOneGroup(stage, implementations().kvClient(), seed()));
     }
 
     /** Tests the store alone with a random sequence of commands. */

@@ -28,7 +28,6 @@ final class FixedConfigClient implements ConfigClient {
     private final IntSupplier latestVersion;
     private NodeContext context;
     private int queryCount;
-    private boolean hasReplied;
 
     /** The {@code history} begins with version 0. */
     FixedConfigClient(List<Config> history, IntSupplier latestVersion) {
@@ -50,8 +49,8 @@ final class FixedConfigClient implements ConfigClient {
         return history;
     }
 
-    boolean hasReplied() {
-        return hasReplied;
+    boolean hasQueried() {
+        return queryCount > 0;
     }
 
     @Override
@@ -63,10 +62,7 @@ final class FixedConfigClient implements ConfigClient {
     public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
         Violation.require(context != null, Property.PROTOCOL, () -> Text.of("routing-task.not-started"));
         ConfigResult result = find(command.getQuery().getVersion());
-        context.setTimer("config-client/reply-" + ++queryCount, QUERY_TIME, () -> {
-            hasReplied = true;
-            onResult.accept(result);
-        });
+        context.setTimer("config-client/reply-" + ++queryCount, QUERY_TIME, () -> onResult.accept(result));
     }
 
     private ConfigResult find(long version) {

@@ -15,6 +15,7 @@ import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardMember;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.ShardServer;
+import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.storage.MemoryStorage;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -107,6 +108,11 @@ final class GroupUnderTest {
             return member;
         }
 
+        /** The reply to the RPC Status. */
+        StatusReply status(int firstBucket) {
+            return StatusWithoutKeys.of(member, firstBucket, bucketsWithoutKeys);
+        }
+
         StoreProbe store() {
             return store;
         }
@@ -146,6 +152,7 @@ final class GroupUnderTest {
     private final ScriptedLog log;
     private final List<Server> servers;
     private boolean commitsDelayed;
+    private int bucketsWithoutKeys;
 
     /** Whether the store of a server has executed a Get of {@code key}. */
     boolean hasRead(String key) {
@@ -245,6 +252,11 @@ final class GroupUnderTest {
 
     boolean areCommitsDelayed() {
         return commitsDelayed;
+    }
+
+    /** Lets the group report its only bucket, of {@code bucketCount}, although it cannot count keys yet. */
+    void tolerateMissingKeys(int bucketCount) {
+        bucketsWithoutKeys = bucketCount;
     }
 
     /** A lagging server applies no entries. */

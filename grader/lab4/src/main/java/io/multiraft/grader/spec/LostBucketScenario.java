@@ -26,7 +26,6 @@ import io.multiraft.service.ClientRequest;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
-import io.multiraft.shard.rpc.StatusRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -53,6 +52,7 @@ public final class LostBucketScenario {
     private final Simulation simulation;
     private final long seed;
     private final List<Text> story = new ArrayList<>();
+    private boolean storesKey = true;
 
     /**
      * What a leader has passed to its replicated service.
@@ -87,6 +87,12 @@ public final class LostBucketScenario {
         simulation.recordTestStep(sentence);
     }
 
+    /** Leaves out the only part that stores a key, for a group that has no keys yet. */
+    public LostBucketScenario withoutKeys() {
+        storesKey = false;
+        return this;
+    }
+
     /** Executes the test; throws a violation if the group executes one of the commands. */
     public void execute() {
         Config initial = Config.initial(3);
@@ -101,10 +107,10 @@ public final class LostBucketScenario {
         long index = group.log().lastIndex();
         story.add(Text.of("shard.story.bucket-lost"));
         recordStep(Text.of("shard.story.put-committed", KEY, index));
-        await(simulation, () -> leader.replica().appliedIndex() >= index);
-
+        boolean avoidsKeys =
+                avoidsKeys(() -> await(simulation, () -> leader.replica().appliedIndex() >= index));
         require(
-                leader.store().takeExecutions().isEmpty(),
+                avoidsKeys && leader.store().takeExecutions().isEmpty(),
                 SINGLE_OWNER,
                 () -> Text.of("shard-spec.executed-after-loss", KEY, leader, index));
         leader.replica().takeApplied().stream()
@@ -115,11 +121,21 @@ public final class LostBucketScenario {
                         () -> Text.of("shard-spec.not-rejected-after-loss", KEY, leader, index)));
         accepted.get().ifPresent(get -> {
             recordStep(Text.of("shard.story.get-executed", KEY, leader));
+            List<ByteString> reply = new ArrayList<>();
             require(
-                    isWrongGroup(leader.replica().executeRead(get)),
+                    avoidsKeys(() -> reply.add(leader.replica().executeRead(get))) && isWrongGroup(reply.get(0)),
                     SINGLE_OWNER,
                     () -> Text.of("shard-spec.read-after-loss", KEY, leader));
         });
+    }
+
+    /** A group without keys reaches their gap if it tries to execute a command. */
+    private boolean avoidsKeys(Runnable command) {
+        if (storesKey) {
+            command.run();
+            return true;
+        }
+        return ModelBasedTest.runUpToGap(command);
     }
 
     /** Lets a leader accept a Put and a Get, and checks that it executes the Put if its group keeps the bucket. */
@@ -128,6 +144,9 @@ public final class LostBucketScenario {
         GroupUnderTest group = boot(earlier, history);
         Server leader = group.leader();
         group.delayCommits(true);
+        if (!storesKey) {
+            group.changeLeader(leader, 0, true); // a new leader executes no read until it can commit
+        }
         ScriptedPeer client = earlier.addScriptedPeer(new Address("client"));
         send(client, leader, 101, KvCommands.command(Operation.PUT, KEY, "v"));
         await(earlier, () -> findClientCommand(group.log()).isPresent());
@@ -136,6 +155,9 @@ public final class LostBucketScenario {
         send(client, leader, 102, KvCommands.command(Operation.GET, KEY, ""));
         await(earlier, () -> leader.replica().lastRead().isPresent());
         AcceptedCommands accepted = new AcceptedCommands(put, leader.replica().lastRead());
+        if (!storesKey) {
+            return accepted;
+        }
         leader.store().takeExecutions();
         group.delayCommits(false);
         await(earlier, () -> leader.replica().appliedIndex() >= group.log().lastIndex());
@@ -178,11 +200,9 @@ public final class LostBucketScenario {
         group.boot();
         long latest = history.size() - 1L;
         Server leader = group.leader();
-        StatusRequest request = StatusRequest.getDefaultInstance();
+        group.tolerateMissingKeys(storesKey ? 0 : history.get(0).buckets().size());
         boolean adopted = await(world, () -> {
-            long version = leader.member() == null
-                    ? 0
-                    : leader.member().status(request).getConfigVersion();
+            long version = leader.member() == null ? 0 : leader.status(0).getConfigVersion();
             if (version > 0 && world.equals(simulation) && story.isEmpty()) {
                 recordStep(Text.of("shard.story.commands-arrive", KEY, leader));
             }

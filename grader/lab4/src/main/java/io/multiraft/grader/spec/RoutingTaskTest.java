@@ -7,6 +7,7 @@ import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 
 import io.multiraft.config.Config;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
@@ -117,7 +118,7 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
 
     private void query() {
         submit(PUT);
-        require(await(configClient::hasReplied), LIVENESS, () -> Text.of("routing-task.no-query", CLIENT, WAIT_MILLIS));
+        require(await(configClient::hasQueried), LIVENESS, () -> Text.of("routing-task.no-query", CLIENT, WAIT_MILLIS));
     }
 
     private void send() {
@@ -211,9 +212,12 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
                 LIVENESS,
                 () -> Text.of("routing-task.no-result", CLIENT, position + 1, WAIT_MILLIS));
         KvResult result = results.get(position);
+        if (result instanceof KvResult.GaveUp gaveUp) {
+            throw new Violation(LIVENESS, Text.of("routing-task.gives-up", CLIENT, position + 1, gaveUp.reason()));
+        }
         require(
                 result.equals(expected),
-                result instanceof KvResult.GaveUp ? LIVENESS : PROTOCOL,
+                PROTOCOL,
                 () -> Text.of("routing-task.wrong-result", CLIENT, position + 1, describe(result), describe(expected)));
     }
 

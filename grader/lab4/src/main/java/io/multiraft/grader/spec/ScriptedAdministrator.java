@@ -140,7 +140,7 @@ record ScriptedAdministrator(
         add(balance(owners(), groups), groups, change);
     }
 
-    private void add(List<Long> owners, Map<Long, List<Address>> groups, Text change) {
+    void add(List<Long> owners, Map<Long, List<Address>> groups, Text change) {
         List<Integer> used = keys.usedBuckets();
         List<Long> allOwners = new ArrayList<>(latest().buckets());
         for (int i = 0; i < used.size(); i++) {

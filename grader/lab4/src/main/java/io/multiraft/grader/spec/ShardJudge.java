@@ -192,10 +192,7 @@ final class ShardJudge implements Observer {
         NavigableSet<Integer> serving = new TreeSet<>();
         int nextBucket = 0;
         do {
-            StatusReply page = server.member()
-                    .status(StatusRequest.newBuilder()
-                            .setFirstBucket(nextBucket)
-                            .build());
+            StatusReply page = server.status(nextBucket);
             version = page.getConfigVersion();
             for (BucketState bucket : page.getBucketsList()) {
                 if (bucket.getStatus() != BucketStatus.ABSENT && bucket.getStatus() != BucketStatus.GARBAGE) {

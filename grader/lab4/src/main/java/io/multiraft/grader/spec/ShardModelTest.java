@@ -88,6 +88,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private final ScriptedShardClients clients;
     private final ScriptedNeighbours scriptedNeighbours;
     private final ShardHandoverChecks handovers;
+    private boolean hasReachedGap;
     private ScriptedConfigServer configServer;
     private Consumer<Remark> onRemark = remark -> {};
 
@@ -182,6 +183,21 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 seed);
     }
 
+    /** An input of the check of a task. Like a case, it ends with its last step. */
+    static RandomSteps<?> of(
+            ShardTestProfile profile,
+            Situation situation,
+            List<ShardStep> steps,
+            Implementations implementations,
+            long seed) {
+        return new RandomSteps<>(
+                steps,
+                situation,
+                List.of(PLAIN_KEYS),
+                plainer -> new ShardModelTest(
+                        profile, plainer, Optional.empty(), /* isCase= */ true, implementations, seed));
+    }
+
     /** The fixed sequence of events that tests {@code task}. */
     public static RandomSteps<?> of(ShardTask task, Implementations implementations, long seed) {
         return new RandomSteps<ShardStep>(
@@ -258,7 +274,15 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     // ==== Steps ======================================================================================================
 
     void run(long micros) {
-        simulation.runUntil(simulation.nowMicros() + micros);
+        if (!hasReachedGap) {
+            simulation.runUntil(simulation.nowMicros() + micros);
+        }
+    }
+
+    /** Ends the run, because the code under test has reached the gap of a later task. */
+    void endAtGap() {
+        hasReachedGap = true;
+        judge.requestsWithoutReply().clear();
     }
 
     /** Runs until {@code condition} holds; false if it does not within {@code micros}. */
@@ -308,6 +332,9 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                     .filter(Server::isLagging)
                     .findFirst()
                     .ifPresent(server -> electLaggingServer(server, election.mayPull()));
+        } else if (step instanceof ShardStep.OfTask ofTask) {
+            new ShardTaskSteps(this, group, judge, administrator, clients, scriptedNeighbours, handovers)
+                    .execute(ofTask.kind());
         } else if (step instanceof ShardStep.ToggleCommitDelay) {
             delayCommits();
         } else if (step instanceof ShardStep.ToggleLag toggle) {
@@ -317,7 +344,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         }
     }
 
-    private ScriptedOutages outages() {
+    ScriptedOutages outages() {
         return new ScriptedOutages(this, profile, group, judge, configServer, scriptedNeighbours);
     }
 

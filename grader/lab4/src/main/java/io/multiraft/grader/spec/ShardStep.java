@@ -180,6 +180,9 @@ sealed interface ShardStep {
     /** A request arrives again at the first server: the latest of the different ones if {@code back} is 0. */
     record AskAgain(int back) implements OfCase {}
 
+    /** A step that only the checks of tasks use. */
+    record OfTask(ShardTaskSteps.Kind kind) implements ShardStep {}
+
     /** How a configuration differs from the previous one. */
     enum Change {
         JOIN,

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -45,6 +46,8 @@ final class StoreProbe extends StoreWrapper {
     private final Set<String> readKeys;
     private final Consumer<Runnable> uncounted;
     private final List<Execution> executions = new ArrayList<>();
+    private BiConsumer<KvCommand, StateReader> inspection = (command, bucket) -> {};
+    private boolean wasCalled;
 
     /**
      * Wraps {@code store}.
@@ -62,6 +65,16 @@ final class StoreProbe extends StoreWrapper {
         this.keysOfSameBucket = keysOfSameBucket;
         this.readKeys = readKeys;
         this.uncounted = uncounted;
+    }
+
+    /** From now on, {@code check} gets each command, and its bucket after the execution. */
+    void inspectWith(BiConsumer<KvCommand, StateReader> check) {
+        inspection = check;
+    }
+
+    /** The given code calls {@link #stateReplaced} before each command, even one that does not return. */
+    boolean wasCalled() {
+        return wasCalled;
     }
 
     /** All executions since the previous call of this method. */
@@ -85,6 +98,7 @@ final class StoreProbe extends StoreWrapper {
         });
         recordRead(command);
         ExecutionResult result = super.execute(command, state);
+        uncounted.accept(() -> inspection.accept(command, state));
         SortedSet<String> missedByScan = new TreeSet<>();
         uncounted.accept(() -> missedByScan.addAll(missedByScan(keys, state)));
         executions.add(new Execution(command, before, missedByScan.stream().findFirst(), result.isRecorded()));
@@ -117,6 +131,7 @@ final class StoreProbe extends StoreWrapper {
     /** Rule 2C.6 lets a store reload its values here, and the given code calls this before each command. */
     @Override
     public void stateReplaced(StateReader state) {
+        wasCalled = true;
         uncounted.accept(() -> super.stateReplaced(state));
     }
 

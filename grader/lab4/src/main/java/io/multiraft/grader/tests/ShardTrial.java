@@ -8,12 +8,15 @@ import io.multiraft.grader.campaign.SimulatedShardSystem;
 import io.multiraft.grader.course.Remark;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.spec.ClientStage;
 import io.multiraft.grader.spec.LostBucketScenario;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.spec.RepeatedShardReplies;
 import io.multiraft.grader.spec.RoutingTask;
 import io.multiraft.grader.spec.RoutingTaskTest;
 import io.multiraft.grader.spec.ShardModelTest;
+import io.multiraft.grader.spec.ShardStage;
+import io.multiraft.grader.spec.ShardStageInputs;
 import io.multiraft.grader.spec.ShardTask;
 import io.multiraft.grader.spec.ShardTestProfile;
 import io.multiraft.shard.ShardClientFactory;
@@ -91,6 +94,16 @@ public final class ShardTrial extends Trial {
         execute(ShardModelTest.of(task, implementations(), seed()));
     }
 
+    /** Tests the rules of the task that leads to {@code stage}, with events that need no later task. */
+    public void checkRules(ShardStage stage) {
+        executeAll(ShardStageInputs.of(stage, implementations(), seed()));
+    }
+
+    /** The same for the client. */
+    public void checkRules(ClientStage stage) {
+        executeAll(ShardStageInputs.of(stage, implementations().shardClient(), seed()));
+    }
+
     /** Tests one of the tasks in which the client is built, with scripted groups. */
     public void checkClientTask(RoutingTask task) {
         execute(RoutingTaskTest.of(task, implementations().shardClient(), seed()));
@@ -110,7 +123,15 @@ public final class ShardTrial extends Trial {
      * rejects the command.
      */
     public void checkCommandAfterLossOfItsBucket() {
-        LostBucketScenario scenario = new LostBucketScenario(implementations(), seed());
+        check(new LostBucketScenario(implementations(), seed()));
+    }
+
+    /** The same for a group that cannot store keys yet. */
+    public void checkLossOfBucketWithoutKeys() {
+        check(new LostBucketScenario(implementations(), seed()).withoutKeys());
+    }
+
+    private void check(LostBucketScenario scenario) {
         addSimulation(scenario.simulation());
         metrics.setTranscript(scenario.story());
         scenario.execute();

@@ -42,6 +42,7 @@ public final class PatchRunner implements AutoCloseable {
     private final TestCatalogue catalogue = new TestCatalogue();
     private final TemporaryFolder folder = new TemporaryFolder("lab-mutants");
     private final Set<PatchRepository.Entry> onEarlierCode = ConcurrentHashMap.newKeySet();
+    private final PartialCompiler partialCompiler = new PartialCompiler();
     private final int jobs;
     private final ReadWriteLock workersInUse = new ReentrantReadWriteLock();
     private volatile WorkerPool workers;
@@ -102,6 +103,13 @@ public final class PatchRunner implements AutoCloseable {
         return TestCase.withRandomRuns(catalogue.ofLab(lab, step), runsPerPatch);
     }
 
+    /** The tests of {@code lab} that give no points, but must not accuse a correct solution either. */
+    List<TestCase> testsOnlyInChecks(String lab) {
+        return catalogue.allWithChecks().stream()
+                .filter(test -> test.isOnlyInCheck() && test.lab().equals(lab))
+                .toList();
+    }
+
     /** The reference without a patch. */
     public CompiledLayers original() {
         return original;
@@ -157,6 +165,10 @@ public final class PatchRunner implements AutoCloseable {
         }
     }
 
+    PartialCompiler partialCompiler() {
+        return partialCompiler;
+    }
+
     /** The processes in which the patched copies run. */
     Workers workers() {
         return workers;
@@ -166,6 +178,7 @@ public final class PatchRunner implements AutoCloseable {
     public void close() {
         threads.shutdownNow();
         workers.close();
+        partialCompiler.close();
         folder.close();
     }
 }

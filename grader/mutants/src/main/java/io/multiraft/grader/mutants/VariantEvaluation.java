@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.mutants.VariantReport.FalseAlarm;
 import io.multiraft.grader.mutants.VariantReport.Status;
@@ -44,7 +45,7 @@ public final class VariantEvaluation {
     private VariantResult evaluate() throws BadPatchException {
         PatchFile patch = PatchFile.read(variant.file(), PatchFile.Kind.VARIANT);
         CompiledLayers classes = runner.compile(variant, patch);
-        for (TestCase test : runner.tests(variant, patch)) {
+        for (TestCase test : Iterables.concat(runner.tests(variant, patch), runner.testsOnlyInChecks(variant.lab()))) {
             run(test, classes);
         }
         return result(falseAlarms.isEmpty() ? Status.CLEAN : Status.FALSE_ALARM, "");

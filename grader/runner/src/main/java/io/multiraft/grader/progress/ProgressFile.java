@@ -135,11 +135,13 @@ public final class ProgressFile {
 
     /** A student may run only the check of a later task. Failures of older code must then not hold the student back. */
     private static void forgetEarlierChecks(GradeReport.Step step, String sources, Map<String, StoredResult> results) {
-        int done = TaskProgress.of(step.step(), step.tests()).lastDoneNumber();
+        int done = TaskProgress.of(step.step(), step.tests()).lastPassedNumber();
         for (LabTask task : LabTask.of(step.step()).subList(0, done)) {
-            StoredResult result = results.get(task.check());
-            if (result != null && result.status() != Status.PASSED && !sources.equals(result.sources())) {
-                results.remove(task.check());
+            for (String test : task.tests()) {
+                StoredResult result = results.get(test);
+                if (result != null && result.status() != Status.PASSED && !sources.equals(result.sources())) {
+                    results.remove(test);
+                }
             }
         }
     }
@@ -202,8 +204,8 @@ public final class ProgressFile {
      */
     private LastFailure failureAfter(GradeReport report, ImplementationChoice implementation) {
         LastFailure previous = content.failure();
-        boolean isTestedAgain = previous != null
-                && report.allTests().anyMatch(test -> test.name().equals(previous.test()));
+        boolean isTestedAgain =
+                previous != null && report.allTests().anyMatch(test -> belongTogether(test.name(), previous.test()));
         return PrimaryFailure.of(report)
                 .map(test -> new LastFailure(
                         test.step(),
@@ -217,6 +219,14 @@ public final class ProgressFile {
                         test.failure().replay() != null,
                         implementation))
                 .orElse(isTestedAgain ? null : previous);
+    }
+
+    /** A step that passes is graded without some tests of its checks. The first test of the check then stands for them. */
+    private static boolean belongTogether(String run, String failed) {
+        return run.equals(failed)
+                || LabTask.checkedBy(failed)
+                        .filter(task -> task.check().equals(run))
+                        .isPresent();
     }
 
     private void write(Content newContent) {
@@ -295,9 +305,7 @@ public final class ProgressFile {
                         .mapToLong(TestCase::points)
                         .sum(),
                 points - bonus,
-                (results.size() < tests.size() && passed == results.size()) || Status.isNotStarted(statuses)
-                        ? Status.NOT_STARTED
-                        : Status.worst(statuses),
+                statusOf(step, statuses, tests.size()),
                 passed,
                 tests.size(),
                 results.stream()
@@ -306,6 +314,18 @@ public final class ProgressFile {
                 !course.isRequired(step.name()),
                 course.assignmentOf(step.name()).map(Assignment::name).orElse(null),
                 bonus);
+    }
+
+    /** The status of a step with {@code count} tests, of which those that have been run have these {@code statuses}. */
+    private Status statusOf(LabStep step, List<Status> statuses, int count) {
+        Status worst = Status.worst(statuses);
+        TaskProgress tasks = tasksOf(step.name());
+        if (worst == Status.ERROR || (worst == Status.PASSED && statuses.size() == count)) {
+            return worst;
+        } else if (tasks.firstUnfinished().isPresent()) {
+            return tasks.statusOf(tasks.firstUnfinished().get());
+        }
+        return worst == Status.PASSED || Status.isNotStarted(statuses) ? Status.NOT_STARTED : worst;
     }
 
     private boolean hasPassed(TestCase test) {

@@ -18,10 +18,10 @@ final class NextTaskText {
     /** For a step whose tests have reached code that is still to be written. */
     static List<String> atGap(GradeReport.Step step) {
         Optional<LabTask> task = TaskProgress.of(step.step(), step.tests()).firstUnfinished();
-        String check = task.map(LabTask::check).orElse("");
+        List<String> check = task.map(LabTask::tests).orElse(List.of());
         GradeReport.Test test = step.tests().stream()
                 .filter(each -> each.status() == Status.NOT_STARTED)
-                .min(Comparator.comparing(each -> !each.name().equals(check)))
+                .min(Comparator.comparing(each -> !check.contains(each.name())))
                 .orElseThrow();
         String toDo = Text.format("report.to-do", test.failure().shownMessage());
         boolean isGapOfThisStep = test.failure().arguments().stream()
@@ -32,7 +32,7 @@ final class NextTaskText {
         List<String> lines = new ArrayList<>();
         if (task.isPresent()) {
             lines.addAll(describe(task.get(), step.unwrittenMethods()));
-            if (test.name().equals(check) && !isListed(test, task.get(), step.unwrittenMethods())) {
+            if (check.contains(test.name()) && !isListed(test, task.get(), step.unwrittenMethods())) {
                 lines.add(toDo);
             }
             return lines;
@@ -54,10 +54,16 @@ final class NextTaskText {
     /** For any other step. There is something to say if a check has failed, or if only checks were run. */
     static List<String> afterTests(GradeReport.Step step) {
         TaskProgress progress = TaskProgress.of(step.step(), step.tests());
-        long passedChecks =
-                LabTask.of(step.step()).stream().filter(progress::isDone).count();
-        if (progress.firstUnfinished().isEmpty() && passedChecks < step.tests().size()) {
-            return List.of();
+        if (progress.firstUnfinished().isEmpty()) {
+            if (!step.tests().stream().map(GradeReport.Test::name).allMatch(LabTask::isCheck)) {
+                return List.of();
+            }
+            Optional<LabTask> partlyChecked =
+                    progress.current().filter(task -> task.number() == progress.lastPassedNumber());
+            if (partlyChecked.isPresent()) {
+                return List.of(
+                        Text.format("tasks.part-of-check", partlyChecked.get().command()));
+            }
         }
         return progress.current()
                 .map(task -> describe(task, step.unwrittenMethods()))

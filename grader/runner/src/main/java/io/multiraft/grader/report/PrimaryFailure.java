@@ -3,6 +3,7 @@ package io.multiraft.grader.report;
 
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.GradeReport.Test;
 import java.util.Comparator;
@@ -68,7 +69,8 @@ public final class PrimaryFailure {
     public static Optional<Test> among(List<Test> failed) {
         return failed.stream()
                 .filter(test -> test.kind() == TestKind.TASK && !test.failure().wasSkipped())
-                .findFirst()
+                .min(Comparator.comparing(test ->
+                        LabTask.checkedBy(test.name()).map(LabTask::number).orElse(Integer.MAX_VALUE)))
                 .or(() -> failed.stream().min(CLEAREST_FIRST));
     }
 

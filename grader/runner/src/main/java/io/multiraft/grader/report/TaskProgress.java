@@ -27,39 +27,64 @@ public record TaskProgress(String step, Map<String, Status> results) {
     /** The first task whose check has been run and has not passed. */
     public Optional<LabTask> firstUnfinished() {
         return LabTask.of(step).stream()
-                .filter(task -> results.containsKey(task.check()) && !isDone(task))
+                .filter(task -> statusOf(task) != Status.PASSED)
                 .findFirst();
     }
 
-    /** The task to work on: the {@link #firstUnfinished} one, or else the one after the last that is done. */
-    public Optional<LabTask> current() {
-        return firstUnfinished()
-                .or(() -> LabTask.of(step).stream().skip(lastDoneNumber()).findFirst());
+    /** The most serious result among those tests of the check of {@code task} that have been run. */
+    public Status statusOf(LabTask task) {
+        return Status.worst(task.tests().stream()
+                .filter(results::containsKey)
+                .map(results::get)
+                .toList());
     }
 
-    /** The number of the last task whose check has passed; 0 if there is none. */
-    public int lastDoneNumber() {
+    /** The task to work on: the {@link #firstUnfinished} one, or else the first from the last tested one on that is not done. */
+    public Optional<LabTask> current() {
+        return firstUnfinished()
+                .or(() -> LabTask.of(step).stream()
+                        .filter(task -> task.number() >= lastPassedNumber() && !isDone(task))
+                        .findFirst());
+    }
+
+    /** The number of the last task of whose check a test has passed, and none has not; 0 if there is none. */
+    public int lastPassedNumber() {
         return LabTask.of(step).stream()
-                .filter(this::isDone)
+                .filter(task -> task.tests().stream().anyMatch(results::containsKey) && statusOf(task) == Status.PASSED)
                 .mapToInt(LabTask::number)
                 .max()
                 .orElse(0);
     }
 
-    /** Whether the check of {@code task} has passed. */
+    /** Whether the whole check of {@code task} has passed. */
     public boolean isDone(LabTask task) {
-        return results.get(task.check()) == Status.PASSED;
+        return task.tests().stream().allMatch(test -> results.get(test) == Status.PASSED);
+    }
+
+    /** Whether the first unfinished task is written and wrong. */
+    private boolean hasWrongTask() {
+        return firstUnfinished().filter(task -> statusOf(task) == Status.FAILED).isPresent();
+    }
+
+    /** Whether the step is {@linkplain Status#isNotStarted not started} if its tests have these {@code statuses}. */
+    public boolean isNotStarted(List<Status> statuses) {
+        return !hasWrongTask() && Status.isNotStarted(statuses);
+    }
+
+    /** Whether a stub that does nothing can cause a violation of this property. It never causes an exception. */
+    public static boolean canBeCausedByStub(Property violated) {
+        return violated != null && violated != Property.CRASH && violated != Property.FORBIDDEN_API;
     }
 
     /**
      * Whether the failure of {@code test} may only mean that later tasks are still to be written. Such a failure must
-     * not distract from the current task. An exception is never caused by a gap of the skeleton.
+     * not distract from the current task.
      */
     public boolean canWait(String test, Property violated) {
-        return violated != null
-                && violated != Property.CRASH
-                && violated != Property.FORBIDDEN_API
-                && firstUnfinished().filter(task -> !task.check().equals(test)).isPresent();
+        return canBeCausedByStub(violated)
+                && firstUnfinished()
+                        .filter(task -> !task.tests().contains(test))
+                        .isPresent();
     }
 
     /** Those of the {@code failed} tests that {@linkplain #canWait cannot wait}. */

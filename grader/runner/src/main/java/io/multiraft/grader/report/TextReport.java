@@ -4,6 +4,7 @@ package io.multiraft.grader.report;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
@@ -250,6 +251,10 @@ public final class TextReport {
         if (!failure.rules().isEmpty() && !LabHome.isHunt(home)) { // a hunt reveals the rule when it ends
             paragraphs.print(Text.format("report.label-rule"), describeRules(failure.rules()));
         }
+        Optional.ofNullable(test.step())
+                .flatMap(LabStep::find)
+                .ifPresent(
+                        step -> new FailureOrigin(step, test.name(), failure.finding()).print(paragraphs, home, code));
         paragraphs.print(Text.format("report.label-handout"), failure.shownHandout());
         paragraphs.printCommand(Text.format("report.label-replay"), failure.replay());
         paragraphs.print(Text.format("report.label-trace"), failure.trace());

@@ -8,6 +8,7 @@ import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
@@ -51,8 +52,7 @@ record GradeReportBuilder(
     }
 
     /** The tallies whose tests have the same {@code key}, in their order. */
-    private static Stream<List<Grading.Tally>> groups(
-            Collection<Grading.Tally> tallies, Function<TestCase, String> key) {
+    static Stream<List<Grading.Tally>> groups(Collection<Grading.Tally> tallies, Function<TestCase, String> key) {
         return Multimaps.asMap(Multimaps.index(tallies, tally -> key.apply(tally.test()))).values().stream();
     }
 
@@ -79,7 +79,10 @@ record GradeReportBuilder(
                 ? compiler.unwrittenMethods(first.choice(), first.test().layers(), name, LabStep::isOptional)
                 : List.of();
         return GradeReport.Step.of(
-                name, !open.isEmpty() && Status.isNotStarted(statuses) ? Status.NOT_STARTED : status, tests, open);
+                name,
+                !open.isEmpty() && TaskProgress.of(name, tests).isNotStarted(statuses) ? Status.NOT_STARTED : status,
+                tests,
+                open);
     }
 
     GradeReport.Test test(Grading.Tally tally) {

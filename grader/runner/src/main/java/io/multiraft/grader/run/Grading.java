@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -87,6 +88,7 @@ public final class Grading {
     private RepeatedCrashes repeatedCrashes = new RepeatedCrashes();
 
     private boolean usesFallback;
+    private Set<String> stepsWithChecks = Set.of();
     private volatile boolean cancelled;
     private long runsDone;
     private long runsPlanned;
@@ -168,6 +170,7 @@ public final class Grading {
                 CrossProcessCheck crossCheck = new CrossProcessCheck()) {
             scaled.stream().findFirst().ifPresent(first -> workers.warmUp(first.method()));
             Map<TestCase, Tally> tallies = run(plan(scaled), seeds, workers, crossCheck);
+            completeChecks(tallies, workers, crossCheck);
             List<Text> notes = new ArrayList<>();
             if (usesFallback) {
                 ReferenceFallback fallback = new ReferenceFallback(
@@ -179,6 +182,32 @@ public final class Grading {
             }
             return report(tallies, notes, brief, workers);
         }
+    }
+
+    /** Adds the results of checks to each step that does not pass. The report of a single task gets only a failure. */
+    private void completeChecks(Map<TestCase, Tally> tallies, Workers workers, CrossProcessCheck crossCheck) {
+        for (List<Tally> ofStep :
+                GradeReportBuilder.groups(tallies.values(), TestCase::step).toList()) {
+            if (stepsWithChecks.contains(ofStep.get(0).test().step())
+                    && !ofStep.stream().allMatch(tally -> tally.lastOutcome().hasPassed())) {
+                List<Tally> added = TaskChecks.complete(
+                        ofStep,
+                        catalogue.get(),
+                        test -> run(plan(List.of(test)), seeds, workers, crossCheck)
+                                .get(test));
+                boolean isWholeStep =
+                        added.stream().allMatch(tally -> tally.test().isOnlyInCheck());
+                added.stream()
+                        .filter(tally -> isWholeStep || !tally.lastOutcome().hasPassed())
+                        .forEach(tally -> tallies.put(tally.test(), tally));
+            }
+        }
+        classify(tallies);
+    }
+
+    private void classify(Map<TestCase, Tally> tallies) {
+        GradeReportBuilder.groups(tallies.values(), TestCase::step)
+                .forEach(ofStep -> TaskChecks.classify(ofStep, compiler));
     }
 
     private Workers newWorkers(List<String> options) {
@@ -233,7 +262,9 @@ public final class Grading {
 
     /** The same with a second process that can outlast this grading. */
     GradeReport grade(List<TestCase> tests, boolean brief, Workers workers, CrossProcessCheck crossCheck) {
-        return report(run(plan(tests), seeds, workers, crossCheck), List.of(), brief, workers);
+        Map<TestCase, Tally> tallies = run(plan(tests), seeds, workers, crossCheck);
+        classify(tallies);
+        return report(tallies, List.of(), brief, workers);
     }
 
     private List<PlannedTest> plan(List<TestCase> tests) {
@@ -287,6 +318,11 @@ public final class Grading {
     /** Lets a lab that is missing or does not compile cost only its own points, and tells {@code onProblem} about it. */
     public void skipBrokenLabs(Consumer<ImplementationException> onProblem) {
         planner.skipBrokenLabs(onProblem);
+    }
+
+    /** If one of these {@code steps} does not pass, lets the checks of its tasks find the first task that is not done. */
+    public void findTasksIn(Set<String> steps) {
+        stepsWithChecks = steps;
     }
 
     /** Lets each failure count, as in the folder of a bug hunt: no test is repeated on other lower layers. */
@@ -483,6 +519,11 @@ public final class Grading {
             if (!outcome.hasPassed()) {
                 firstFailedSlice = Math.min(firstFailedSlice, firstRun);
             }
+        }
+
+        /** Replaces the outcome that has not passed. */
+        void replaceLast(RunOutcome outcome) {
+            add(firstFailedSlice, outcome);
         }
 
         /** The outcome that decides the test. */

@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import com.google.common.base.Splitter;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.TestKind;
 import io.multiraft.grader.report.TestTitles;
@@ -152,6 +153,14 @@ public record TestCase(
         return method().hidden();
     }
 
+    /**
+     * Whether the test is run only as part of the check of a task. The tests with points demand the same, but need later
+     * tasks.
+     */
+    public boolean isOnlyInCheck() {
+        return !isScenario() && !hidden() && className.endsWith("TaskRuleTests") && LabTask.isCheck(name);
+    }
+
     /** Whether the test is one of a student's own {@link Scenarios}. */
     public boolean isScenario() {
         return !scenarioClasses.isEmpty();
@@ -169,7 +178,7 @@ public record TestCase(
 
     /** The kind of the test, which follows from the name of its class and {@link #hasRandomRuns}. */
     public TestKind kind() {
-        if (className.endsWith("TaskTests")) {
+        if (className.endsWith("TaskTests") || isOnlyInCheck()) {
             return TestKind.TASK;
         }
         if (className.contains("ModelBased")) {

@@ -6,6 +6,7 @@ import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.course.Points;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
@@ -34,6 +35,7 @@ public final class TestCatalogue {
     private static final String TESTS = "io.multiraft.grader.tests";
 
     private final List<TestCase> tests;
+    private final List<TestCase> withChecks;
     private final Scenarios scenarios;
     private final Course course;
     private final Points points;
@@ -63,7 +65,7 @@ public final class TestCatalogue {
                 all.stream()
                         .map(test -> new Points.Usual(test.name(), test.step(), test.points()))
                         .toList());
-        tests = all.stream()
+        withChecks = all.stream()
                 .filter(test -> !isOmitted(home, test.lab()))
                 .map(test -> test.with(course.leavesOut(test.step()) ? 0 : points.pointsOf(test.name()), test.runs()))
                 .sorted(Comparator.comparing(TestCase::lab)
@@ -74,6 +76,7 @@ public final class TestCatalogue {
                         .thenComparing(TestCase::className)
                         .thenComparing(TestCase::name))
                 .toList();
+        tests = withChecks.stream().filter(test -> !test.isOnlyInCheck()).toList();
     }
 
     private static int positionOfStep(TestCase test) {
@@ -128,6 +131,18 @@ public final class TestCatalogue {
         return tests;
     }
 
+    /** {@link #all} tests, and those that are {@linkplain TestCase#isOnlyInCheck only in checks}. */
+    public List<TestCase> allWithChecks() {
+        return withChecks;
+    }
+
+    /** The tests that form the check of {@code task}, in its order. */
+    public List<TestCase> checkOf(LabTask task) {
+        return task.tests().stream()
+                .flatMap(name -> withChecks.stream().filter(test -> test.name().equals(name)))
+                .toList();
+    }
+
     /** The tests of the usual steps of {@code lab} and, if {@code step} is optional, those of all its optional steps. */
     public List<TestCase> ofLab(String lab, String step) {
         boolean withOptional =
@@ -143,7 +158,7 @@ public final class TestCatalogue {
     }
 
     /**
-     * The tests that {@code targets} select. A target is {@code all}, an assignment, a lab, a step, or the name or
+     * The tests that {@code targets} select. A target is {@code all}, an assignment, a lab, a step, a task, or the name or
      * title of a test.
      * The name may be that of an earlier release, or of one of the {@link Scenarios}.
      * Neither {@code all} nor a lab selects a step that does not count.
@@ -175,7 +190,7 @@ public final class TestCatalogue {
             selected.addAll(matching);
         }
         return Stream.concat(
-                        tests.stream().filter(selected::contains),
+                        withChecks.stream().filter(selected::contains),
                         selected.stream().filter(TestCase::isScenario))
                 .sorted(Comparator.comparing(TestCase::lab).thenComparing(TestCatalogue::positionOfStep))
                 .toList();
@@ -189,8 +204,12 @@ public final class TestCatalogue {
             List<String> parts = course.named(name).parts();
             return tests.stream().filter(test -> parts.contains(test.step())).toList();
         }
+        Optional<LabTask> task = LabTask.named(name);
+        if (task.isPresent()) {
+            return checkOf(task.get());
+        }
         String target = tests.stream().anyMatch(test -> test.name().equals(name)) ? name : TestNames.current(name);
-        List<TestCase> graded = tests.stream()
+        List<TestCase> graded = withChecks.stream()
                 .filter(test -> namesOf(test, withOptional).anyMatch(target::equalsIgnoreCase))
                 .toList();
         // several targets such as "1A 1B" are also tried as one title, which must not make a grading read the scenarios
@@ -206,6 +225,9 @@ public final class TestCatalogue {
     }
 
     private Stream<String> namesOf(TestCase test, boolean withOptional) {
+        if (test.isOnlyInCheck()) {
+            return Stream.of(test.name(), test.title(), test.shownTitle());
+        }
         Stream<String> own = Stream.of(test.step(), test.name(), test.title(), test.shownTitle());
         if (course.leavesOut(test.step())) {
             boolean isWholeLab =

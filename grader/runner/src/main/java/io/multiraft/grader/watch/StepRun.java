@@ -76,11 +76,12 @@ final class StepRun {
         ProgressFile progress = new ProgressFile(home);
         List<GradeReport.Status> statuses = new ArrayList<>();
         Map<TestCase, GradeReport> failed = new TreeMap<>(Comparator.comparing(screen.tests()::indexOf));
+        Grading ofAllTests = newGrading(showingFailures());
         for (TestCase test : tests) {
             if (isLong(test)) {
                 workers.prepareSpare(this::warmUp);
             }
-            GradeReport report = run(test);
+            GradeReport report = run(ofAllTests, test);
             GradeReport.Test result = resultOf(report);
             progress.recordResults(report);
             statuses.add(result.status());
@@ -91,8 +92,8 @@ final class StepRun {
             }
             Map<GradeReport.Test, GradeReport> reports = Maps.uniqueIndex(failed.values(), StepRun::resultOf);
             start.firstToFix(List.copyOf(reports.keySet()), progress.tasksOf(test.step()))
-                    .filter(first ->
-                            start.showsFailure(first.failure().property(), statuses, statuses.size() == tests.size()))
+                    .filter(first -> start.showsFailure(
+                            first.name(), first.failure().property(), statuses, statuses.size() == tests.size()))
                     .ifPresent(first -> progress.recordFailure(reports.get(first), OWN_CODE));
             screenThread.execute(() -> screen.finished(result));
         }
@@ -118,7 +119,7 @@ final class StepRun {
     }
 
     private static boolean isLong(TestCase test) {
-        return test.runs() > MAX_RUNS_OF_SHORT_TEST;
+        return test.runs() > MAX_RUNS_OF_SHORT_TEST && !test.isOnlyInCheck();
     }
 
     /** Runs the first test in the spare process, only to load the classes that all tests need. */
@@ -126,8 +127,8 @@ final class StepRun {
         newGrading((completed, total, events) -> {}).grade(tests.subList(0, 1), true, spare);
     }
 
-    private GradeReport run(TestCase test) {
-        Grading next = newGrading(new Grading.Progress() {
+    private Grading.Progress showingFailures() {
+        return new Grading.Progress() {
             @Override
             public void advanced(long completed, long total, long events) {
                 // the number of finished tests is enough
@@ -137,7 +138,10 @@ final class StepRun {
             public void failed(TestCase failed, Finding finding) {
                 screenThread.execute(() -> screen.failed(failed, finding));
             }
-        });
+        };
+    }
+
+    private GradeReport run(Grading next, TestCase test) {
         begin(next, test);
         GradeReport report = next.grade(List.of(test), false, workers.current());
         end();

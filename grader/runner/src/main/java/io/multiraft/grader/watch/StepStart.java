@@ -4,10 +4,12 @@ package io.multiraft.grader.watch;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
@@ -24,8 +26,10 @@ import java.util.Optional;
  *
  * @param hasTodos whether the code still throws a {@code TodoException} for this step or an earlier one
  * @param hasGaps whether any method of this step is still marked as unwritten, even if only by a comment
+ * @param checksOfWrittenTasks the tests in the checks of those tasks whose code is no longer that of the skeleton
  */
-record StepStart(boolean hasTodos, boolean hasGaps) {
+record StepStart(boolean hasTodos, boolean hasGaps, List<String> checksOfWrittenTasks) {
+    static final StepStart WITHOUT_GAPS = new StepStart(false, false, List.of());
 
     static StepStart of(Path home, LabStep step) {
         List<Layer> layers = LabDescription.named(step.lab()).layers();
@@ -39,12 +43,15 @@ record StepStart(boolean hasTodos, boolean hasGaps) {
                             .unfinishedSteps()
                             .headMap(step.name(), true)
                             .isEmpty());
-            boolean hasGaps = !new LayerCompiler(home)
-                    .unwrittenMethods(ImplementationChoice.all("mine"), layers, step.name(), LabStep::isOptional)
-                    .isEmpty();
-            return new StepStart(hasTodos, hasGaps);
+            List<UnwrittenMethod> open = new LayerCompiler(home)
+                    .unwrittenMethods(ImplementationChoice.all("mine"), layers, step.name(), LabStep::isOptional);
+            List<String> checks = LabTask.of(step.name()).stream()
+                    .filter(task -> !task.isUntouched(open))
+                    .flatMap(task -> task.tests().stream())
+                    .toList();
+            return new StepStart(hasTodos, !open.isEmpty(), checks);
         } catch (ImplementationException | UncheckedIOException e) {
-            return new StepStart(false, false); // the tests say what is wrong with the files
+            return WITHOUT_GAPS; // the tests say what is wrong with the files
         }
     }
 
@@ -53,12 +60,17 @@ record StepStart(boolean hasTodos, boolean hasGaps) {
         return PrimaryFailure.among(hasGaps ? tasks.urgent(failed) : failed);
     }
 
+    /** Whether {@code test} checks a task that is still as in the skeleton. Its failure then becomes "not started". */
+    boolean checksStubs(String test) {
+        return hasGaps && LabTask.checkedBy(test).isPresent() && !checksOfWrittenTasks.contains(test);
+    }
+
     /**
-     * Whether to show a violation of {@code property} when the tests so far have these {@code statuses}. An exception is
-     * always shown, because a skeleton throws no other than {@code TodoException}.
+     * Whether to show that {@code test} has violated {@code property} when the tests so far have these {@code statuses}.
+     * An exception is always shown, and so is the failed check of a task that is written.
      */
-    boolean showsFailure(Property property, List<Status> statuses, boolean allTestsEnded) {
-        if (property == Property.CRASH || property == Property.FORBIDDEN_API) {
+    boolean showsFailure(String test, Property property, List<Status> statuses, boolean allTestsEnded) {
+        if (!TaskProgress.canBeCausedByStub(property) || checksOfWrittenTasks.contains(test)) {
             return true;
         }
         boolean isUndecided = hasTodos && !allTestsEnded && !statuses.contains(Status.PASSED);

@@ -120,13 +120,23 @@ public final class Watch {
 
     /**
      * Starts with the test that has failed before, so that the student soon knows whether it passes now. The checks of
-     * the tasks follow, because they tell what to write next.
+     * the tasks follow, because they tell what to write next: first those of the current task and of the next one.
      */
     private void startTests(Optional<TestCase> failedBefore) {
-        List<TestCase> tests = selection.apply(catalogue.select(List.of(step.name())));
+        boolean hasTasks = !LabHome.isHunt(home) && !LabTask.of(step.name()).isEmpty();
+        List<TestCase> tests = selection.apply(catalogue.allWithChecks().stream()
+                .filter(test -> test.step().equals(step.name()) && (hasTasks || !test.isOnlyInCheck()))
+                .toList());
         List<TestCase> order = new ArrayList<>(tests);
-        List<String> checks =
-                LabTask.of(step.name()).stream().map(LabTask::check).toList();
+        int current = new ProgressFile(home)
+                .tasksOf(step.name())
+                .current()
+                .map(LabTask::number)
+                .orElse(1);
+        List<String> checks = LabTask.of(step.name()).stream()
+                .sorted(Comparator.comparing(task -> task.number() != current && task.number() != current + 1))
+                .flatMap(task -> task.tests().stream())
+                .toList();
         order.sort(Comparator.comparing(
                 test -> checks.contains(test.name()) ? checks.indexOf(test.name()) : checks.size()));
         failedBefore.ifPresent(test -> {

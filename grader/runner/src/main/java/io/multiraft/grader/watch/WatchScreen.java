@@ -2,6 +2,7 @@
 package io.multiraft.grader.watch;
 
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
@@ -9,6 +10,7 @@ import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.progress.HintText;
+import io.multiraft.grader.report.FailureOrigin;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.Paragraphs;
@@ -87,7 +89,7 @@ final class WatchScreen {
 
     /** A run of {@code test} has failed. The result follows when the failure has been analysed. */
     void failed(TestCase test, Finding finding) {
-        if (failure.isEmpty()) {
+        if (failure.isEmpty() && !start.checksStubs(test.name())) {
             failure =
                     Optional.of(new Failure(test.name(), test.shownTitle(), finding, List.of(), List.of(), null, null));
             shownHintLevels = 1;
@@ -168,7 +170,8 @@ final class WatchScreen {
     }
 
     private Optional<Failure> shownFailure() {
-        return failure.filter(found -> start.showsFailure(found.finding().property(), statuses(), ended))
+        return failure.filter(found ->
+                        start.showsFailure(found.test(), found.finding().property(), statuses(), ended))
                 .filter(found -> !start.hasGaps()
                         || !tasks().canWait(found.test(), found.finding().property()));
     }
@@ -254,10 +257,10 @@ final class WatchScreen {
 
     private void printState(PrintWriter out, int width) {
         Paragraphs paragraphs = new Paragraphs(out, width);
-        String check = tasks().firstUnfinished().map(LabTask::check).orElse("");
+        List<String> check = tasks().firstUnfinished().map(LabTask::tests).orElse(List.of());
         Optional<GradeReport.Test> withoutResult = results.values().stream()
                 .filter(test -> test.status() != Status.PASSED && test.status() != Status.FAILED)
-                .min(Comparator.comparing(test -> !test.name().equals(check)));
+                .min(Comparator.comparing(test -> !check.contains(test.name())));
         failedBefore
                 .filter(this::hasPassed)
                 .ifPresent(test -> paragraphs.print(Text.format("watch.fixed"), test.shownTitle()));
@@ -312,6 +315,8 @@ final class WatchScreen {
         }
         if (finding.property() != null) {
             paragraphs.printViolated(finding.property());
+            new FailureOrigin(step, shown.test(), finding)
+                    .print(paragraphs, home, page().flatMap(CodeSummary::readBeside));
             HintText hint = HintText.forFailure(
                     home,
                     Hints.forFinding(finding, step.name(), shown.test()),
@@ -351,7 +356,8 @@ final class WatchScreen {
                         Text.format("report.label-source"), home.relativize(method.file()) + ":" + method.line()));
         paragraphs.print(
                 Text.format("report.label-handout"),
-                Text.page(step.instructions()).shown());
+                Text.page(tasks().firstUnfinished().map(LabTask::handout).orElse(step.instructions()))
+                        .shown());
         printHint(paragraphs, HintText.forStep(home, step.name()));
     }
 

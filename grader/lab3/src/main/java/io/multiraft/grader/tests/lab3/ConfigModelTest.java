@@ -96,6 +96,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     }
 
     private final ConfigTrial trial;
+    private final ConfigStage stage;
     private final boolean queriesAllVersions;
     private final int nBuckets;
     private final ConfigCommandGenerator generator;
@@ -105,7 +106,8 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     private Server n1;
     private Server n2;
 
-    private ConfigModelTest(ConfigTrial trial, ConfigTestProfile profile, Situation situation) {
+    private ConfigModelTest(ConfigTrial trial, ConfigTestProfile profile, ConfigStage stage, Situation situation) {
+        this.stage = stage;
         this.trial = trial;
         this.queriesAllVersions = profile != ConfigTestProfile.COMMANDS;
         this.nBuckets = situation.get(ConfigDimensions.BUCKETS);
@@ -118,12 +120,21 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
 
     /** Random steps of {@code profile}, generated from the seed of {@code trial}. */
     static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigTestProfile profile) {
+        return random(trial, profile, ConfigStage.RESTARTS);
+    }
+
+    /** The same, restricted to what a server can handle at {@code stage}. */
+    static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigStage stage) {
+        return random(trial, stage.profile(), stage);
+    }
+
+    private static RandomSteps<ConfigStep> random(ConfigTrial trial, ConfigTestProfile profile, ConfigStage stage) {
         Situation situation = ConfigDimensions.OF_APPLICATION.draw(trial.seed());
         return new RandomSteps<>(
                 profile.drawSteps(situation, trial.seed()),
                 situation,
                 PLAIN_VALUES,
-                plainer -> new ConfigModelTest(trial, profile, plainer));
+                plainer -> new ConfigModelTest(trial, profile, stage, plainer));
     }
 
     @Override
@@ -151,6 +162,9 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     }
 
     private void execute(ConfigStep step) {
+        if (!stage.permits(step)) {
+            return;
+        }
         long latest = versions.size() - 1L;
         if (step instanceof ConfigStep.Change change) {
             ConfigCommand command = generator.randomChange(change.random().get());
@@ -206,6 +220,9 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     }
 
     private void change(ConfigCommand command, int bucketsOfReceiver) {
+        if (!stage.handles(command, versions.get(versions.size() - 1))) {
+            return;
+        }
         announce(command, versions.get(versions.size() - 1));
         ConfigCommand logged = withBucketCount(command, bucketsOfReceiver);
         Text description = bucketsOfReceiver == nBuckets

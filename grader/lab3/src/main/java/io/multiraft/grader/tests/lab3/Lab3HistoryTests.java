@@ -24,6 +24,7 @@ import io.multiraft.service.ServiceOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Tests that all versions of the configuration survive restarts and snapshots. */
 final class Lab3HistoryTests {
@@ -184,6 +185,18 @@ final class Lab3HistoryTests {
     @Graded(step = "3C", points = 4, rules = "3C.1 3C.3")
     void aThousandVersionsAreKeptAndEachIsWrittenOnce(ConfigTrial trial) {
         ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 30);
+        List<Config> created = checkThousandVersions(trial, server);
+        expectAllVersions(created, server.restartedWith(30), Text.of("config.restarted-server"));
+        ApplicationUnderTest laggingServer = ApplicationUnderTest.withEmptyState(trial, 30);
+        laggingServer.change(ConfigCommands.join(groups(1, 2, 3)));
+        laggingServer.installSnapshotOf(server);
+        expectAllVersions(created, laggingServer, Text.of("config.server-with-snapshot"));
+        checkHighVersionNumbers(trial, original -> original.restartedWith(1), Text.of("config.restarted-server"));
+        checkLargeVersions(trial);
+    }
+
+    /** Creates and queries many versions on a new {@code server} with 30 buckets, and returns them. */
+    static List<Config> checkThousandVersions(ConfigTrial trial, ApplicationUnderTest server) {
         server.change(ConfigCommands.join(groups(1, 2, 3)));
         List<Config> created = new ArrayList<>(List.of(Config.initial(30), server.latest()));
         SimRandom random = trial.random();
@@ -204,13 +217,7 @@ final class Lab3HistoryTests {
         expectAllVersions(created, server, Text.of("config.original-server"));
         // each version has been queried with both read and execute
         expectFewBytesRead((server.bytesRead() - before) / 2, versionBytes, Text.of("config.to-query-versions"));
-        expectAllVersions(created, server.restartedWith(30), Text.of("config.restarted-server"));
-        ApplicationUnderTest laggingServer = ApplicationUnderTest.withEmptyState(trial, 30);
-        laggingServer.change(ConfigCommands.join(groups(1, 2, 3)));
-        laggingServer.installSnapshotOf(server);
-        expectAllVersions(created, laggingServer, Text.of("config.server-with-snapshot"));
-        checkHighVersionNumbers(trial);
-        checkLargeVersions(trial);
+        return created;
     }
 
     /** The last version has almost the maximum size. {@link MeasuredState} checks the size of each record. */
@@ -223,7 +230,8 @@ final class Lab3HistoryTests {
     }
 
     /** Keeps the versions around the numbers at which a decimal place, a varint or a second byte rolls over. */
-    private static void checkHighVersionNumbers(ConfigTrial trial) {
+    static void checkHighVersionNumbers(
+            ConfigTrial trial, UnaryOperator<ApplicationUnderTest> queried, Text description) {
         ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 1);
         server.change(ConfigCommands.join(Map.of(1L, List.of(new Address("a")))));
         List<Config> kept = new ArrayList<>(List.of(Config.initial(1), server.latest()));
@@ -236,7 +244,7 @@ final class Lab3HistoryTests {
                             version, kept.get(1).buckets(), kept.get(1).groups()));
                 }
             }
-            expectAllVersions(kept, server.restartedWith(1), Text.of("config.restarted-server"));
+            expectAllVersions(kept, queried.apply(server), description);
         }
     }
 

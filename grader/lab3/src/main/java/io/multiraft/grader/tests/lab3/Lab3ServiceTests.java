@@ -198,8 +198,7 @@ final class Lab3ServiceTests {
         });
     }
 
-    private static void checkInvalidBytesAndOversizedConfigsAreRefused(
-            ConfigCluster cluster, ApplicationUnderTest server) {
+    static void checkInvalidBytesAndOversizedConfigsAreRefused(ConfigCluster cluster, ApplicationUnderTest server) {
         expectRefused(
                 cluster, server.execute(ByteString.copyFromUtf8("no-command")), "config.undecodable-command-accepted");
         int groups = 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import io.multiraft.grader.spec.ShardStage;
 import io.multiraft.grader.spec.ShardTask;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardTrial;
@@ -55,5 +56,11 @@ final class Lab4TaskTests {
     @Graded(step = "4D", points = 1, rules = "4D.5 4D.6")
     void aPreviousOwnerDeletesItsFrozenCopyOnRequest(ShardTrial trial) {
         trial.checkTask(ShardTask.DELETE_COPY);
+    }
+
+    @Order(9)
+    @Graded(step = "4D", points = 0, rules = "4D.3 4D.4 4D.5 4D.6")
+    void eachDeleteRemovesOnlyItsCopyAndGetsTheRightReply(ShardTrial trial) {
+        trial.checkRules(ShardStage.DELETING);
     }
 }

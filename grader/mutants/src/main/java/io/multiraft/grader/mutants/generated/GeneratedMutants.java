@@ -2,6 +2,7 @@
 package io.multiraft.grader.mutants.generated;
 
 import io.multiraft.grader.mutants.PatchRunner;
+import io.multiraft.grader.mutants.TaskEvaluation;
 import io.multiraft.grader.mutants.generated.Classification.Status;
 import io.multiraft.grader.options.Part;
 import io.multiraft.grader.skeleton.Skeleton;
@@ -104,6 +105,19 @@ public final class GeneratedMutants {
                 count(statuses, Status.KILLED) + count(statuses, Status.BLAMED),
                 statuses.size() - count(statuses, Status.NOT_COMPILED),
                 statuses.stream().anyMatch(Status::needsAttention));
+    }
+
+    /** Runs on each selected mutant only the check of its task. */
+    public List<TaskEvaluation.Result> evaluateTasks(PatchRunner runner, Consumer<TaskEvaluation.Result> onResult) {
+        TaskEvaluation evaluation = new TaskEvaluation(home, runner);
+        return runner.evaluateAll(
+                selected.values().stream().flatMap(List::stream).toList(),
+                (unused, each) -> evaluation.evaluate(
+                        each.id(),
+                        each.lab(),
+                        each.step(),
+                        Map.of(home.resolve(each.file().path()), each.mutatedSource())),
+                onResult);
     }
 
     private static Entry entryOf(String lab, Mutation mutation, Status status, String test) {

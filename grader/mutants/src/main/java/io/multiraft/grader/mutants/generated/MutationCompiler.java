@@ -1,45 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants.generated;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.CompiledPackage;
-import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.mutants.PartialCompiler;
 import io.multiraft.grader.skeleton.Skeleton.ReferenceFile;
 import java.io.IOException;
-import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.StandardLocation;
-import javax.tools.ToolProvider;
 
 /**
- * Compiles mutations of one lab. A mutation changes no signature, so only its file is compiled again, which is several
- * times as fast as compiling the package.
+ * Compiles mutations of one lab. A mutation changes no signature, so only its file is compiled again.
  */
 final class MutationCompiler implements AutoCloseable {
-    private static final List<String> OPTIONS = List.of("-proc:none", "-parameters", "-g", "-nowarn");
-
-    private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    private final StandardJavaFileManager files = compiler.getStandardFileManager(null, Locale.ROOT, UTF_8);
+    private final PartialCompiler compiler = new PartialCompiler();
     private final CompiledPackage original;
-    private final Map<String, byte[]> originalClasses;
     private final List<ReferenceFile> sources;
 
     MutationCompiler(CompiledPackage original, List<ReferenceFile> sources) {
         this.original = original;
-        this.originalClasses = FileAccess.readAll(Path.of(original.folder()));
         this.sources = sources;
-        List<Path> classPath = new ArrayList<>(LayerCompiler.frameworkClassPath());
-        classPath.add(0, Path.of(original.folder()));
-        FileAccess.runUnchecked(() -> files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath));
     }
 
     /** Writes the mutated package into the empty {@code folder}; returns nothing if it does not compile. */
@@ -55,12 +37,7 @@ final class MutationCompiler implements AutoCloseable {
             }
         }
         Path classes = folder.resolve("classes");
-        FileAccess.writeAll(classes, originalClasses);
-        files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(classes));
-        boolean compiled = compiler.getTask(
-                        Writer.nullWriter(), files, null, OPTIONS, null, files.getJavaFileObjectsFromPaths(units))
-                .call();
-        return compiled
+        return compiler.compile(original, units, classes)
                 ? Optional.of(new CompiledPackage(classes.toString(), original.packageName()))
                 : Optional.empty();
     }
@@ -71,6 +48,6 @@ final class MutationCompiler implements AutoCloseable {
 
     @Override
     public void close() {
-        FileAccess.runUnchecked(files::close);
+        compiler.close();
     }
 }

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.run;
-
-import static io.multiraft.grader.testing.SampleFiles.HOME;
+package io.multiraft.grader.mutants;
 
 import com.github.javaparser.JavaParser;
 import com.github.javaparser.ParserConfiguration;
@@ -24,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,21 +55,27 @@ public final class TaskStages {
         }
     }
 
+    private final Path home;
     private final LabStep step;
+    private final Predicate<String> isWrittenAfter;
     private final Map<String, String> filesBefore;
     private final Map<String, String> filesAfter;
     private final Map<String, Member> before = new HashMap<>();
+    private final Map<String, List<Member>> membersAfter = new ConcurrentHashMap<>();
 
     /** What the step adds or changes, in the order of the files. */
     private final List<Member> written = new ArrayList<>();
 
     private final Map<String, LabTask> taskOfMember = new HashMap<>();
 
-    public TaskStages(LabStep step) {
+    /** Uses the reference of the repository {@code home}. */
+    public TaskStages(Path home, LabStep step) {
+        this.home = home;
         this.step = step;
         List<String> earlier = LabStep.namesOf(step.prerequisites());
         filesBefore = filesWith(earlier::contains);
-        filesAfter = filesWith(name -> earlier.contains(name) || name.equals(step.name()));
+        isWrittenAfter = name -> earlier.contains(name) || name.equals(step.name());
+        filesAfter = filesWith(isWrittenAfter);
         filesAfter.forEach((file, source) -> {
             if (!source.equals(filesBefore.get(file))) {
                 membersOf(file, filesBefore.get(file)).forEach(member -> before.put(member.id(), member));
@@ -87,9 +92,9 @@ public final class TaskStages {
 
     private Map<String, String> filesWith(Predicate<String> isWritten) {
         Map<String, String> files = new TreeMap<>();
-        for (String lab : Skeleton.labs(HOME)) {
+        for (String lab : Skeleton.labs(home)) {
             if (step.changes(lab)) {
-                Skeleton stage = Skeleton.without(isWritten.negate(), HOME, lab);
+                Skeleton stage = Skeleton.without(isWritten.negate(), home, lab);
                 stage.files().forEach((name, text) -> files.put(stage.module() + "/" + name, text));
             }
         }
@@ -97,8 +102,9 @@ public final class TaskStages {
     }
 
     private Stream<Member> membersOf(String file, String source) {
-        ParserConfiguration java17 =
-                new ParserConfiguration().setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_17);
+        ParserConfiguration java17 = new ParserConfiguration()
+                .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_17)
+                .setAttributeComments(false);
         List<String> lines = source.lines().toList();
         return new JavaParser(java17)
                 .parse(source).getResult().orElseThrow().getTypes().stream()
@@ -110,7 +116,7 @@ public final class TaskStages {
         return type.getMembers().stream().flatMap(node -> {
             String name = node instanceof FieldDeclaration field
                     ? field.getVariable(0).getNameAsString()
-                    : ((NodeWithSimpleName<?>) node).getNameAsString();
+                    : node instanceof NodeWithSimpleName<?> named ? named.getNameAsString() : "initializer";
             if (node instanceof TypeDeclaration<?> nested
                     && !(nested.isEnumDeclaration() && nested.getMembers().isEmpty())
                     && filesBefore.get(file).matches("(?s).*(class|record|interface|enum) " + name + "\\b.*")) {
@@ -161,18 +167,18 @@ public final class TaskStages {
     }
 
     /** The lines that the reference adds in {@code task}, counted like those of a step. */
-    int linesOf(LabTask task) {
+    public int linesOf(LabTask task) {
         return written.stream()
                 .filter(member -> task.equals(taskOfMember.get(member.id())))
                 .mapToInt(this::linesOf)
                 .sum();
     }
 
-    List<String> writtenMembers() {
+    public List<String> writtenMembers() {
         return written.stream().map(Member::name).toList();
     }
 
-    List<String> membersWithoutTask() {
+    public List<String> membersWithoutTask() {
         return written.stream()
                 .filter(member -> !taskOfMember.containsKey(member.id()))
                 .map(Member::name)
@@ -181,23 +187,71 @@ public final class TaskStages {
 
     /** Writes into {@code repository} the labs of the step, with its first {@code done} tasks. */
     public void write(int done, Path repository) {
-        (done == 0 ? filesBefore : filesAfter)
-                .forEach((file, source) ->
-                        FileAccess.write(repository.resolve(file), done == 0 ? source : withoutLaterTasks(file, done)));
+        write(done, Map.of(), repository);
     }
 
-    private String withoutLaterTasks(String file, int done) {
-        List<Member> later = LabTask.of(step.name()).stream()
+    /** The same, where {@code changed} replaces files of the whole reference. */
+    void write(int done, Map<Path, String> changed, Path repository) {
+        Map<String, String> files = new TreeMap<>(filesAfter);
+        files.putAll(afterStep(changed));
+        files.replaceAll((file, source) -> withoutLaterTasks(file, source, done));
+        (done == 0 ? filesBefore : files).forEach((file, source) -> FileAccess.write(repository.resolve(file), source));
+    }
+
+    /** The {@code changed} files of the reference as a student has them after this step. */
+    private Map<String, String> afterStep(Map<Path, String> changed) {
+        Map<String, String> files = new TreeMap<>();
+        changed.forEach((path, source) -> {
+            String lab = path.getParent().getFileName().toString();
+            if (step.changes(lab)) {
+                String file =
+                        Skeleton.moduleOf(home, lab) + "/src/main/java/io/multiraft/" + lab + "/" + path.getFileName();
+                String moved = source.replace("io.multiraft.solutions.", "io.multiraft.");
+                files.put(file, Skeleton.sourceWithout(isWrittenAfter.negate(), file, moved));
+            }
+        });
+        return files;
+    }
+
+    /**
+     * The members that have other code after this step if {@code changed} replaces files of the reference. The id of
+     * each is mapped to the task of this step that writes it, if there is one. Added members are left out.
+     */
+    Map<String, Optional<LabTask>> changedMembers(Map<Path, String> changed) {
+        Map<String, Optional<LabTask>> tasks = new TreeMap<>();
+        afterStep(changed).forEach((file, source) -> {
+            if (!source.equals(filesAfter.getOrDefault(file, source))) {
+                Map<String, List<String>> code = new HashMap<>();
+                membersOf(file, source).forEach(member -> code.put(member.id(), member.code()));
+                membersAfter(file).stream()
+                        .filter(member -> !member.code().equals(code.get(member.id())))
+                        .forEach(member -> tasks.put(member.id(), Optional.ofNullable(taskOfMember.get(member.id()))));
+            }
+        });
+        return tasks;
+    }
+
+    private List<Member> membersAfter(String file) {
+        return membersAfter.computeIfAbsent(
+                file, key -> membersOf(file, filesAfter.get(file)).toList());
+    }
+
+    private String withoutLaterTasks(String file, String source, int done) {
+        List<String> later = LabTask.of(step.name()).stream()
                 .skip(done)
                 .flatMap(task -> Stream.concat(listedBy(task), enumsExtendedBy(task)))
                 .filter(member -> member.file().equals(file))
+                .map(Member::id)
                 .toList();
         if (later.isEmpty()) {
-            return filesAfter.get(file);
+            return source;
         }
-        List<String> lines = new ArrayList<>(filesAfter.get(file).lines().toList());
-        for (Member member : Lists.reverse(written)) {
-            if (later.contains(member)) {
+        List<String> lines = new ArrayList<>(source.lines().toList());
+        List<Member> members = source.equals(filesAfter.get(file))
+                ? membersAfter(file)
+                : membersOf(file, source).toList();
+        for (Member member : Lists.reverse(members)) {
+            if (later.contains(member.id())) {
                 List<String> place = placeOf(member.node(), lines);
                 place.clear();
                 place.addAll(
@@ -223,6 +277,7 @@ public final class TaskStages {
                 && method.getType().isVoidType()) {
             return List.of(method.getDeclarationAsString() + " {}");
         }
-        throw new AssertionError(member.name() + " has a result, so a task can list it only if the skeleton has it");
+        throw new IllegalStateException(
+                member.name() + " has a result, so a task can list it only if the skeleton has it");
     }
 }

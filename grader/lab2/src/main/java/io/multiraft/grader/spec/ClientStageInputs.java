@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import io.multiraft.grader.campaign.KvDimensions;
+import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.ClientStep.Execute;
+import io.multiraft.grader.spec.ClientStep.Traffic;
+import io.multiraft.grader.spec.ClientStep.Wait;
+import io.multiraft.kv.KvClientFactory;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.node.Address;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** The inputs of the {@link ClientModelTest} with which a task is checked: cases first, and then random steps. */
+public final class ClientStageInputs {
+    private static final int RANDOM_INPUTS = 48;
+    private static final ClientStep EXECUTE = new Execute(0);
+    private static final ClientStep PAUSE = new Wait(10);
+    private static final ClientStep AWAIT_RESULT = new Traffic(List.of());
+
+    /** The choice after the three groups is "no group". */
+    private static final ClientStep UNASSIGN = new ClientStep.MoveBucket(Pick.FIRST, new Pick(3));
+
+    /** For lab 4: the only bucket has no owner for a while, so the client receives several configurations. */
+    static final List<List<ClientStep>> WITHOUT_OWNER = List.of(
+            List.of(UNASSIGN, EXECUTE, new Wait(200), EXECUTE, AWAIT_RESULT, AWAIT_RESULT),
+            List.of(UNASSIGN, EXECUTE, new Traffic(List.of(new ClientStep.ReplaceServers()))),
+            List.of(new ClientStep.OutdatedQueries(), UNASSIGN, EXECUTE, AWAIT_RESULT),
+            List.of(
+                    UNASSIGN,
+                    EXECUTE,
+                    new Wait(1_000),
+                    new ClientStep.MoveBucket(Pick.FIRST, Pick.FIRST),
+                    AWAIT_RESULT));
+
+    private ClientStageInputs() {}
+
+    /** For a client of lab 2. */
+    public static List<RandomSteps<?>> ofOneGroup(ClientStage stage, KvClientFactory factory, long seed) {
+        List<Address> servers =
+                IntStream.rangeClosed(1, 3).mapToObj(RaftHarness::address).toList();
+        Function<Simulation, ScriptedCluster> cluster = ignored -> new ScriptedCluster.SingleGroup(factory, servers);
+        return Cases.concat(
+                cases(stage, ClientCases.OF_ONE_GROUP, seed, cluster),
+                random(stage, ClientStepGenerator.KINDS, seed, cluster));
+    }
+
+    /** For lab 4 with several buckets: commands on one without an owner let the client learn of a group's new server. */
+    static RandomSteps<?> withNewServer(
+            ClientStage stage, long seed, Function<Simulation, ScriptedCluster> newCluster) {
+        List<ClientStep> commands = Cases.concat(Collections.nCopies(8, EXECUTE), Collections.nCopies(8, AWAIT_RESULT));
+        List<ClientStep> steps =
+                Cases.concat(List.of(UNASSIGN), commands, List.of(new ClientStep.ReplaceServers()), commands);
+        return ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster);
+    }
+
+    /** The {@code given} cases, and those that suit every client. */
+    static List<RandomSteps<?>> cases(
+            ClientStage stage,
+            List<List<ClientStep>> given,
+            long seed,
+            Function<Simulation, ScriptedCluster> newCluster) {
+        List<List<ClientStep>> cases = new ArrayList<>(List.of(
+                List.of(EXECUTE, AWAIT_RESULT),
+                List.of(new Execute(1), EXECUTE, AWAIT_RESULT, AWAIT_RESULT, AWAIT_RESULT),
+                List.of(EXECUTE, PAUSE, new ClientStep.Restart(), EXECUTE, PAUSE)));
+        for (ErrorCode error : List.of(ErrorCode.NOT_LEADER, ErrorCode.TIMEOUT, ErrorCode.WRONG_GROUP)) {
+            cases.add(List.of(EXECUTE, PAUSE, new ClientStep.UnhandledError(error)));
+        }
+        cases.addAll(given);
+        List<RandomSteps<?>> inputs = new ArrayList<>();
+        cases.stream()
+                .map(steps -> steps.stream().filter(stage::permits).toList())
+                .distinct()
+                .forEach(steps -> inputs.add(
+                        ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster)));
+        KvClientOptions patient = ClientModelTest.USUAL_OPTIONS.withDeadline(Duration.ofSeconds(20));
+        inputs.add(ClientModelTest.ofStage(stage, List.of(EXECUTE, AWAIT_RESULT), patient, seed, newCluster));
+        return inputs;
+    }
+
+    static List<RandomSteps<?>> random(
+            ClientStage stage,
+            List<ClientStepGenerator.Kind> kinds,
+            long seed,
+            Function<Simulation, ScriptedCluster> newCluster) {
+        List<RandomSteps<?>> inputs = new ArrayList<>();
+        for (int i = 0; i < RANDOM_INPUTS; i++) {
+            List<ClientStep> steps = Cases.concat(
+                    List.of(EXECUTE, PAUSE), ClientStepGenerator.drawSteps(kinds, KvDimensions.PLAIN, seed + i));
+            KvClientOptions options =
+                    i % 4 == 3 ? ClientModelTest.SHORT_TIMEOUT_OPTIONS : ClientModelTest.USUAL_OPTIONS;
+            inputs.add(ClientModelTest.ofStage(stage, steps, options, seed + i, newCluster));
+        }
+        return inputs;
+    }
+}

@@ -1,0 +1,435 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.spec.ShardCases.APPEND;
+import static io.multiraft.grader.spec.ShardCases.DELETE;
+import static io.multiraft.grader.spec.ShardCases.ELECT_OTHER;
+import static io.multiraft.grader.spec.ShardCases.GROUP_2;
+import static io.multiraft.grader.spec.ShardCases.SEND_CHUNKS_ONLY;
+import static io.multiraft.grader.spec.ShardCases.command;
+import static io.multiraft.grader.spec.ShardCases.move;
+import static io.multiraft.grader.spec.ShardStep.Event.ADOPT;
+import static io.multiraft.grader.spec.ShardStep.Event.ALL_JOIN;
+import static io.multiraft.grader.spec.ShardStep.Event.KEEP_CLIENT_CONFIG;
+import static io.multiraft.grader.spec.ShardStep.Event.LOSE_REQUESTS;
+import static io.multiraft.grader.spec.ShardStep.Event.SETTLE;
+import static io.multiraft.grader.spec.ShardStep.Event.USE_BUCKETS;
+
+import io.multiraft.grader.campaign.ShardDimensions;
+import io.multiraft.grader.campaign.ShardDimensions.KeyShape;
+import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.ShardStep.Answer;
+import io.multiraft.grader.spec.ShardStep.AskAgain;
+import io.multiraft.grader.spec.ShardStep.ChangeLeader;
+import io.multiraft.grader.spec.ShardStep.Configure;
+import io.multiraft.grader.spec.ShardStep.Fill;
+import io.multiraft.grader.spec.ShardStep.KeepOnly;
+import io.multiraft.grader.spec.ShardStep.Outage;
+import io.multiraft.grader.spec.ShardStep.Pull;
+import io.multiraft.grader.spec.ShardStep.ToggleLag;
+import io.multiraft.grader.spec.ShardStep.Unavailable;
+import io.multiraft.grader.spec.ShardStep.Wait;
+import io.multiraft.grader.spec.ShardTaskSteps.Kind;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.shard.ShardClientFactory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+
+/**
+ * The inputs of the {@link ShardModelTest} with which the rules of a task are checked, simplest first. None needs a later
+ * task. As in the {@link ShardCases}, version 1 usually gives the buckets to the groups 1, 2 and 3 in turn.
+ */
+public final class ShardStageInputs {
+    private static final Situation USUAL = ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 5);
+
+    private static final ShardStep ELECT_FIRST = new ChangeLeader(Pick.FIRST, Pick.FIRST, true);
+    private static final ShardStep TOGGLE_COMMITS = new ShardStep.ToggleCommitDelay();
+    private static final ShardStep RESTART = new ShardStep.Restart(Optional.empty(), 0);
+
+    /** The second server begins to lag, or catches up with a snapshot. */
+    private static final ShardStep TOGGLE_LAG = new ToggleLag(new Pick(1), true);
+
+    private static final ShardStep ALL_LEAVE = new Configure(ShardStep.Change.ALL_LEAVE, Pick.FIRST, Pick.FIRST, 0);
+    private static final ShardStep NEIGHBOUR_ADOPTS = neighbourAppends(0);
+    private static final ShardStep PULL = new Pull(GROUP_2, Pick.FIRST, 1);
+    private static final ShardStep ONE_CHUNK = new ShardStep.ReplyToAll(Optional.empty(), 1, Answer.chunksOf(1));
+    private static final ShardStep CHECK_STATUS = Kind.CHECK_STATUS.step();
+    private static final ShardStep GETS_ONE_BUCKET = Kind.GETS_ONE_BUCKET.step();
+
+    private final ShardStage stage;
+    private final Implementations implementations;
+    private final long seed;
+    private final List<RandomSteps<?>> inputs = new ArrayList<>();
+
+    private ShardStageInputs(ShardStage stage, Implementations implementations, long seed) {
+        this.stage = stage;
+        this.implementations = implementations;
+        this.seed = seed;
+    }
+
+    /** The inputs for a group. */
+    public static List<RandomSteps<?>> of(ShardStage stage, Implementations implementations, long seed) {
+        ShardStageInputs all = new ShardStageInputs(stage, implementations, seed);
+        switch (stage) {
+            case POLLING -> all.addPolling();
+            case FIRST_CONFIG -> all.addFirstConfig();
+            case OWNERSHIP -> all.addOwnership();
+            case KEYS -> all.addKeys();
+            case VERSIONS -> all.addVersions();
+            case SENDING -> all.addSending();
+            case REQUESTING -> all.addRequesting();
+            case INSTALLING -> all.addInstalling();
+            case STORING -> all.addStoring();
+            case UNASSIGNED -> all.addUnassigned();
+            case NO_OP -> all.addNoOp();
+            case SERVING -> all.addServing();
+            case DELETING -> all.addDeleting();
+            case ASKING_TO_DELETE -> all.addAskingToDelete();
+        }
+        return all.inputs;
+    }
+
+    /** The inputs for a client. */
+    public static List<RandomSteps<?>> of(ClientStage stage, ShardClientFactory factory, long seed) {
+        IntFunction<Function<Simulation, ScriptedCluster>> withBuckets = buckets -> simulation -> {
+            ScriptedCluster cluster = new ScriptedShardedCluster(
+                    factory, simulation, USUAL.with(ShardDimensions.BUCKETS, buckets), SimRandom.of(seed));
+            cluster.recover();
+            return cluster;
+        };
+        return Cases.concat(
+                ClientStageInputs.cases(
+                        stage,
+                        Cases.concat(ClientStageInputs.WITHOUT_OWNER, ClientCases.OF_SHARDS),
+                        seed,
+                        withBuckets.apply(1)),
+                List.of(ClientStageInputs.withNewServer(stage, seed, withBuckets.apply(3))),
+                ClientStageInputs.random(stage, ClientStepGenerator.SHARD_CLIENT_KINDS, seed, withBuckets.apply(3)));
+    }
+
+    private void add(Situation situation, List<ShardStep> steps) {
+        inputs.add(ShardModelTest.of(stage.profile(), situation, steps, implementations, seed + inputs.size()));
+    }
+
+    private void add(ShardStep... steps) {
+        add(USUAL, List.of(steps));
+    }
+
+    /** Adds steps that begin when the group has adopted version 1. */
+    private void addAfterStart(ShardStep... steps) {
+        add(USUAL, Cases.concat(ShardCases.START, List.of(steps)));
+    }
+
+    /** Adds inputs with the permitted random steps of the model-based test, and then with the steps {@code end}. */
+    private void addRandom(int count, ShardStep... end) {
+        for (int i = 0; i < count; i++) {
+            Situation situation = USUAL.with(ShardDimensions.BUCKETS, 2 + i % 2)
+                    .with(ShardDimensions.KEYS, KeyShape.SHORT)
+                    .with(ShardDimensions.CHUNK_BYTES, new Pick(i).from(List.of(40, 1, 500)))
+                    .with(ShardDimensions.LENGTH, ShardDimensions.Length.SHORT)
+                    .with(ShardDimensions.SILENCE, false);
+            List<ShardStep> steps = new ShardStepGenerator(stage.profile(), situation, seed + i).drawSteps();
+            add(
+                    situation,
+                    Cases.concat(steps.stream().filter(stage::permits).toList(), List.of(ELECT_FIRST), List.of(end)));
+        }
+    }
+
+    /** Group 2 adopts all versions that it can, and executes so many Appends in its first bucket. */
+    private static ShardStep neighbourAppends(int count) {
+        return new ShardStep.AdvanceNeighbour(GROUP_2, 10, count, Pick.FIRST, Pick.FIRST, Pick.FIRST);
+    }
+
+    // ==== 4A =========================================================================================================
+
+    private void addPolling() {
+        ShardStep proposal = Kind.AWAIT_PROPOSAL.step();
+        add(TOGGLE_COMMITS, Wait.FOR_RETRY, ALL_JOIN, proposal, Wait.FOR_RETRY);
+        add(TOGGLE_COMMITS, ALL_JOIN, proposal, ELECT_OTHER, ELECT_FIRST, proposal);
+        add(TOGGLE_COMMITS, ALL_JOIN, proposal, Wait.FOR_TIMEOUT, ELECT_FIRST, proposal);
+        add(TOGGLE_COMMITS, new Outage(Unavailable.CONFIG_SERVER, 20), ALL_JOIN, proposal);
+        add(TOGGLE_COMMITS, Kind.LIMIT_QUERIES.step());
+    }
+
+    private void addFirstConfig() {
+        for (int buckets : List.of(1, 4, 258)) {
+            add(
+                    USUAL.with(ShardDimensions.BUCKETS, buckets),
+                    List.of(
+                            RESTART,
+                            TOGGLE_LAG,
+                            GETS_ONE_BUCKET,
+                            ADOPT,
+                            CHECK_STATUS,
+                            TOGGLE_LAG,
+                            RESTART,
+                            CHECK_STATUS));
+        }
+        // the configuration is in the log twice
+        add(TOGGLE_COMMITS, GETS_ONE_BUCKET, Wait.FOR_TIMEOUT, Wait.FOR_RETRY, ADOPT, CHECK_STATUS);
+    }
+
+    private void addOwnership() {
+        ShardStep otherKey =
+                new ShardStep.Command(Pick.FIRST, Operation.PUT, new Pick(1), new Pick(1), true, Optional.empty(), 3);
+        add(APPEND, command(Operation.GET, 0));
+        add(
+                GETS_ONE_BUCKET,
+                ADOPT,
+                command(Operation.PUT, 1),
+                otherKey,
+                command(Operation.APPEND, 2),
+                command(Operation.DELETE, 4),
+                command(Operation.GET, 2));
+        add(ShardStep.Traffic.READS, Kind.NEIGHBOUR_JOINS.step(), ADOPT);
+        for (Kind last : List.of(Kind.READ_OWN_BUCKET, Kind.WRITE_OWN_BUCKET, Kind.READ_UNCONFIRMED)) {
+            add(GETS_ONE_BUCKET, ADOPT, last.step());
+            add(KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
+        }
+    }
+
+    private void addKeys() {
+        for (int buckets : List.of(4, 1_001, 258)) {
+            for (KeyShape shape : List.of(KeyShape.SHORT, KeyShape.NESTED)) {
+                add(
+                        USUAL.with(ShardDimensions.BUCKETS, buckets).with(ShardDimensions.KEYS, shape),
+                        List.of(Kind.GROUP_JOINS.step(), ADOPT, Kind.WRITE_ALL_KEYS.step(), RESTART, USE_BUCKETS));
+            }
+        }
+        addRandom(6, Configure.NEXT_JOIN, ADOPT, USE_BUCKETS);
+    }
+
+    // ==== 4B =========================================================================================================
+
+    private void addVersions() {
+        addAfterStart(
+                APPEND,
+                move(0, 2),
+                ADOPT,
+                CHECK_STATUS,
+                APPEND,
+                command(Operation.GET, 0),
+                move(0, 3),
+                move(1, 3),
+                ADOPT,
+                CHECK_STATUS,
+                move(0, 1),
+                ADOPT,
+                CHECK_STATUS,
+                APPEND,
+                command(Operation.GET, 0),
+                RESTART);
+        addAfterStart(ALL_LEAVE, ADOPT, CHECK_STATUS);
+        // a new leader proposes a version that the group has adopted
+        addAfterStart(TOGGLE_LAG, move(0, 2), move(3, 2), ADOPT, new ShardStep.ElectLaggingServer(true), CHECK_STATUS);
+        addAfterStart(TOGGLE_COMMITS, move(0, 2), Wait.FOR_TIMEOUT, Wait.FOR_RETRY, ADOPT, CHECK_STATUS);
+        addAfterStart(move(1, 1), move(1, 2), ADOPT, Wait.FOR_RETRY, CHECK_STATUS);
+        add(
+                USUAL.with(ShardDimensions.GID_BASE, (1L << 32) - 1),
+                List.of(ALL_JOIN, move(0, 2), move(1, 1), ADOPT, CHECK_STATUS));
+        addAfterStart(new ShardStep.AddVersions(130), move(0, 2), ADOPT, CHECK_STATUS);
+        addRandom(6, ADOPT, CHECK_STATUS);
+    }
+
+    private void addSending() {
+        addAfterStart(APPEND, TOGGLE_COMMITS, move(0, 2), NEIGHBOUR_ADOPTS, PULL, SETTLE, RESTART, new AskAgain(0));
+        addAfterStart(command(Operation.DELETE, 0), move(0, 2), move(3, 2), SETTLE);
+        addAfterStart(APPEND, move(0, 2), move(1, 1), ADOPT, PULL);
+        addAfterStart(APPEND, move(0, 2), move(0, 1), ADOPT, PULL);
+        addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL, SETTLE);
+        add(
+                USUAL,
+                Cases.concat(
+                        ShardCases.START,
+                        List.of(APPEND, move(0, 2), ADOPT, PULL),
+                        Collections.nCopies(12, new AskAgain(0))));
+        for (int chunkBytes : List.of(1, 60, 500)) {
+            for (KeyShape shape : List.of(KeyShape.SHORT, KeyShape.NESTED)) {
+                add(
+                        USUAL.with(ShardDimensions.BUCKETS, 2)
+                                .with(ShardDimensions.CHUNK_BYTES, chunkBytes)
+                                .with(ShardDimensions.KEYS, shape),
+                        List.of(Kind.GROUP_JOINS.step(), ADOPT, Kind.WRITE_ALL_KEYS.step(), new KeepOnly(2), SETTLE));
+            }
+        }
+        addRandom(6);
+    }
+
+    private void addRequesting() {
+        ShardStep requests = Kind.AWAIT_REQUESTS.step();
+        addAfterStart(move(1, 1), ADOPT, requests, ELECT_OTHER, LOSE_REQUESTS, requests);
+        addAfterStart(move(1, 3), move(4, 3), new KeepOnly(1), ADOPT, requests);
+        addAfterStart(move(1, 1), ADOPT, Kind.ANSWER_NOT_YET.step());
+        addAfterStart(move(1, 1), ADOPT, Kind.ANSWER_GONE.step());
+        addAfterStart(move(1, 1), ADOPT, Kind.AWAIT_PROPOSED_CHUNKS.step());
+        addAfterStart(move(1, 1), ADOPT, new Outage(Unavailable.CHUNKS, ShardStepGenerator.OUTAGE_SECONDS), requests);
+    }
+
+    /** The chunks are not stored yet, so no client uses a bucket, and only empty buckets leave again. */
+    private void addInstalling() {
+        ShardStep fill = new Fill(1, 3, 0);
+        ShardStep outdated = new ShardStep.ElectLaggingServer(true);
+        addAfterStart(fill, move(1, 1), ADOPT, ONE_CHUNK, CHECK_STATUS, RESTART, SETTLE, RESTART, CHECK_STATUS);
+        addAfterStart(new Fill(1, 15, 0), move(1, 1), ADOPT, Kind.AWAIT_MANY_CHUNKS.step());
+        addAfterStart(new KeepOnly(1), SETTLE, new KeepOnly(2), new KeepOnly(1), SETTLE);
+        // a new leader proposes a chunk that is installed, or that belongs to an earlier handover
+        addAfterStart(fill, move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, outdated, SETTLE);
+        addAfterStart(move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, move(1, 3), SETTLE, move(1, 1), ADOPT, outdated, SETTLE);
+        addAfterStart(move(0, 2), SETTLE, new Fill(0, 3, 0), move(0, 1), ADOPT, ONE_CHUNK, new AskAgain(0), SETTLE);
+    }
+
+    private void addStoring() {
+        ShardStep retry = new ShardStep.Retry(new Pick(1), false, Optional.empty(), 3);
+        addAfterStart(neighbourAppends(1), move(1, 1), SETTLE, retry, USE_BUCKETS);
+        addAfterStart(
+                APPEND,
+                move(0, 2),
+                SETTLE,
+                neighbourAppends(3),
+                move(0, 1),
+                ADOPT,
+                ONE_CHUNK,
+                new AskAgain(0),
+                SETTLE,
+                new AskAgain(0),
+                USE_BUCKETS);
+        ShardStep[] roundTrip = {
+            new KeepOnly(1),
+            SETTLE,
+            USE_BUCKETS,
+            new KeepOnly(2),
+            SETTLE,
+            Kind.NEIGHBOURS_WRITE.step(),
+            new KeepOnly(1),
+            SETTLE,
+            USE_BUCKETS
+        };
+        addAfterStart(roundTrip);
+        addAfterStart(new Fill(1, 2, 300), move(1, 1), SETTLE, USE_BUCKETS);
+        addAfterStart(new KeepOnly(1), SETTLE, Kind.OUTDATED_CHUNK.step());
+        addRandom(6, roundTrip);
+    }
+
+    /** The only bucket has three owners in a row, and none in between. Then it goes to the group. */
+    private void addUnassigned() {
+        for (List<Integer> owners : Cases.sequences(List.of(1, 2, 3), 3)) {
+            List<ShardStep> steps = new ArrayList<>();
+            for (int gid : owners) {
+                Collections.addAll(steps, new KeepOnly(gid), SETTLE, USE_BUCKETS, neighbourAppends(1), ALL_LEAVE);
+            }
+            Collections.addAll(steps, ADOPT, RESTART, new KeepOnly(1), SETTLE, USE_BUCKETS);
+            if (owners.get(0) < 3 && owners.get(2) > 1) {
+                add(USUAL.with(ShardDimensions.BUCKETS, 1), steps);
+            }
+        }
+        addAfterStart(ALL_LEAVE, ADOPT, new ShardStep.Rejoin(2, 3), ADOPT, Configure.NEXT_JOIN, SETTLE);
+        addAfterStart(APPEND, move(0, 2), move(0, 3), ALL_LEAVE, new KeepOnly(1), SETTLE, USE_BUCKETS);
+        addRandom(6, new KeepOnly(1), SETTLE, USE_BUCKETS);
+    }
+
+    private void addNoOp() {
+        ShardStep keepsEntry = new ChangeLeader(Pick.FIRST, new Pick(1), true);
+        addAfterStart(TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE, TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE);
+        addAfterStart(new Outage(Unavailable.NEIGHBOURS, 20));
+        addAfterStart(new KeepOnly(2), SETTLE, TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE);
+        addAfterStart(Kind.STALL_COMMITS.step());
+    }
+
+    // ==== 4C and 4D ==================================================================================================
+
+    private void addServing() {
+        addAfterStart(
+                new Fill(1, 3, 0),
+                move(1, 1),
+                ADOPT,
+                ONE_CHUNK,
+                command(Operation.GET, 1),
+                command(Operation.APPEND, 1),
+                USE_BUCKETS);
+        addAfterStart(new KeepOnly(1), ADOPT, new ShardStep.AwaitBuckets(GROUP_2), USE_BUCKETS);
+        addAfterStart(
+                new KeepOnly(1),
+                ADOPT,
+                ShardStep.Event.CRASH_CONFIG_SERVER,
+                ELECT_OTHER,
+                new ShardStep.AwaitBuckets(new Pick(1)),
+                USE_BUCKETS);
+        addRandom(6, USE_BUCKETS);
+    }
+
+    private void addDeleting() {
+        ShardStep deleted = Kind.AWAIT_DELETED_COPIES.step();
+        ShardStep atFollower = new ShardStep.Delete(GROUP_2, new Pick(1), false);
+        inputs.add(ShardModelTest.of(ShardTask.DELETE_COPY, implementations, seed));
+        addAfterStart(USE_BUCKETS, move(0, 2), SETTLE, atFollower, deleted, Kind.REPEAT_DELETE.step(), USE_BUCKETS);
+        addAfterStart(APPEND, TOGGLE_LAG, move(0, 2), SETTLE, atFollower);
+        addAfterStart(APPEND, move(0, 2), SETTLE, TOGGLE_COMMITS, DELETE, Wait.FOR_TIMEOUT, DELETE, ELECT_OTHER);
+        addAfterStart(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT, DELETE, SETTLE, USE_BUCKETS);
+        addAfterStart(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT, ONE_CHUNK, DELETE, SETTLE, USE_BUCKETS);
+        addAfterStart(
+                USE_BUCKETS,
+                move(0, 2),
+                move(3, 3),
+                SETTLE,
+                TOGGLE_COMMITS,
+                DELETE,
+                new ShardStep.Delete(new Pick(1), Pick.FIRST, false));
+        // a new leader that still sees the first copy gets its Delete again
+        addAfterStart(
+                APPEND,
+                move(0, 2),
+                SETTLE,
+                TOGGLE_LAG,
+                DELETE,
+                move(0, 1),
+                SETTLE,
+                move(0, 2),
+                ADOPT,
+                new ShardStep.ElectLaggingServer(false),
+                SETTLE);
+    }
+
+    private void addAskingToDelete() {
+        ShardStep ofGroup2 = new ShardStep.AwaitDeletions(GROUP_2);
+        ShardStep ofGroup3 = new ShardStep.AwaitDeletions(new Pick(1));
+        ShardStep idle = new ShardStep.LimitRequests(Answer.chunksOf(1), 3, 20);
+        addAfterStart(new Fill(1, 3, 0), move(1, 1), SETTLE, ofGroup2, idle, RESTART, idle);
+        addAfterStart(
+                TOGGLE_LAG, move(1, 1), ADOPT, SEND_CHUNKS_ONLY, TOGGLE_LAG, ELECT_OTHER, LOSE_REQUESTS, ofGroup2);
+        addAfterStart(TOGGLE_LAG, move(0, 2), SETTLE, ofGroup2, TOGGLE_LAG);
+        addAfterStart(move(1, 1), ADOPT, new ShardStep.LimitRequests(new Answer(100, true), 3, 900), ofGroup2);
+        addAfterStart(
+                new KeepOnly(1), ADOPT, SEND_CHUNKS_ONLY, new ShardStep.Rejoin(2, 3), ADOPT, LOSE_REQUESTS, ofGroup2);
+        addAfterStart(
+                move(1, 1),
+                ADOPT,
+                SEND_CHUNKS_ONLY,
+                new ShardStep.CrashInNeighbours(Pick.FIRST),
+                ELECT_OTHER,
+                LOSE_REQUESTS,
+                ofGroup2);
+        // two pending deletions of one bucket
+        addAfterStart(
+                move(1, 1),
+                ADOPT,
+                SEND_CHUNKS_ONLY,
+                move(1, 3),
+                ADOPT,
+                new Pull(new Pick(1), Pick.FIRST, 1),
+                move(1, 1),
+                ADOPT,
+                SEND_CHUNKS_ONLY,
+                ofGroup3,
+                Wait.FOR_RETRY,
+                LOSE_REQUESTS,
+                ofGroup2);
+        addRandom(6, new KeepOnly(1), SETTLE, ofGroup2, ofGroup3);
+    }
+}

@@ -1,0 +1,478 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.PROTOCOL;
+import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
+import static io.multiraft.grader.spec.ShardHandoverChecks.SETTLE_TIMEOUT;
+import static io.multiraft.grader.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.spec.ShardModelTest.SECOND;
+
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.spec.GroupUnderTest.Server;
+import io.multiraft.grader.spec.ShardStep.Answer;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import io.multiraft.service.StateReader;
+import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.shard.rpc.BucketStatus;
+import io.multiraft.shard.rpc.DeleteReply;
+import io.multiraft.shard.rpc.DeleteRequest;
+import io.multiraft.shard.rpc.PullReply;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.TransferError;
+import io.multiraft.storage.Cursor;
+import io.multiraft.storage.StoredRecord;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Executes the steps with which {@link ShardStageInputs} observe a task whose effects no client can see yet. Each step does
+ * nothing if it is not possible, so that a failure can be shrunk.
+ */
+record ShardTaskSteps(
+        ShardModelTest test,
+        GroupUnderTest group,
+        ShardJudge judge,
+        ScriptedAdministrator administrator,
+        ScriptedShardClients clients,
+        ScriptedNeighbours neighbours,
+        ShardHandoverChecks handovers) {
+    enum Kind {
+        /** The first neighbour joins alone, and so gets all buckets. */
+        NEIGHBOUR_JOINS,
+        /** The same for the group. */
+        GROUP_JOINS,
+        /** All groups join. The group gets only the last but one of the buckets, and need not have keys for it. */
+        GETS_ONE_BUCKET,
+        /** The neighbours change each of their buckets, and empty one. */
+        NEIGHBOURS_WRITE,
+        /** The events of the {@link OutdatedChunkScript}. */
+        OUTDATED_CHUNK,
+        /** The log must not keep growing while the group cannot commit. */
+        STALL_COMMITS,
+        /** A leader that finds no new configuration must pause between its queries. */
+        LIMIT_QUERIES,
+        /** The leader must propose the first configuration. */
+        AWAIT_PROPOSAL,
+        /** The leader must report the status of each bucket that the specification has. */
+        CHECK_STATUS,
+        /** A last step: a Get of that one bucket must not be rejected. It may reach the gap of the keys. */
+        READ_OWN_BUCKET,
+        /** The same for a Delete, which leaves no key behind. */
+        WRITE_OWN_BUCKET,
+        /** A last step: a new leader that cannot commit must not execute a Get. */
+        READ_UNCONFIRMED,
+        /** Clients write each key of each served bucket. A scan of a bucket must return only its own records. */
+        WRITE_ALL_KEYS,
+        /** Nobody replies, so the group must ask each server of the previous owner for its buckets. */
+        AWAIT_REQUESTS,
+        /** The same if each reply is NOT_YET, or else GONE. The group must pause after these replies. */
+        ANSWER_NOT_YET,
+        ANSWER_GONE,
+        /** Each bucket is sent in one chunk, which the leader must propose once, although it cannot commit. */
+        AWAIT_PROPOSED_CHUNKS,
+        /** The group must receive a bucket in many chunks, without pausing between them. */
+        AWAIT_MANY_CHUNKS,
+        /** The neighbours repeat their Delete requests until they get OK. */
+        AWAIT_DELETED_COPIES,
+        /** The first Delete request of a neighbour must get OK again. */
+        REPEAT_DELETE;
+
+        ShardStep step() {
+            return new ShardStep.OfTask(this);
+        }
+    }
+
+    /** The limit of rule 4B.13 for 30 chunks. */
+    private static final long TIME_FOR_MANY_CHUNKS = 2 * SECOND;
+
+    /** Even a group that chooses servers at random has asked all after this time, almost certainly. */
+    private static final long TIME_FOR_ALL_SERVERS = 60 * SECOND;
+
+    private static final String ALL_BYTES =
+            IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
+
+    void execute(Kind kind) {
+        switch (kind) {
+            case NEIGHBOUR_JOINS ->
+                administrator.join(List.of(neighbours.groups().get(0).gid()));
+            case GETS_ONE_BUCKET -> giveOneBucket();
+            case GROUP_JOINS -> administrator.join(List.of(GroupUnderTest.GID));
+            case NEIGHBOURS_WRITE -> clients.changeBucketsOfNeighbours();
+            case OUTDATED_CHUNK -> {
+                if (ShardSpecification.serves(judge.state(), 0)) {
+                    new OutdatedChunkScript(test, group, administrator, clients, neighbours, handovers)
+                            .run(0, group.servers().get(1));
+                }
+            }
+            case STALL_COMMITS -> test.outages().stallCommits(clients);
+            case LIMIT_QUERIES -> limitQueries();
+            case AWAIT_PROPOSAL -> awaitProposal();
+            case CHECK_STATUS -> checkStatus();
+            case READ_OWN_BUCKET -> useOwnBucket(Operation.GET);
+            case WRITE_OWN_BUCKET -> useOwnBucket(Operation.DELETE);
+            case READ_UNCONFIRMED -> readUnconfirmed();
+            case WRITE_ALL_KEYS -> writeAllKeys();
+            case AWAIT_REQUESTS -> neighbours.groups().forEach(this::awaitRequests);
+            case ANSWER_NOT_YET -> refusePulls(neighbours.groups().get(0), TransferError.NOT_YET);
+            case ANSWER_GONE -> refusePulls(neighbours.groups().get(0), TransferError.GONE);
+            case AWAIT_PROPOSED_CHUNKS ->
+                awaitProposedChunks(neighbours.groups().get(0));
+            case AWAIT_MANY_CHUNKS -> awaitManyChunks(neighbours.groups().get(0));
+            case AWAIT_DELETED_COPIES -> neighbours.groups().forEach(this::awaitDeletedCopies);
+            case REPEAT_DELETE -> neighbours.firstRequest(DeleteRequest.class).ifPresent(this::repeatDelete);
+        }
+    }
+
+    /** Repeats {@code round} until {@code isDone}; false if that takes longer than {@code timeout}. */
+    private boolean repeatUntil(BooleanSupplier isDone, long timeout, long pause, Runnable round) {
+        for (long end = test.nowMicros() + timeout; !isDone.getAsBoolean() && test.nowMicros() < end; test.run(pause)) {
+            round.run();
+        }
+        return isDone.getAsBoolean();
+    }
+
+    // ==== 4A =========================================================================================================
+
+    private int positionOfOnlyBucket() {
+        return Math.max(0, administrator.keys().usedBuckets().size() - 2);
+    }
+
+    private void giveOneBucket() {
+        group.tolerateMissingKeys(administrator.keys().bucketCount());
+        List<Long> owners = new ArrayList<>(Collections.nCopies(
+                administrator.keys().usedBuckets().size(),
+                administrator.allGroups().lastKey()));
+        owners.set(positionOfOnlyBucket(), GroupUnderTest.GID);
+        administrator.add(
+                owners,
+                administrator.allGroups(),
+                Text.of(
+                        "shard-spec.groups-join",
+                        Text.list(administrator.allGroups().keySet())));
+    }
+
+    private void awaitProposal() {
+        require(
+                administrator.latest().version() == 0
+                        || test.await(SETTLE_TIMEOUT, () -> group.log().lastIndex() > 0),
+                LIVENESS,
+                () -> Text.of("shard-spec.config-not-proposed", group.leader(), SETTLE_TIMEOUT / SECOND));
+    }
+
+    private void limitQueries() {
+        long limit = 220; // what the handout allows two groups
+        test.waitFor(5_000);
+        require(
+                neighbours.queryCount() <= limit,
+                Property.RPC_BUDGET,
+                () -> Text.of("shard-task.polls-without-pause", neighbours.queryCount(), 5, limit));
+    }
+
+    private void checkStatus() {
+        test.run(10 * MILLI);
+        Server leader = group.leader();
+        GroupModel state = judge.state();
+        if (leader.replica().appliedIndex() < group.log().commitIndex()) {
+            return;
+        }
+        for (int bucket : administrator.keys().usedBuckets()) {
+            BucketStatus reported = statusOf(leader, bucket);
+            Optional<BucketStatus> expected = expectedStatus(state, bucket);
+            require(
+                    expected.map(reported::equals).orElse(true),
+                    PROTOCOL,
+                    () -> Text.of(
+                            state.version() == 1 ? "shard-task.first-bucket-not-served" : "shard-task.wrong-status",
+                            leader,
+                            state.version(),
+                            bucket,
+                            reported,
+                            expected.orElseThrow()));
+        }
+    }
+
+    /** Only for a group that has not handed over any bucket. */
+    private static Optional<BucketStatus> expectedStatus(GroupModel state, int bucket) {
+        if (ShardSpecification.serves(state, bucket)) {
+            return Optional.of(BucketStatus.SERVING);
+        } else if (state.awaitedHandovers().containsKey(bucket)) {
+            return Optional.of(BucketStatus.PULLING);
+        }
+        return state.copies().keySet().stream()
+                .filter(handover -> handover.bucket() == bucket)
+                .findFirst()
+                .map(copy -> BucketStatus.FROZEN);
+    }
+
+    private static BucketStatus statusOf(Server server, int bucket) {
+        return server.status(bucket).getBucketsList().stream()
+                .filter(each -> each.getBucket() == bucket)
+                .map(BucketState::getStatus)
+                .findFirst()
+                .orElse(BucketStatus.ABSENT);
+    }
+
+    private void useOwnBucket(Operation operation) {
+        require(
+                sendUpToGap(operation) || group.leader().store().wasCalled(),
+                PROTOCOL,
+                () -> Text.of("shard-task.bypasses-store", group.leader(), operation));
+    }
+
+    /** Returns false if the command has reached a gap. */
+    private boolean sendUpToGap(Operation operation) {
+        boolean isComplete =
+                ModelBasedTest.runUpToGap(() -> test.execute(ShardCases.command(operation, positionOfOnlyBucket())));
+        if (!isComplete) {
+            test.endAtGap();
+        }
+        return isComplete;
+    }
+
+    private void readUnconfirmed() {
+        test.execute(new ShardStep.ToggleCommitDelay());
+        test.execute(ShardCases.ELECT_OTHER);
+        int earlier = clients.replies().size();
+        require(
+                sendUpToGap(Operation.GET)
+                        && clients.replies().stream().skip(earlier).noneMatch(ErrorCode.NO_SUCH_KEY::equals),
+                Property.LINEARIZABILITY,
+                () -> Text.of("shard-task.read-without-service", group.leader()));
+    }
+
+    private void writeAllKeys() {
+        List<Text> findings = new ArrayList<>();
+        ShardKeys keys = administrator.keys();
+        Server leader = group.leader();
+        leader.store()
+                .inspectWith((command, content) -> findForeignKey(content)
+                        .ifPresent(key -> findings.add(Text.of(
+                                "shard-task.foreign-key-in-range",
+                                leader,
+                                keys.bucketOf(BucketData.textOf(command.getKey())),
+                                BucketData.showKey(key)))));
+        List<Integer> served = List.copyOf(judge.state().servedBuckets().keySet());
+        for (int bucket : served) {
+            test.optionally("any-bytes", () -> addKeyWithAllBytes(keys, bucket));
+        }
+        for (int bucket : Iterables.concat(served, served)) {
+            Pick position = new Pick(keys.usedBuckets().indexOf(bucket));
+            test.optionally(
+                    "bucket",
+                    () -> IntStream.range(0, keys.inBucket(bucket).size())
+                            .mapToObj(Pick::new)
+                            .forEach(key -> {
+                                test.optionally(
+                                        "put",
+                                        () -> clients.sendCommand(new ShardStep.Command(
+                                                key, Operation.PUT, position, key, true, Optional.empty(), 2)));
+                                require(findings.isEmpty(), HANDOVER, () -> findings.get(0));
+                            }));
+        }
+    }
+
+    private static void addKeyWithAllBytes(ShardKeys keys, int bucket) {
+        int number = 0;
+        while (keys.bucketOf(ALL_BYTES + number) != bucket) {
+            number++;
+        }
+        keys.inBucket(bucket).add(ALL_BYTES + number);
+    }
+
+    /** The key of a record that a scan of {@code bucket} returns, but a get does not. */
+    private static Optional<String> findForeignKey(StateReader bucket) {
+        try (Cursor records = bucket.scan(ByteString.EMPTY, ByteString.EMPTY)) {
+            while (records.hasNext()) {
+                StoredRecord next = records.next();
+                if (!bucket.get(next.key()).equals(Optional.of(next.value()))) {
+                    return Optional.of(BucketData.textOf(next.key()));
+                }
+            }
+            return Optional.empty();
+        } catch (UnsupportedOperationException e) {
+            return Optional.empty(); // the store of lab 2 does not scan, so a server need not offer it
+        }
+    }
+
+    // ==== 4B =========================================================================================================
+
+    /** The handovers for which the group waits, and for which {@code neighbour} is ready. */
+    private List<Handover> awaitedFrom(NeighbourGroup neighbour) {
+        return judge.state().awaitedHandovers().values().stream()
+                .filter(neighbour.state().copies()::containsKey)
+                .toList();
+    }
+
+    /** A group may pull one bucket at a time. One that expects Push requests gets its buckets instead. */
+    private void awaitRequests(NeighbourGroup neighbour) {
+        Supplier<List<Address>> asked = () -> neighbour.requests().stream()
+                .filter(request -> request.methodName().equals("Pull")
+                        && awaitedFrom(neighbour).contains(handoverOf(request)))
+                .map(Message::to)
+                .distinct()
+                .toList();
+        for (int servers : List.of(1, neighbour.addresses().size())) {
+            long timeout = servers == 1 ? SETTLE_TIMEOUT : TIME_FOR_ALL_SERVERS;
+            require(
+                    repeatUntil(
+                            () -> awaitedFrom(neighbour).isEmpty()
+                                    || asked.get().size() >= servers,
+                            timeout,
+                            20 * MILLI,
+                            () -> neighbours.pushes().pushFrom(neighbour)),
+                    LIVENESS,
+                    () -> Text.of(
+                            "shard-task.servers-not-asked",
+                            awaitedFrom(neighbour).get(0).bucket(),
+                            awaitedFrom(neighbour).get(0).version(),
+                            neighbour.gid(),
+                            timeout / SECOND,
+                            Text.list(asked.get())));
+        }
+    }
+
+    private void refusePulls(NeighbourGroup neighbour, TransferError error) {
+        test.record(Text.of("shard-task.pulls-refused", neighbour.gid(), error));
+        List<Address> asked = new ArrayList<>();
+        Runnable refuse = () -> {
+            neighbour.requests().stream()
+                    .filter(request -> request.methodName().equals("Pull"))
+                    .forEach(request -> {
+                        asked.add(request.to());
+                        neighbour
+                                .server(request.to())
+                                .reply(
+                                        new ScriptedPeer.Incoming<>(request, null),
+                                        PullReply.newBuilder().setError(error).build());
+                    });
+            neighbour.requests().clear();
+        };
+        int limit = 180;
+        require(
+                !repeatUntil(() -> asked.size() > limit, 4 * SECOND, 2 * MILLI, refuse),
+                Property.RPC_BUDGET,
+                () -> Text.of("shard-spec.too-many-requests", asked.size(), 4, limit));
+        // only a deposed leader can get GONE, and no other server would help it
+        require(
+                error == TransferError.GONE
+                        || repeatUntil(
+                                () -> asked.isEmpty() || asked.containsAll(neighbour.addresses()),
+                                TIME_FOR_ALL_SERVERS,
+                                20 * MILLI,
+                                refuse),
+                LIVENESS,
+                () -> Text.of(
+                        "shard-task.stays-with-server",
+                        neighbour.gid(),
+                        TIME_FOR_ALL_SERVERS / SECOND,
+                        Text.list(asked.stream().distinct().toList())));
+    }
+
+    private void awaitProposedChunks(NeighbourGroup neighbour) {
+        if (awaitedFrom(neighbour).isEmpty()) {
+            return;
+        }
+        test.execute(new ShardStep.ToggleCommitDelay());
+        long before = group.log().lastIndex();
+        Runnable reply = () -> neighbours.replyToRequests(neighbour, Answer.chunksOf(Integer.MAX_VALUE));
+        boolean isProposed = repeatUntil(() -> group.log().lastIndex() > before, SETTLE_TIMEOUT, 20 * MILLI, () -> {
+            reply.run();
+            neighbours.pushes().pushFrom(neighbour, Integer.MAX_VALUE);
+        });
+        require(
+                isProposed,
+                LIVENESS,
+                () -> Text.of(
+                        "shard-task.chunk-not-proposed", group.leader(), neighbour.gid(), SETTLE_TIMEOUT / SECOND));
+        long limit = 12; // for one chunk, by rule 4B.13, and a no-op
+        require(
+                !repeatUntil(() -> group.log().lastIndex() - before > limit, 1_900 * MILLI, 20 * MILLI, reply),
+                Property.RPC_BUDGET,
+                () -> Text.of("shard-task.chunk-proposed-again", group.leader(), limit));
+    }
+
+    private void awaitManyChunks(NeighbourGroup neighbour) {
+        Runnable reply = () -> {
+            neighbours.replyToRequests(neighbour, Answer.chunksOf(1));
+            neighbours.pushes().pushFrom(neighbour);
+        };
+        require(
+                repeatUntil(() -> awaitedFrom(neighbour).isEmpty(), TIME_FOR_MANY_CHUNKS, 3 * MILLI, reply),
+                LIVENESS,
+                () -> Text.of(
+                        "shard-task.chunks-too-slow",
+                        awaitedFrom(neighbour).get(0).bucket(),
+                        TIME_FOR_MANY_CHUNKS / SECOND));
+    }
+
+    // ==== 4D =========================================================================================================
+
+    private void awaitDeletedCopies(NeighbourGroup neighbour) {
+        Supplier<Optional<Handover>> pending = () -> neighbour.state().pendingDeletions().stream()
+                .filter(neighbours.pushes()::needsDelete)
+                .findFirst();
+        require(
+                repeatUntil(
+                        () -> pending.get().isEmpty(),
+                        ShardDeletionChecks.DELETION_TIMEOUT,
+                        100 * MILLI,
+                        () -> neighbours.delete(neighbour, group.leader())),
+                Property.SIZE_BUDGET,
+                () -> deleteWithoutOk(pending.get().orElseThrow()));
+    }
+
+    private void repeatDelete(DeleteRequest request) {
+        Handover handover = new Handover(request.getBucket(), request.getVersion());
+        if (!neighbours.pushes().needsDelete(handover)) {
+            return;
+        }
+        List<TransferError> replies = new ArrayList<>();
+        ScriptedPeer sender =
+                test.simulation().orElseThrow().addScriptedPeer(new Address("g" + request.getGid() + "-5"));
+        sender.onReply(reply -> {
+            replies.add(reply.parse(DeleteReply.parser()).getError());
+            test.record(Text.of("shard-spec.replies", reply.from(), Iterables.getLast(replies)));
+            test.removeRepetition(2);
+        });
+        Address leader = group.leader().address();
+        Runnable send = () -> {
+            test.record(Text.of(
+                    "shard-task.deletes-again", request.getGid(), leader, handover.bucket(), handover.version()));
+            sender.send(leader, ShardKvServiceGrpc.getDeleteMethod(), request);
+        };
+        require(
+                repeatUntil(
+                        () -> replies.contains(TransferError.OK),
+                        ShardDeletionChecks.DELETION_TIMEOUT,
+                        200 * MILLI,
+                        send),
+                LIVENESS,
+                () -> deleteWithoutOk(handover));
+    }
+
+    private Text deleteWithoutOk(Handover handover) {
+        return Text.of(
+                "shard-task.delete-without-ok",
+                group.leader(),
+                handover.bucket(),
+                handover.version(),
+                ShardDeletionChecks.DELETION_TIMEOUT / SECOND);
+    }
+}

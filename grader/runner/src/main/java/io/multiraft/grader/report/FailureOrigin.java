@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.report;
+
+import com.google.common.collect.Lists;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.code.Listing;
+import io.multiraft.grader.course.Hints;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Says where the cause of a {@code finding} of {@code test} may lie: in which task, or in which code of the book. */
+public record FailureOrigin(LabStep step, String test, Finding finding) {
+    /** A finding that may break the rules of more tasks does not narrow the search. */
+    private static final int MAX_TASKS_BY_RULE = 2;
+
+    /** Prints nothing in a hunt, in which finding the place is the exercise. {@code code} is that of the failed run. */
+    public void print(Paragraphs paragraphs, Path home, Optional<CodeSummary> code) {
+        if (LabHome.isHunt(home) || step.optional() || finding.property() == null) {
+            return;
+        }
+        paragraphs.printAll(Text.format("tasks.label"), Lists.transform(tasks(code), Text::shown));
+        Hints.aboutBook(finding, step, test)
+                .ifPresent(note -> paragraphs.print(Text.format("tasks.label-book"), note.shown()));
+    }
+
+    /** The earlier tasks that state the broken rule. Unless that is exactly one, also those whose code has run. */
+    List<Text> tasks(Optional<CodeSummary> code) {
+        List<Text> lines = new ArrayList<>();
+        List<LabTask> byRule = earlierTasks()
+                .filter(task -> !Collections.disjoint(task.rules(), finding.rules()))
+                .toList();
+        for (LabTask task : byRule.size() <= MAX_TASKS_BY_RULE ? byRule : List.<LabTask>of()) {
+            List<String> rules =
+                    finding.rules().stream().filter(task.rules()::contains).toList();
+            lines.add(Text.of(
+                    "tasks.rule-of-task",
+                    Text.join("text.join.or", rules),
+                    task.step().name(),
+                    task.heading(),
+                    task.command()));
+        }
+        if (byRule.size() != 1 || !byRule.get(0).rules().containsAll(finding.rules())) {
+            List<Text> involved = code.map(this::involvedTasks).orElse(List.of());
+            if (!involved.isEmpty()) {
+                lines.add(Text.of("tasks.took-part", Text.join("text.join.semicolon", involved)));
+            }
+        }
+        return lines;
+    }
+
+    /** For each step, the numbers of the earlier tasks of which a method has run. */
+    private List<Text> involvedTasks(CodeSummary code) {
+        List<String> methods =
+                code.listing().methods().stream().map(Listing.Method::name).toList();
+        Map<String, List<Integer>> numbers = new TreeMap<>(Comparator.reverseOrder());
+        earlierTasks()
+                .filter(task -> !Collections.disjoint(task.gaps(), methods))
+                .forEach(task -> numbers.computeIfAbsent(task.step().name(), name -> new ArrayList<>())
+                        .add(task.number()));
+        return numbers.entrySet().stream()
+                .map(each ->
+                        Text.of("tasks.of-step", each.getKey(), each.getValue().size(), Text.list(each.getValue())))
+                .toList();
+    }
+
+    /** The tasks before the one that the test checks; up to the end of its step if it checks none. */
+    private Stream<LabTask> earlierTasks() {
+        return Stream.concat(step.ownPrerequisites().stream(), Stream.of(step))
+                .flatMap(each -> LabTask.of(each.name()).stream())
+                .takeWhile(task -> !task.tests().contains(test));
+    }
+}

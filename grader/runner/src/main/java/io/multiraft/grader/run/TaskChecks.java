@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
+import io.multiraft.grader.load.Stubs;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.TaskProgress;
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds the task that is the reason why a step does not pass: one that is not written yet, or one that is wrong. */
+final class TaskChecks {
+    private TaskChecks() {}
+
+    /**
+     * Runs the missing tests of the checks of a step, up to the first task that does not pass. A step that passes needs
+     * none of them.
+     *
+     * @param ofStep the results so far
+     * @param run runs one test
+     * @return the new results
+     */
+    static List<Grading.Tally> complete(
+            List<Grading.Tally> ofStep, TestCatalogue catalogue, Function<TestCase, Grading.Tally> run) {
+        TaskProgress progress = progressOf(ofStep);
+        List<Grading.Tally> added = new ArrayList<>();
+        for (LabTask task : LabTask.of(progress.step())) {
+            if (progress.statusOf(task) != GradeReport.Status.PASSED) {
+                break;
+            }
+            for (TestCase test : catalogue.checkOf(task)) {
+                if (!progress.results().containsKey(test.name())) {
+                    added.add(run.apply(test));
+                    if (!Iterables.getLast(added).lastOutcome().hasPassed()) {
+                        return added;
+                    }
+                }
+            }
+        }
+        return added;
+    }
+
+    /** Gives each test that has not passed the status that fits the code of its task. */
+    static void classify(List<Grading.Tally> ofStep, LayerCompiler compiler) {
+        PlannedTest first = ofStep.get(0).planned();
+        if (first.outcomeWithoutRun().isEmpty()
+                && progressOf(ofStep).firstUnfinished().isPresent()) {
+            List<UnwrittenMethod> open = compiler.unwrittenMethods(
+                    first.choice(), first.test().layers(), first.test().step(), LabStep::isOptional);
+            markWrong(ofStep, open);
+            markUnwritten(ofStep, open);
+        }
+    }
+
+    /** A check needs no later task. If a written task reaches the gap of one, it has taken a wrong turn. */
+    private static void markWrong(List<Grading.Tally> ofStep, List<UnwrittenMethod> open) {
+        LabTask task = progressOf(ofStep).firstUnfinished().orElseThrow();
+        List<LabTask> tasks = LabTask.of(task.step().name());
+        if (tasks.stream()
+                .limit(task.number())
+                .flatMap(each -> each.gapsAmong(open).stream())
+                .anyMatch(Stubs::isUntouched)) {
+            return;
+        }
+        for (Grading.Tally tally : ofStep) {
+            if (task.tests().contains(tally.test().name())
+                    && tally.lastOutcome() instanceof RunOutcome.NotStarted reached) {
+                for (LabTask later : tasks.subList(task.number(), tasks.size())) {
+                    later.gapsAmong(open).stream()
+                            .filter(gap ->
+                                    reached.facts().arguments().equals(toDo(gap).arguments()))
+                            .map(gap -> Text.of("tasks.reaches-later-task", gap.name(), later.number(), task.number()))
+                            .forEach(facts -> tally.replaceLast(new RunOutcome.FailedInRun(
+                                    reached.totals(), Property.PROTOCOL, List.of(), facts, reached.run())));
+                }
+            }
+        }
+    }
+
+    /**
+     * Some stubs of the skeleton do nothing instead of throwing a {@code TodoException}. This gives the tests that fail
+     * because of them the same result as that exception would.
+     */
+    private static void markUnwritten(List<Grading.Tally> ofStep, List<UnwrittenMethod> open) {
+        List<Grading.Tally> failed = ofStep.stream()
+                .filter(tally ->
+                        TaskProgress.canBeCausedByStub(tally.lastOutcome().property()))
+                .toList();
+
+        TaskProgress progress = progressOf(ofStep);
+        Optional<LabTask> unwritten = progress.firstUnfinished()
+                .filter(task -> task.isUntouched(open)
+                        || (progress.statusOf(task) == GradeReport.Status.NOT_STARTED
+                                && !task.gapsAmong(open).isEmpty()));
+        for (Grading.Tally tally : failed) {
+            RunOutcome failure = tally.lastOutcome();
+            LabTask.checkedBy(tally.test().name())
+                    .filter(task -> task.isUntouched(open))
+                    .or(() -> unwritten)
+                    .ifPresent(task -> tally.replaceLast(new RunOutcome.NotStarted(
+                            failure.totals(),
+                            toDo(task.gapsAmong(open).get(0), ofStep),
+                            failure.lastRun().orElse(null))));
+        }
+    }
+
+    /** A gap of an earlier step comes first, if a test has reached one. */
+    private static Text toDo(UnwrittenMethod gap, List<Grading.Tally> ofStep) {
+        return ofStep.stream()
+                .map(tally -> tally.lastOutcome().facts())
+                .filter(facts -> facts.has("run.to-do")
+                        && facts.arguments().stream()
+                                .noneMatch(argument -> argument.value().equals(gap.step())))
+                .findFirst()
+                .orElseGet(() -> toDo(gap));
+    }
+
+    /** The facts of a run that reaches the {@code TodoException} of {@code gap}. */
+    private static Text toDo(UnwrittenMethod gap) {
+        return Text.of("run.to-do", gap.step(), gap.step() + ": " + gap.instruction());
+    }
+
+    private static TaskProgress progressOf(List<Grading.Tally> ofStep) {
+        Map<String, GradeReport.Status> results = new HashMap<>();
+        ofStep.forEach(tally -> results.put(tally.test().name(), tally.status()));
+        return new TaskProgress(ofStep.get(0).test().step(), results);
+    }
+}

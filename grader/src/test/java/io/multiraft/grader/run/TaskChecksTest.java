@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static io.multiraft.grader.testing.SampleFiles.HOME;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceMethods;
+import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.mutants.TaskStages;
+import io.multiraft.grader.report.TextReport;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A report leads to the task that is wrong, and tells it from one that is not written. */
+class TaskChecksTest {
+    @TempDir
+    private Path repository;
+
+    @Test
+    void aTaskSelectsItsCheckWhoseOwnTestsAreInNoWholeGrading() {
+        List<TestCase> check = RunFixture.CATALOGUE.select(List.of("4Atask4"));
+
+        assertThat(check).map(TestCase::isOnlyInCheck).containsExactly(false, true);
+        assertThat(RunFixture.CATALOGUE.select(List.of("4a", "task", "4"))).isEqualTo(check);
+        assertThat(RunFixture.CATALOGUE.select(List.of("all", "4A")))
+                .noneMatch(test -> test.className().endsWith("TaskRuleTests"));
+        assertThatThrownBy(() -> RunFixture.CATALOGUE.select(List.of("4Atask11")))
+                .hasMessageContaining("has no task 11");
+    }
+
+    @Test
+    void eachTaskOfTheSkeletonIsUntouched() {
+        List<SourceMethods.UnwrittenMethod> gaps = SourceMethods.unwrittenMethods(HOME);
+        for (LabStep step : LabStep.REQUIRED) {
+            var ofStep =
+                    gaps.stream().filter(gap -> gap.step().equals(step.name())).toList();
+            assertThat(LabTask.of(step.name()))
+                    .allMatch(task -> task.isUntouched(ofStep) && !task.isUntouched(List.of()));
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void aWrongFirstTaskHasFailedEvenIfItsTodoCommentsRemain() {
+        write(
+                "4B",
+                0,
+                "GroupState",
+                "curConfig.version() == 0 && next.version() > 0",
+                "next.version() > curConfig.version()");
+
+        assertThat(grade("4Btask1", "4Btask2")).contains("4B failed", "HANDOVER", "next is task 1 of 7", "Query(-1)");
+    }
+
+    @Test
+    @Tag("ci")
+    void aFailedCheckLeadsBackToTheFirstWrongTask() {
+        write("4A", 9, "RoutingClient", "isRefreshing = false;", "");
+
+        assertThat(grade("4Atask9")).contains("next is task 5 of 10", "(step 4A): a routing client keeps querying");
+    }
+
+    @Test
+    @Tag("ci")
+    void aWrittenTaskThatRunsIntoALaterGapHasFailed() {
+        write("4A", 3, "ShardApplication", "group.serves(bucket) ? store.read", "bucket >= 0 ? store.read");
+
+        assertThat(grade("4Atask3")).contains("4A failed", "BucketKeys.of, which belongs to task 4");
+    }
+
+    @Test
+    @Tag("ci")
+    void aFailureNamesTheEarlierTasksWhoseCodeHasRun() {
+        PlantedBug bug = new PlantedBug(
+                repository, "aRoutingClientFindsTheNewOwnerOfABucket", "RoutingClient", "isRefreshing = false;", "");
+
+        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
+                .contains("has used tasks 5, 6, 7, 8 of step 4A");
+    }
+
+    @Test
+    @Tag("ci")
+    void aFailureNamesTheEarlierTaskThatStatesItsRule() {
+        PlantedBug bug = new PlantedBug(
+                repository,
+                "theRangeOfABucketHasExactlyItsKeys",
+                "ShardApplication",
+                "return group.bucketOf.*",
+                "return 0;");
+
+        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
+                .contains("rule 4A.7", "./lab grade 4Atask3");
+    }
+
+    @Test
+    @Tag("ci")
+    void aRepeatedDeleteMustGetOk() {
+        PlantedBug bug = new PlantedBug(
+                repository, "4Dtask1", "ShardKv", "GONE \\? TransferError.OK", "GONE ? TransferError.TIMEOUT");
+
+        assertThat(bug.outcome.finding().rules()).contains("4D.5");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"push", "outbox"})
+    @Tag("ci")
+    void anIndependentDesignPassesTheChecks(String name) {
+        Design.Compiled design = Design.named(name).compileIn(repository);
+
+        assertThat(RunFixture.CATALOGUE.allWithChecks())
+                .filteredOn(test -> test.lab().equals("lab4") && test.points() == 0 && LabTask.isCheck(test.name()))
+                .isNotEmpty()
+                .flatMap(test -> design.failures(test.name(), 1, test.runs()))
+                .isEmpty();
+    }
+
+    /** Writes the first tasks of a step of lab 4, with one change. */
+    private void write(String step, int done, String type, String correct, String wrong) {
+        new TaskStages(HOME, LabStep.named(step)).write(done, repository);
+        Path file = SourceTree.ofStudent(repository, Layer.SHARD).folder().resolve(type + ".java");
+        assertThat(FileAccess.read(file)).contains(correct);
+        FileAccess.write(file, FileAccess.read(file).replace(correct, wrong));
+    }
+
+    private String grade(String... targets) {
+        ImplementationChoice choice = ImplementationChoice.all("reference")
+                .with(Layer.SHARD, repository.toString())
+                .with(Layer.SHARD_CLIENT, repository.toString());
+        List<TestCase> tests = RunFixture.CATALOGUE.select(List.of(targets));
+        Grading grading = new Grading(HOME, choice, 1, 1, (completed, total, events) -> {});
+        grading.findTasksIn(Set.of(tests.get(0).step()));
+        StringWriter screen = new StringWriter();
+        new TextReport(new PrintWriter(screen), HOME, false).print(grading.grade(tests, 0, true), 1);
+        return screen.toString().replaceAll("\\s+", " ");
+    }
+}
