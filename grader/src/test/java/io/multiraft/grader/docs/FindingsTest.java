@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every failure in a required step names its rule, unless the code has crashed. */
 class FindingsTest {
-    private static final List<String> MODULES = List.of("simulator", "kit", "runner", "lab1", "lab2", "lab3");
+    private static final List<String> MODULES = List.of("simulator", "kit", "runner", "lab1", "lab2", "lab3", "lab4");
 
     /** Methods that need no rule of their own. */
     private static final Set<String> EXEMPT = Set.of(
@@ -35,35 +35,54 @@ class FindingsTest {
             // only optional steps use them
             "MembershipRules.change",
             "PreVoteRules.checkReply",
+            "TxnCalls.requireResults",
+            "TxnCauseText.explain",
             "TxnHistoryChecker.check");
 
+    private static final List<String> GARBAGE = List.of(
+            "shard.value-kept",
+            "shard.record-kept",
+            "shard.too-much-data",
+            "shard.too-much-without-buckets",
+            "shard.storage-not-shrunk",
+            "shard.delete-not-requested",
+            "shard.delete-not-confirmed");
+
     /** Methods whose messages the search cannot follow, for example through a field, and the keys of these messages. */
-    private static final Map<String, List<String>> INDIRECT = Map.of(
-            "IsolatedWorkers.execute", List.of("load.not-run"),
-            "WorkerPool.executeInWorker", List.of("load.not-run"),
-            "ScanResults.checkDeterminism", List.of("load.restricted"),
-            "KvHistoryChecker.checkLinearizable", List.of("history.impossible-result"),
-            "RaftCommitRules.checkStateMachine",
+    private static final Map<String, List<String>> INDIRECT = Map.ofEntries(
+            Map.entry("IsolatedWorkers.execute", List.of("load.not-run")),
+            Map.entry("WorkerPool.executeInWorker", List.of("load.not-run")),
+            Map.entry("ScanResults.checkDeterminism", List.of("load.restricted")),
+            Map.entry("KvHistoryChecker.checkLinearizable", List.of("history.impossible-result")),
+            Map.entry(
+                    "RaftCommitRules.checkStateMachine",
                     List.of(
                             "raft-spec.applies-while-applying",
                             "raft.installed-older-snapshot",
                             "raft-spec.state-lacks-command",
-                            "raft-spec.state-is-mixed"),
-            "RaftFinalChecks.examine", List.of("raft-spec.read-unanswered", "raft-spec.read-unanswered-alone"),
-            "RaftProgressCheck.execute",
+                            "raft-spec.state-is-mixed")),
+            Map.entry(
+                    "RaftFinalChecks.examine", List.of("raft-spec.read-unanswered", "raft-spec.read-unanswered-alone")),
+            Map.entry(
+                    "RaftProgressCheck.execute",
                     List.of(
                             "raft-spec.snapshot-starved",
                             "raft-spec.follower-starved",
                             "raft-spec.commit-starved",
                             "raft-spec.read-waits-for-ever",
-                            "raft-spec.snapshot-open-under-traffic"),
-            "ReadChecker.checkReadsAreConfirmed", List.of("kv.read-not-confirmed"),
-            "ServiceJudge.inspect",
+                            "raft-spec.snapshot-open-under-traffic")),
+            Map.entry("ReadChecker.checkReadsAreConfirmed", List.of("kv.read-not-confirmed")),
+            Map.entry(
+                    "ServiceJudge.inspect",
                     List.of(
                             "kv-spec.wrong-state",
                             "kv-spec.stale-application",
                             "kv-spec.scan-begins-early",
-                            "kv-spec.scan-omits-start"));
+                            "kv-spec.scan-omits-start")),
+            Map.entry("HandoverRun.awaitCopyGone", GARBAGE),
+            Map.entry("ShardCluster.expectHandedOverDataDeleted", GARBAGE),
+            Map.entry("ShardRun.awaitDeletion", GARBAGE),
+            Map.entry("ShardHandoverChecks.awaitSettled", List.of("shard-spec.not-settled")));
 
     @Test
     void theMessageOfEachCheckNamesARule() throws IOException {

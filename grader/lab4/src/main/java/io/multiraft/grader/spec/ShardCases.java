@@ -62,6 +62,7 @@ final class ShardCases {
     static final List<ShardStep> START = List.of(ALL_JOIN, ADOPT);
     private static final ShardStep ELECT_SERVER = new ChangeLeader(SERVER, Pick.FIRST, true);
     static final ShardStep ELECT_OTHER = new ChangeLeader(new Pick(1), Pick.FIRST, true);
+    private static final ShardStep DEPOSE = new ChangeLeader(new Pick(1), Pick.FIRST, /* previousKnows= */ false);
     static final ShardStep SEND_CHUNKS_ONLY =
             new ReplyToAll(Optional.empty(), /* rounds= */ 3, new Answer(100, /* refusesDelete= */ true));
     static final ShardStep DELETE = new Delete(GROUP_2, SERVER, false);
@@ -126,6 +127,9 @@ final class ShardCases {
                 cases.add(List.of(ALL_JOIN, ADOPT, command, ELECT_OTHER, lag, APPEND, lag, ELECT_SERVER, command));
             }
         }
+        ShardStep getAtDeposedLeader = new Command(
+                new Pick(1), Operation.GET, Pick.FIRST, Pick.FIRST, /* hasValue= */ false, Optional.of(SERVER), 3);
+        cases.add(Cases.concat(START, List.of(DEPOSE, APPEND, getAtDeposedLeader)));
         return cases;
     }
 
@@ -258,11 +262,10 @@ final class ShardCases {
     private static List<List<ShardStep>> withLastingErrors() {
         List<ShardStep> gain = Cases.concat(START, List.of(move(1, 1), ADOPT));
         ShardStep refusals = new ShardStep.LimitRequests(new Answer(100, /* refusesDelete= */ true), 3, 900);
-        ShardStep depose = new ChangeLeader(new Pick(1), Pick.FIRST, /* previousKnows= */ false);
         ShardStep gone = new ShardStep.LimitRequests(Answer.chunksOf(100), 4, 180);
         return List.of(
                 Cases.concat(gain, List.of(refusals)),
-                Cases.concat(gain, List.of(depose, SETTLE, new AwaitDeletions(GROUP_2), gone)));
+                Cases.concat(gain, List.of(DEPOSE, SETTLE, new AwaitDeletions(GROUP_2), gone)));
     }
 
     /** Bucket 0 returns in chunks of one record. The Delete for its old copy arrives before, between or after them. */

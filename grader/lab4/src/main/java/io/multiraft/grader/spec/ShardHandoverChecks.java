@@ -86,15 +86,12 @@ record ShardHandoverChecks(
                     test.nowMicros() < start + timeout,
                     profile.hasAvailability() ? AVAILABILITY : LIVENESS,
                     () -> Text.sentences(
+                            fault,
                             Text.of(
-                                            key,
-                                            neighbour.gid(),
-                                            timeout / SECOND,
-                                            Text.list(judge.state()
-                                                    .awaitedHandovers()
-                                                    .keySet()))
-                                    .asSentence(),
-                            fault));
+                                    key,
+                                    neighbour.gid(),
+                                    timeout / SECOND,
+                                    Text.list(judge.state().awaitedHandovers().keySet()))));
             neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
             neighbours.pushes().pushFrom(neighbour);
             test.run(2 * MILLI);

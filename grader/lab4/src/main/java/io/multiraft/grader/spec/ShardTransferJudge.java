@@ -262,9 +262,11 @@ final class ShardTransferJudge {
     }
 
     void checkPushRequest(Server server, Message message) {
-        Handover handover = handoverOf(message);
+        Chunk chunk = message.parse(PushRequest.parser()).getChunk();
+        Handover handover = handoverOf(chunk);
+        boolean hasEffect = chunk.getDone() || chunk.getRecordsCount() + chunk.getSessionsCount() > 0;
         require(
-                frozenCopies.containsKey(handover),
+                !hasEffect || frozenCopies.containsKey(handover),
                 HANDOVER,
                 () -> Text.of("shard-spec.pushed-without-copy", server, handover.bucket(), handover.version()));
     }

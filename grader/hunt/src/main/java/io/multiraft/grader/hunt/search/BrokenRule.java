@@ -2,6 +2,7 @@
 package io.multiraft.grader.hunt.search;
 
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.hunt.Divergence;
@@ -39,8 +40,9 @@ record BrokenRule(Rule rule, List<String> alternatives) {
         if (!Collections.disjoint(ofStep, ofMethod)) {
             ofStep.retainAll(ofMethod);
         }
-        // a finding such as "the bucket is not served" has no rules; its test has created the situation of one
-        if (ofStep.size() > 1 && finding.rules().isEmpty() && rulesOfTest.size() == 1) {
+        // a finding such as "the bucket is not served" fits several rules; its test has created the situation of one
+        boolean isSymptom = finding.rules().isEmpty() || finding.property() == Property.AVAILABILITY;
+        if (ofStep.size() > 1 && isSymptom && rulesOfTest.size() == 1) {
             ofStep.retainAll(rulesOfTest);
         }
         if (ofStep.size() != 1 || !new Rule(ofStep.get(0)).isExplained()) {
