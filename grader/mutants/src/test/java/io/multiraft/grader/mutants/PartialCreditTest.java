@@ -63,6 +63,7 @@ class PartialCreditTest {
     @CsvSource({
         "rl-01-heartbeat-flood, electionsAndIdleLeadersSendFewRequests, electionsUnderRandomFaults",
         "rs-26-disk-never-trimmed, theLogStaysSmallOverAThousandCommands, aServerThatWasDownGetsASnapshot",
+        "kl-88-command-proposed-twice, eachRequestHasTheRightOutcomeInEveryOrderOfCommandsAndLeaders, followersImmediatelyReferClientsToTheLeaderAndExecuteNothing",
         "kl-26-no-hint, eachRequestHasTheRightOutcomeInEveryOrderOfCommandsAndLeaders, eachCommandTakesEffectOnceInEveryOrderOfDuplicates"
     })
     void wastedWorkFailsOnlyTheTestOfItsRule(String mutant, String testOfRule, String otherTest)

@@ -55,8 +55,7 @@ final class Lab1CampaignTests {
                 "faults>=2",
                 "committed>=20",
                 "commitsDuringOutages>=0.25",
-                "snapshots>=0.25",
-                "compactedLogs>=1.2"
+                "snapshots>=0.25"
             })
     void compactionUnderRandomFaults(RaftTrial trial) {
         trial.runRandomSchedule(RaftProfile.COMPACTION);

@@ -182,6 +182,7 @@ final class Lab2OperationTests {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         cluster.nonRetryingClient().put("k", "1");
+        cluster.runMillis(500); // further entries of the leader must not be blamed on the followers
         long committed = cluster.commitIndex();
         GraderClient<KvRequest> graderClient = cluster.graderClient(7);
         for (int follower : cluster.others(leader)) {
