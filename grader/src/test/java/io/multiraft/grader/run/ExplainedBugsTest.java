@@ -45,8 +45,8 @@ class ExplainedBugsTest {
 
         assertThat(bug.outcome.message()).contains("of bucket " + bucket);
         assertThat(bug.markedEvents()).hasSizeBetween(3, 6).noneMatch(event -> event.has("appliedBefore"));
-        assertThat(open.keySet()).doesNotContain("GroupState.cache", "ShardApplication.execute");
-        assertThat(labelsOf(open.get("BucketMetadata.afterGain")))
+        assertThat(open.keySet()).doesNotContain("GroupState.cache");
+        assertThat(labelsOf(bug.openCalls(List.of(bug.focus())).get("BucketMetadata.afterGain")))
                 .singleElement()
                 .asString()
                 .contains("returns", "id=" + bucket + ", status=SERVING");
@@ -90,12 +90,11 @@ class ExplainedBugsTest {
                 bug.markedEvents(),
                 event -> event.at("/variables/ShardKv.isPolling").asBoolean());
 
-        assertThat(bug.report())
-                .containsPattern("stuck +g\\d-\\d, the leader of group \\d, should have queried configuration 1");
-        assertThat(labelsOf(bug.openCalls(List.of(bug.focus())).get("ShardKv.pollConfig")))
+        assertThat(bug.report()).containsPattern("stuck +Group \\d has not received configuration 1. Its last query");
+        assertThat(labelsOf(bug.openCalls(bug.markedEvents()).get("ShardKv.pollConfig")))
                 .contains("isPolling = true since event " + setter.path("number"))
-                .anyMatch(label -> label.startsWith("turns back here"));
-        assertThat(bug.openCalls(bug.markedEvents()).keySet()).contains("ShardKv.handleConfigResult");
+                .anyMatch(label -> label.startsWith("stops here"));
+        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("ShardKv.handleConfigResult");
         assertThat(PageClaims.falseLabelsIn(bug.timeline)).isEmpty();
     }
 

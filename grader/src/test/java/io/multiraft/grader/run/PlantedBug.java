@@ -45,10 +45,19 @@ final class PlantedBug {
 
     /** Replaces the first match of the pattern {@code correct} in the class {@code type}, and runs a test. */
     PlantedBug(Path home, String testName, String type, String correct, String wrong) {
+        this(home, RunFixture.test(testName), () -> write(home, RunFixture.test(testName).lab(), type, correct, wrong));
+    }
+
+    /** Runs a test with a design that has a bug. */
+    PlantedBug(Path home, String testName, Design design) {
+        this(home, RunFixture.test(testName), () -> design.writeTo(home));
+    }
+
+    private PlantedBug(Path home, TestCase test, Runnable writeCode) {
         this.home = home;
-        test = RunFixture.test(testName);
+        this.test = test;
+        writeCode.run();
         Layer layer = Layer.firstOf(test.lab());
-        write(home, test.lab(), type, correct, wrong);
         ImplementationChoice mine = ImplementationChoice.all("mine");
         ImplementationChoice reference = ImplementationChoice.all("reference");
         classes = RunFixture.onReference(home, layer, test.layers());

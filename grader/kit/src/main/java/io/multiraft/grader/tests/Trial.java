@@ -4,6 +4,7 @@ package io.multiraft.grader.tests;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.course.Remark;
 import io.multiraft.grader.harness.ProtocolText;
@@ -235,5 +236,13 @@ public abstract class Trial {
         if (context.recorder() != null) {
             simulation.recordTo(context.recorder(), new ProtocolText());
         }
+        if (context.recorder() instanceof RunAnalyzer.Recorder recorder) {
+            newAnalyzer(simulation).ifPresent(recorder::analyzeWith);
+        }
+    }
+
+    /** Explains a failure of a recorded simulation; empty if the lab has no analyzer. */
+    Optional<RunAnalyzer> newAnalyzer(Simulation simulation) {
+        return Optional.empty();
     }
 }

@@ -306,7 +306,11 @@ public final class ShardRun extends StoreRun {
         for (Optional<Text> garbage = findGarbage.get(); garbage.isPresent(); garbage = findGarbage.get()) {
             if (simulation.nowMicros() > deadline) {
                 throw new Violation(
-                        Property.SIZE_BUDGET, Text.of("shard.garbage-after-faults", endOfFaults(), garbage.get()));
+                        Property.SIZE_BUDGET,
+                        Text.of(
+                                "shard.garbage-after-faults",
+                                endOfFaults(),
+                                garbage.get().asSentence()));
             }
             simulation.runUntil(simulation.nowMicros() + 5 * POLL_INTERVAL_MICROS);
         }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * test with them. The parameter {@code history} contains all configurations, indexed by version. A comment such
  * as {@code 4A 7} refers to rule 7 of step 4A.
  */
-final class ShardSpecification {
+public final class ShardSpecification {
     private ShardSpecification() {}
 
     // ==== 4A Buckets and routing =====================================================================================
@@ -81,15 +81,15 @@ final class ShardSpecification {
     }
 
     /** The gid of a bucket's owner; {@link Config#UNASSIGNED} if there is none. */
-    static long owner(List<Config> history, long version, int bucket) {
+    public static long owner(List<Config> history, long version, int bucket) {
         return history.get((int) version).buckets().get(bucket);
     }
 
     /** The group that has the data of a bucket, and the handover with which it lost the bucket. */
-    record LastOwner(long gid, Handover handover) {}
+    public record LastOwner(long gid, Handover handover) {}
 
     /** 4B 17: the last group that owned the bucket before {@code version}; empty if no group has ever owned it. */
-    static Optional<LastOwner> lastOwner(List<Config> history, long version, int bucket) {
+    public static Optional<LastOwner> lastOwner(List<Config> history, long version, int bucket) {
         for (long earlier = version - 1; earlier > 0; earlier--) {
             if (owner(history, earlier, bucket) != Config.UNASSIGNED) {
                 return Optional.of(new LastOwner(owner(history, earlier, bucket), new Handover(bucket, earlier + 1)));

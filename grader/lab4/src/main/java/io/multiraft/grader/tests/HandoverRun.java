@@ -227,7 +227,8 @@ final class HandoverRun extends ModelBasedTest<Void> {
         holdsWithin(DELETION_TIMEOUT, () -> findGarbage().isEmpty());
         findGarbage().ifPresent(garbage -> {
             throw new Violation(
-                    Property.SIZE_BUDGET, Text.of("shard.not-deleted", DELETION_TIMEOUT.toSeconds(), why, garbage));
+                    Property.SIZE_BUDGET,
+                    Text.of("shard.not-deleted", DELETION_TIMEOUT.toSeconds(), why, garbage.asSentence()));
         });
     }
 

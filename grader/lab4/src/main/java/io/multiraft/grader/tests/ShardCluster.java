@@ -444,7 +444,11 @@ public final class ShardCluster extends SystemUnderTest {
         require(
                 garbage.isEmpty(),
                 SIZE_BUDGET,
-                () -> Text.of("shard.not-deleted", DELETION_TIMEOUT.toSeconds(), why, garbage.orElseThrow()));
+                () -> Text.of(
+                        "shard.not-deleted",
+                        DELETION_TIMEOUT.toSeconds(),
+                        why,
+                        garbage.orElseThrow().asSentence()));
     }
 
     /** Like the method above, with words that are not in the catalogue. */

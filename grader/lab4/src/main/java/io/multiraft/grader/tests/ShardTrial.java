@@ -5,9 +5,12 @@ import io.multiraft.grader.campaign.ShardProfile;
 import io.multiraft.grader.campaign.ShardRun;
 import io.multiraft.grader.campaign.ShardSchedules;
 import io.multiraft.grader.campaign.SimulatedShardSystem;
+import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.diagnosis.ShardAnalyzer;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ClientStage;
 import io.multiraft.grader.spec.LostBucketScenario;
 import io.multiraft.grader.spec.RandomSteps;
@@ -23,6 +26,7 @@ import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
@@ -61,6 +65,11 @@ public final class ShardTrial extends Trial {
                 implementations(),
                 new SimulatedShardSystem.Topology(gids, 3, nBuckets),
                 options);
+    }
+
+    @Override
+    Optional<RunAnalyzer> newAnalyzer(Simulation simulation) {
+        return Optional.of(new ShardAnalyzer(simulation));
     }
 
     /** A random number generator for the test, seeded with the seed of the run. */

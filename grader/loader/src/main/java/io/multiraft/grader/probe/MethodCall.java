@@ -2,16 +2,20 @@
 package io.multiraft.grader.probe;
 
 import io.multiraft.grader.sim.SimRandom;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The calls of one method in one event that have run the same blocks. Lambdas that run within it are part of it. */
 public final class MethodCall {
     /** Stands for the bucket of a call that is about none. */
     public static final int NO_BUCKET = -1;
+
+    private static final int MAX_OTHER_RECORDS = 32;
 
     /** What a call has returned at a line. A short list is copied, but other objects may have changed since. */
     public record Result(Object value, int line) {}
@@ -28,6 +32,9 @@ public final class MethodCall {
     /** The results of the equal calls that were about other buckets than this one; null until there is one. */
     private Map<Integer, Result> otherBuckets;
 
+    /** The records that the first of the equal calls have returned. */
+    private final List<Result> otherRecords = new ArrayList<>();
+
     /** The equal call that stands for this one; this call itself if there is none. */
     MethodCall representative = this;
 
@@ -40,6 +47,9 @@ public final class MethodCall {
     void merge(MethodCall equal) {
         times++;
         equal.representative = this;
+        if (equal.result != null && equal.result.value instanceof Record && otherRecords.size() < MAX_OTHER_RECORDS) {
+            otherRecords.add(equal.result);
+        }
         if (equal.bucket != bucket) {
             otherBuckets = otherBuckets == null ? new HashMap<>() : otherBuckets;
             otherBuckets.putIfAbsent(equal.bucket, equal.result);
@@ -107,9 +117,19 @@ public final class MethodCall {
         return otherBuckets == null ? 1 : 1 + otherBuckets.size();
     }
 
-    /** The result of the first call about this bucket, or else of the first of all calls. */
+    /** The result of the first call about this bucket, or else one with its number, or else the first one. */
     public Optional<Result> resultFor(int wanted) {
+        if (!isAbout(wanted)) {
+            return recordWith(wanted).or(() -> Optional.ofNullable(result));
+        }
         return Optional.ofNullable(otherBuckets == null ? result : otherBuckets.getOrDefault(wanted, result));
+    }
+
+    /** A result of these calls that is a record with this number in it. */
+    public Optional<Result> recordWith(int number) {
+        return Stream.concat(Stream.ofNullable(result), otherRecords.stream())
+                .filter(each -> BucketNumbers.occursIn(each.value, number))
+                .findFirst();
     }
 
     /** Whether the block with this number has run. */

@@ -36,22 +36,14 @@ final class ValueProbes {
     /** The probes at the beginning of the method. */
     InsnList ofArguments() {
         int slot = (method.access & Opcodes.ACC_STATIC) == 0 ? 1 : 0;
-        if (slot == 1 && !method.name.equals(ProbedMethod.CONSTRUCTOR)) {
-            report(Type.getType(Object.class), 0);
-        }
+
         for (Type type : Type.getArgumentTypes(method.desc)) {
-            if (type.getClassName().startsWith("io.multiraft.") || (type.equals(Type.INT_TYPE) && namesBucket(slot))) {
+            if (type.getClassName().startsWith("io.multiraft.")) {
                 report(type, slot);
             }
             slot += type.getSize();
         }
         return probe.instructions;
-    }
-
-    private boolean namesBucket(int slot) {
-        return method.localVariables != null
-                && method.localVariables.stream()
-                        .anyMatch(local -> local.index == slot && BucketNumbers.isParameter(local.name));
     }
 
     private void report(Type type, int slot) {

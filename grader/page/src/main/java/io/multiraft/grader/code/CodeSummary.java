@@ -14,9 +14,13 @@ import java.util.Optional;
  *     but the one at which the page opens comes last
  * @param listing also has the methods of the page's other events
  * @param lastEvent the number of the last event that was recorded
- * @param question for a run that is stuck, who should have done what; otherwise null
+ * @param question for a run that is stuck, how far the node has got; otherwise null
+ * @param mistake the first wrong action, if the finding is only its consequence; otherwise null
  */
-public record CodeSummary(List<Event> events, Listing listing, long lastEvent, String question) {
+public record CodeSummary(List<Event> events, Listing listing, long lastEvent, String question, Mistake mistake) {
+    /** A wrong action in the event with this number. The first of the sentences is the headline. */
+    public record Mistake(long event, List<String> sentences) {}
+
     /** An event of {@code node}, or a call of a test without a network; then {@code node} is empty. */
     public record Event(long number, String node, EventCode code) {}
 

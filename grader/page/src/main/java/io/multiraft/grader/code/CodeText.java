@@ -74,9 +74,12 @@ public record CodeText(CodeSummary summary) {
             }
         }
         Text events = Text.sentences(sentences.subList(0, Math.min(MAX_EVENTS_IN_HINT, sentences.size())));
-        return events.isEmpty() || summary.question() == null
+        String reason = summary.mistake() == null
+                ? summary.question()
+                : summary.mistake().sentences().get(0);
+        return events.isEmpty() || reason == null
                 ? events
-                : Text.sentences(Text.verbatim(UntrustedText.printable(summary.question())), events);
+                : Text.sentences(Text.verbatim(UntrustedText.printable(reason)), events);
     }
 
     /** The methods that the panel shows unfolded. */

@@ -21,6 +21,7 @@ public record EventCode(List<Call> calls, List<Note> notes, List<String> remarks
      * @param notes what its lines have caused
      * @param values what its lines have read, decided and returned
      * @param main whether the panel scrolls to this call
+     * @param mainLine the line to which it scrolls then
      */
     public record Call(
             int method,
@@ -31,13 +32,14 @@ public record EventCode(List<Call> calls, List<Note> notes, List<String> remarks
             List<Note> notes,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Note> values,
             Fold fold,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean main) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean main,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int mainLine) {
         public Call {
             values = values == null ? List.of() : values;
         }
 
         Call with(Fold other) {
-            return new Call(method, depth, times, ran, partly, notes, values, other, main);
+            return new Call(method, depth, times, ran, partly, notes, values, other, main, mainLine);
         }
     }
 
@@ -53,7 +55,7 @@ public record EventCode(List<Call> calls, List<Note> notes, List<String> remarks
      *
      * @param line 0 if it is not known
      * @param field the row in the table of fields that has got its value here, or was read; otherwise null
-     * @param aside whether it is about another bucket than the failure, so that it is hidden at first
+     * @param aside whether it is hidden at first, because its line has many notes
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Note(

@@ -5,7 +5,9 @@ import io.multiraft.grader.code.EventCode.Fold;
 import io.multiraft.grader.code.EventCode.Note;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.ProbedMethod;
+import io.multiraft.grader.probe.Recording;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,8 @@ import java.util.function.Function;
 public final class ListingBuilder {
     /** About what a call or a note takes in the page besides its text. */
     private static final int CHARS_PER_ITEM = 70;
+
+    private static final int NOTES_PER_LINE = 2;
 
     private final MethodSources sources;
     private final int bucket;
@@ -34,13 +38,15 @@ public final class ListingBuilder {
      * The code of an event. Its methods are added to the listing.
      *
      * @param values what a call has read, decided and returned
-     * @param open the calls to unfold, beginning with the main one; if this is empty, {@link CallFolding} chooses them
      */
-    public EventCode add(RecordedCode code, Function<MethodCall, List<Note>> values, Optional<Set<MethodCall>> open) {
+    public EventCode add(RecordedCode code, Function<MethodCall, List<Note>> values, OpenCalls.Choice choice) {
+        Set<MethodCall> open = choice.open();
         List<EventCode.Call> calls = new ArrayList<>();
         for (MethodCall call : code.calls()) {
             Excerpt excerpt = sources.excerptOf(call.method());
-            List<Note> notes = toNotes(code.notesOf(call), code);
+            List<Note> notes = toNotes(code.notesOf(call), choice);
+            Optional<Recording.CallLine> main =
+                    choice.main().filter(line -> line.call().equals(call));
             if (!notes.isEmpty() || !excerpt.isGenerated()) {
                 calls.add(new EventCode.Call(
                         positionOf(call.method()),
@@ -51,18 +57,19 @@ public final class ListingBuilder {
                         notes,
                         counted(values.apply(call)),
                         foldOf(call, code, open),
-                        open.flatMap(chosen -> chosen.stream().findFirst()).equals(Optional.of(call))));
+                        main.isPresent(),
+                        main.map(Recording.CallLine::line).orElse(0)));
                 chars += CHARS_PER_ITEM;
             }
         }
         return new EventCode(
                 open.isEmpty() ? CallFolding.apply(calls, methods) : calls,
-                toNotes(code.notesOf(null), code),
+                toNotes(code.notesOf(null), choice),
                 code.remarks());
     }
 
-    private Fold foldOf(MethodCall call, RecordedCode code, Optional<Set<MethodCall>> open) {
-        if (open.map(chosen -> chosen.contains(call)).orElse(call.exceptionLine() > 0)) {
+    private Fold foldOf(MethodCall call, RecordedCode code, Set<MethodCall> open) {
+        if (open.isEmpty() ? call.exceptionLine() > 0 : open.contains(call)) {
             return Fold.OPEN;
         } else if (sources.isOfLowerLayer(call)) {
             return Fold.LOWER_LAYER;
@@ -74,13 +81,22 @@ public final class ListingBuilder {
         return isCandidate ? Fold.OPEN : Fold.MINOR;
     }
 
-    private List<Note> toNotes(List<PendingNote> pending, RecordedCode code) {
-        boolean hasBucket = bucket != MethodCall.NO_BUCKET
-                && !pending.isEmpty()
-                && code.notes().stream().anyMatch(note -> note.bucket() == bucket);
-        return counted(pending.stream()
-                .map(note -> note.toNote(hasBucket && note.bucket() != bucket && note.bucket() != MethodCall.NO_BUCKET))
-                .toList());
+    /** If a line has many notes, only a few are shown at first, if possible those about the bucket. */
+    private List<Note> toNotes(List<PendingNote> pending, OpenCalls.Choice choice) {
+        List<Note> notes = new ArrayList<>();
+        for (PendingNote note : pending) {
+            boolean isShown = bucket == MethodCall.NO_BUCKET
+                    || note.place() == null
+                    || pending.stream()
+                            .filter(other ->
+                                    other.place().line() == note.place().line())
+                            .sorted(Comparator.comparing(other ->
+                                    !other.mayBeAbout(bucket) && !choice.main().equals(Optional.of(other.place()))))
+                            .limit(NOTES_PER_LINE)
+                            .anyMatch(note::equals);
+            notes.add(note.toNote(!isShown));
+        }
+        return counted(notes);
     }
 
     private List<Note> counted(List<Note> notes) {

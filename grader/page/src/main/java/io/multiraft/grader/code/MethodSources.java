@@ -49,8 +49,11 @@ public final class MethodSources {
         return excerptOf(call.method()).listed().source().size();
     }
 
-    /** The source of the method. */
-    public String textOf(MethodCall call) {
-        return String.join("\n", excerptOf(call.method()).listed().source().values());
+    /** Whether the method is a {@linkplain #isDecision decision}, or the student lets it return a constant. */
+    boolean computes(MethodCall call) {
+        Excerpt excerpt = excerptOf(call.method());
+        boolean readsField = call.blocks().stream()
+                .anyMatch(block -> !block.content().fields().isEmpty());
+        return isDecision(call) || !(readsField || isOfLowerLayer(call) || excerpt.isGiven() || excerpt.isGenerated());
     }
 }

@@ -77,6 +77,12 @@ public final class RunNames {
     private final Map<Long, String> transactionsOfAttempts = new HashMap<>();
     private final Multiset<String> attemptCounts = HashMultiset.create();
     private long lastTransaction;
+    private int bucketCount;
+
+    /** The number of buckets in the configurations of the run; 0 if none was sent. */
+    public int bucketCount() {
+        return bucketCount;
+    }
 
     /** Learns from a request or a reply that {@code sender} sends. */
     public void observe(Address sender, MessageLite content) {
@@ -89,6 +95,7 @@ public final class RunNames {
             observe(sender, request.getClientId(), request.getSequence(), request.getCommand());
         } else if (content instanceof ConfigReply reply && reply.hasConfig()) {
             remember(reply.getConfig());
+            bucketCount = reply.getConfig().getBucketsCount();
         }
         chunkIn(content).ifPresent(this::observeChunk);
     }

@@ -4,7 +4,6 @@ package io.multiraft.grader.timeline;
 import com.google.common.base.Ascii;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.EventCode.Note;
-import io.multiraft.grader.code.PendingNote;
 import io.multiraft.grader.code.RecordedCode;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.ProbedMethod;
@@ -24,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** For an event in which a node could have acted: where its code has turned back, and which fields it has read there. */
+/** For an event in which a node could have acted: where its code has returned early, and which fields it has read there. */
 final class Conditions {
     private static final int MAX_FIELDS_PER_LINE = 3;
     private static final int MAX_VALUE_LENGTH = 120;
@@ -37,15 +36,14 @@ final class Conditions {
 
     private final RecordedRun run;
     private final int index;
-    private final int bucket;
+
     private final RecordedCode code;
     private final Map<String, String> rows = new LinkedHashMap<>();
 
     /** For each row, the last event that has changed or removed it. */
     private final Map<String, Integer> changes = new HashMap<>();
 
-    Conditions(RecordedRun run, int index, int bucket) {
-        this.bucket = bucket;
+    Conditions(RecordedRun run, int index) {
         this.run = run;
         this.index = index;
         this.code = run.codeOf(index);
@@ -156,9 +154,7 @@ final class Conditions {
     private Optional<Reading> read(int line, String field) {
         Map<String, String> objects = run.objectNames().getOrDefault(run.event(index).lane, Map.of());
         int dot = field.indexOf('.');
-        String whole = objects.get(field.substring(0, dot)) + field.substring(dot);
-        String element = whole + "[" + bucket + "]";
-        String row = PendingNote.bucketOfRow(element).isPresent() && rows.containsKey(element) ? element : whole;
+        String row = objects.get(field.substring(0, dot)) + field.substring(dot);
         if (!run.event(index).hasKnownFields || (objects.containsValue(row) && !rows.containsKey(row))) {
             return Optional.empty(); // such a field only leads to another object, whose fields are read separately
         }

@@ -2,8 +2,11 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.collect.Streams;
+import io.multiraft.grader.check.Diagnosis.Action;
+import io.multiraft.grader.check.Diagnosis.MissingAction;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.probe.MethodCall;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.text.Text;
 import java.util.Collections;
 import java.util.Comparator;
@@ -11,36 +14,46 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node should have done in a run that is stuck.
+ * The node for which a run waits when it is stuck, or which sends too many requests.
  *
- * @param bucket {@link MethodCall#NO_BUCKET} if it is about none
- * @param sentence says it to the reader; empty if the node has acted, but wrongly or too often
+ * @param rpc the exchange that does not get on, as {@link #rpcOf} names it; empty if it is not known
+ * @param sentence what the run shows about it; may be empty
+ * @param isNeglected false if the node acts too often
  */
-record Duty(int lane, Subject subject, int bucket, Text sentence) {
-    Duty(int lane, Subject subject, Text sentence) {
-        this(lane, subject, MethodCall.NO_BUCKET, sentence);
+record Duty(int lane, String rpc, Action action, Text sentence, boolean isNeglected) {
+    Duty(int lane, Text sentence) {
+        this(lane, "", Action.UNKNOWN, sentence, /* isNeglected= */ true);
     }
 
-    boolean isNeglected() {
-        return !sentence.isEmpty();
+    static String rpcOf(Timeline.SentMessage message) {
+        return message.topic == Label.Topic.QUERY ? MissingAction.QUERY : message.method;
+    }
+
+    /** Whether an event belongs to the exchange. */
+    boolean includes(RecordedRun run, int index) {
+        return rpc.isEmpty()
+                || run.triggerOf(index)
+                        .filter(message -> rpcOf(message).equals(rpc))
+                        .isPresent();
+    }
+
+    /** The sentence in the reader's language; null if there is none. */
+    String shownSentence() {
+        return sentence.isEmpty() ? null : sentence.shown();
     }
 
     /** Empty if the finding is about something that has happened, and not about something that is missing. */
-    static Optional<Duty> in(RecordedRun run, Finding finding) {
+    static Optional<Duty> in(RecordedRun run, Finding finding, Optional<MissingAction> missing) {
         if (run.violatingEvent()
                 .filter(index -> run.isServer(run.event(index).lane))
                 .isPresent()) {
             return Optional.empty();
         }
-        return switch (finding.property()) {
-            case LIVENESS, AVAILABILITY ->
-                new GroupDuties(run, finding)
-                        .ofMigration()
-                        .or(() -> ofCluster(run))
-                        .or(() -> ofSingleNode(run, finding));
-            case SIZE_BUDGET -> new GroupDuties(run, finding).ofDeletion();
-            default -> Optional.empty();
-        };
+        Optional<Duty> ofGroup = missing.flatMap(action -> run.leaderOf(action.group())
+                .map(leader ->
+                        new Duty(leader, action.rpc(), action.action(), action.facts(), /* isNeglected= */ true)));
+        boolean isStuck = finding.property() == Property.LIVENESS || finding.property() == Property.AVAILABILITY;
+        return isStuck ? ofGroup.or(() -> ofCluster(run)).or(() -> ofSingleNode(run, finding)) : ofGroup;
     }
 
     /** For servers that run Raft with each other, and have no faults any more. */
@@ -60,18 +73,14 @@ record Duty(int lane, Subject subject, int bucket, Text sentence) {
             int candidate =
                     Collections.max(servers, Comparator.comparingLong(lane -> run.finalNumber(lane, "currentTerm")));
             return Optional.of(new Duty(
-                    candidate,
-                    Subject.ANYTHING,
-                    Text.of("page.why.elect", run.lane(candidate).name())));
+                    candidate, Text.of("page.why.elect", run.lane(candidate).name())));
         }
         long committed = run.finalNumber(leader.get(), "commitIndex");
         return servers.stream()
                 .filter(lane -> run.finalNumber(lane, "lastApplied") < committed)
                 .findFirst()
-                .map(lane -> new Duty(
-                        lane,
-                        Subject.ANYTHING,
-                        Text.of("page.why.apply", run.lane(lane).name(), committed)));
+                .map(lane ->
+                        new Duty(lane, Text.of("page.why.apply", run.lane(lane).name(), committed)));
     }
 
     private static Optional<Duty> ofSingleNode(RecordedRun run, Finding finding) {
@@ -87,15 +96,31 @@ record Duty(int lane, Subject subject, int bucket, Text sentence) {
                         .boxed()
                         .findFirst()
                         .filter(client -> run.lanes().noneMatch(run::isServer)))
-                .map(lane -> new Duty(lane, Subject.ANYTHING, sentenceFor(run, lane)));
+                .map(lane -> new Duty(lane, sentenceFor(run, lane)));
     }
 
     private static Text sentenceFor(RecordedRun run, int lane) {
-        String name = run.lane(lane).name();
+
         return run.timeline().operations().stream()
                 .filter(each -> each.lane() == lane && each.to() == null)
                 .findFirst()
-                .map(pending -> Text.of("page.why.complete", name, pending.text()))
-                .orElse(Text.of("page.why.act", name));
+                .filter(pending -> run.timeline().omission() == null)
+                .map(pending -> describeAttempts(run, pending))
+                .orElse(Text.EMPTY);
+    }
+
+    private static Text describeAttempts(RecordedRun run, Timeline.Operation pending) {
+        long requests = run.requestsSince(pending.lane(), pending.from()).count();
+        Text lastReply = run.latestOf(pending.lane())
+                .takeWhile(index -> index > pending.from())
+                .boxed()
+                .flatMap(index -> run.messageOf(index).stream())
+                .filter(message -> message.reply && message.topic == Label.Topic.COMMAND)
+                .findFirst()
+                .map(reply ->
+                        Text.of("page.why.last-reply", run.lane(reply.from).name(), reply.label))
+                .orElse(Text.EMPTY);
+        return Text.sentences(
+                Text.of("page.why.complete", run.lane(pending.lane()).name(), pending.text(), requests), lastReply);
     }
 }

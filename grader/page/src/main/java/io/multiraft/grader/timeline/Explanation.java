@@ -2,18 +2,21 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.ListingBuilder;
+import io.multiraft.grader.code.OpenCalls;
 import io.multiraft.grader.code.RecordedCode;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * What a page shows first of a run.
@@ -22,41 +25,49 @@ import java.util.stream.Collectors;
  * @param openCalls for some events, the calls to unfold. In the others, each event is folded by itself
  * @param round the events whose {@link Conditions} are shown
  */
-record Explanation(Timeline timeline, Map<Integer, Set<MethodCall>> openCalls, Set<Integer> round) {
+record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, Set<Integer> round) {
     /** Keeps the marked events of {@code timeline}. */
     static Explanation plain(Timeline timeline) {
         return new Explanation(timeline, Map.of(), Set.of());
     }
 
     /** {@code finding} is empty if the run has passed, or has no simulation. */
-    static Explanation of(RecordedRun run, Optional<Finding> finding) {
-        return finding.map(found -> new ShardStory(run, found))
-                .filter(ShardStory::applies)
-                .flatMap(ShardStory::tell)
-                .or(() -> finding.flatMap(found -> Duty.in(run, found)).flatMap(duty -> ofStuckNode(run, duty)))
-                .orElseGet(() -> plain(LeadingEvents.addTo(run.timeline())));
+    static Explanation of(RecordedRun run, Optional<Finding> finding, Optional<RunAnalyzer> analyzer) {
+        // a bug in Raft is about single servers
+        return finding.filter(found -> !found.kind().startsWith("raft.") || found.property() == Property.LIVENESS)
+                .flatMap(found -> analyzer.flatMap(each -> new DiagnosedRun(run, found, each.explain(found)).explain()))
+                .or(() -> finding.flatMap(found -> Duty.in(run, found, Optional.empty()))
+                        .flatMap(duty -> ofStuckNode(run, duty)))
+                .orElseGet(() -> ofViolation(run));
+    }
+
+    /** In each marked event, scrolls to the line that has sent its last message. */
+    private static Explanation ofViolation(RecordedRun run) {
+        Timeline timeline = LeadingEvents.addTo(run.timeline());
+        Map<Integer, OpenCalls.Choice> choices = new HashMap<>();
+        for (int index : timeline.keyEvents()) {
+            OpenCalls calls = new OpenCalls(run.codeOf(index), run.sources(), MethodCall.NO_BUCKET);
+            choices.put(index, new OpenCalls.Choice(calls.lineOf(run.lastSendingIn(index)), Set.of()));
+        }
+        return new Explanation(timeline, choices, Set.of());
     }
 
     /** Adds the answer to "why not?" to the events that the finding is about. */
     private static Optional<Explanation> ofStuckNode(RecordedRun run, Duty duty) {
-        List<StoryEvent> events = new WhyNot(run, duty).events(/* roundLimit= */ 2);
-        if (events.isEmpty()
+        WhyNot whyNot = new WhyNot(run, duty);
+        List<Integer> chances = whyNot.chances(/* limit= */ 2, MethodCall.NO_BUCKET);
+        if (chances.isEmpty()
                 || run.timeline().keyEvents().stream()
                         .anyMatch(index -> run.event(index).hasMark(MarkKind.CAUSE))) {
             return Optional.empty();
         }
         Set<Integer> marked = new TreeSet<>(LeadingEvents.addTo(run.timeline()).keyEvents());
-        events.forEach(event -> marked.add(event.index()));
+        marked.addAll(chances);
+        marked.addAll(whyNot.originsOf(chances));
         Timeline.Story story =
-                new Timeline.Story(events.get(0).index(), null, duty.sentence().shown(), /* isComplete= */ false);
-        return Optional.of(new Explanation(run.timeline().with(List.copyOf(marked), story), Map.of(), roundIn(events)));
-    }
-
-    static Set<Integer> roundIn(List<StoryEvent> events) {
-        return events.stream()
-                .filter(event -> event.part() == StoryEvent.Part.ROUND)
-                .map(StoryEvent::index)
-                .collect(Collectors.toSet());
+                new Timeline.Story(chances.get(0), null, duty.shownSentence(), /* isComplete= */ false, null);
+        return Optional.of(
+                new Explanation(run.timeline().with(List.copyOf(marked), story), Map.of(), Set.copyOf(chances)));
     }
 
     int bucket() {
@@ -70,11 +81,11 @@ record Explanation(Timeline timeline, Map<Integer, Set<MethodCall>> openCalls, S
             return;
         }
         Optional<Conditions> conditions =
-                round.contains(index) ? Optional.of(new Conditions(run, index, bucket())) : Optional.empty();
+                round.contains(index) ? Optional.of(new Conditions(run, index)) : Optional.empty();
         run.event(index).code = listing.add(
                 code,
                 call -> run.sources().isDecision(call) ? valuesOf(call, code, conditions) : List.of(),
-                Optional.ofNullable(openCalls.get(index)));
+                openCalls.getOrDefault(index, OpenCalls.Choice.DEFAULT));
     }
 
     private List<EventCode.Note> valuesOf(MethodCall call, RecordedCode code, Optional<Conditions> conditions) {

@@ -63,6 +63,7 @@ final class MarkedCode {
                 events,
                 timeline.listing(),
                 lastEvent,
-                timeline.story() == null ? null : timeline.story().question());
+                timeline.story() == null ? null : timeline.story().question(),
+                timeline.story() == null ? null : timeline.story().mistake());
     }
 }

@@ -109,7 +109,10 @@ final class OutputNotes {
     }
 
     private static Optional<PendingNote> note(Recording.Output output, Kind kind, Supplier<String> words) {
-        return Optional.of(new PendingNote(output.place(), kind, words, null));
+        ByteString payload = output.effect() instanceof NodeEffect.Call call
+                ? call.payload()
+                : output.effect() instanceof NodeEffect.Reply reply ? reply.payload() : null;
+        return Optional.of(new PendingNote(output.place(), kind, words, null, payload));
     }
 
     private String contentOfReply(Message request, ByteString payload) {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
+import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.code.MethodSources;
 import io.multiraft.grader.code.RecordedCode;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -14,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -58,6 +60,53 @@ record RecordedRun(
 
     Optional<Timeline.SentMessage> messageOf(int index) {
         return Optional.ofNullable(event(index).messageIndex).map(timeline.messages()::get);
+    }
+
+    /** The event that has proposed the entry which {@code effect} applies, or else sent its message or set its timer. */
+    Optional<Integer> causeOf(int effect) {
+        for (Timeline.Mark applied : event(effect).marks) {
+            if (applied.kind() == MarkKind.APPLY) {
+                return before(effect)
+                        .filter(index -> hasOwnCode(index)
+                                && isInGroupOf(event(effect).lane, index)
+                                && !event(index).appliedBefore)
+                        .filter(index -> event(index).marks.stream()
+                                .anyMatch(mark ->
+                                        mark.kind() == MarkKind.APPEND && mark.lastIndex() == applied.lastIndex()))
+                        .boxed()
+                        .findFirst();
+            }
+        }
+        return Optional.ofNullable(event(effect).cause);
+    }
+
+    /** The message above Raft that an event handles: directly, in a timer without delay, or by applying an entry. */
+    Optional<Timeline.SentMessage> triggerOf(int index) {
+        int handler = event(index).hasMark(MarkKind.APPLY) ? causeOf(index).orElse(index) : index;
+        Event event = event(handler);
+        boolean isDeferred =
+                event.kind == EventKind.TIMER && event.cause != null && event(event.cause).time == event.time;
+        return messageOf(isDeferred ? event.cause : handler).filter(message -> message.label != null);
+    }
+
+    /** The requests above Raft that a node has sent from the event {@code first} on. */
+    Stream<Timeline.SentMessage> requestsSince(int lane, int first) {
+        return timeline.messages().stream()
+                .filter(message -> message.from == lane
+                        && !message.reply
+                        && message.label != null
+                        && message.sendingEventIndex != null
+                        && message.sendingEventIndex >= first);
+    }
+
+    /** Sending the last message of an event, other than those of a lower layer's Raft. */
+    Action lastSendingIn(int index) {
+        return Lists.reverse(timeline.messages()).stream()
+                .filter(message ->
+                        Objects.equals(message.sendingEventIndex, index) && (message.label != null || lab == 1))
+                .findFirst()
+                .map(message -> Action.sending(message.payload))
+                .orElse(Action.UNKNOWN);
     }
 
     /** The events before {@code end}, the latest first. */
@@ -152,18 +201,6 @@ record RecordedRun(
         return lastingFaults()
                 .noneMatch(band -> Objects.equals(band.lane(), lane)
                         && Set.of("crash", "pause").contains(band.kind()));
-    }
-
-    /** Whether, at the end, the test keeps {@code lane} from sending to all nodes whose names have this prefix. */
-    boolean isCutOff(int lane, String prefix) {
-        Set<String> cuts = lastingFaults().map(Timeline.Band::text).collect(Collectors.toSet());
-        int[] others =
-                lanes().filter(other -> lane(other).name().startsWith(prefix)).toArray();
-        return others.length > 0
-                && IntStream.of(others)
-                        .allMatch(other -> !isUp(other)
-                                || cuts.contains(
-                                        lane(lane).name() + " -> " + lane(other).name()));
     }
 
     private Stream<Timeline.Band> lastingFaults() {

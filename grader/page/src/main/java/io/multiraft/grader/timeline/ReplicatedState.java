@@ -2,6 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.base.Ascii;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.describe.Description;
 import io.multiraft.grader.describe.MarkKind;
@@ -30,16 +31,18 @@ final class ReplicatedState {
             ShardKvServiceGrpc.getStatusMethod().getFullMethodName(),
             StatusRequest.getDefaultInstance().toByteString());
 
-    /** A bucket as a page shows it. {@code from} is the group for whose data it waits. */
-    record ShownBucket(int bucket, String status, long version, long from, long records) {}
+    /** A bucket as a page shows it. {@code records} is 0 if the server does not count them. */
+    record ShownBucket(int bucket, String status, long version, long records) {}
 
     private final SimNode node;
+    private final RunNames names;
     private final ServerFacts facts;
     private StatusReply status;
     private List<Object> bucketsOfFacts = List.of();
 
     ReplicatedState(SimNode node, RunNames names) {
         this.node = node;
+        this.names = names;
         this.facts = new ServerFacts(names);
     }
 
@@ -53,7 +56,7 @@ final class ReplicatedState {
         try {
             for (NodeEffect effect : node.query(STATUS_REQUEST, nowMicros)) {
                 if (effect instanceof NodeEffect.Reply reply) {
-                    status = StatusReply.parseFrom(reply.payload());
+                    status = complete(StatusReply.parseFrom(reply.payload()));
                 }
             }
         } catch (InvalidProtocolBufferException | RuntimeException | StackOverflowError e) {
@@ -64,6 +67,18 @@ final class ReplicatedState {
             String key = version > before ? "page.adopts-configuration" : "page.configuration-falls";
             event.markTerm(MarkKind.CONFIG, Text.format(key, version), version);
         }
+    }
+
+    /** A server need not report its gid and the number of buckets, so they are taken from its name and from the run. */
+    private StatusReply complete(StatusReply reported) {
+        Long gid = Longs.tryParse(node.address().text().replaceFirst("^g(\\d+)-.*", "$1"));
+        return reported.toBuilder()
+                .setGid(gid == null ? reported.getGid() : gid)
+                .setBucketCount(
+                        reported.getBucketCount() == 0 && reported.getConfigVersion() > 0
+                                ? names.bucketCount()
+                                : reported.getBucketCount())
+                .build();
     }
 
     /** Reads the replicated state if {@code event} may have changed it, and marks the event with the changes. */
@@ -110,7 +125,6 @@ final class ReplicatedState {
                                     each.getBucket(),
                                     Ascii.toLowerCase(each.getStatus().name()),
                                     each.getVersion(),
-                                    each.getFromGid(),
                                     each.getRecords()))
                             .toList());
         }

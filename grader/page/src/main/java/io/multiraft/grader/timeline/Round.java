@@ -3,6 +3,7 @@ package io.multiraft.grader.timeline;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ final class Round {
 
     private final RecordedRun run;
     private final int lane;
-    private final Subject subject;
+    private final Duty duty;
 
     /** The events of each path since the node's last progress. The paths are in the order of their first events. */
     private final Map<Long, List<Integer>> series = new LinkedHashMap<>();
@@ -30,7 +31,7 @@ final class Round {
     Round(RecordedRun run, Duty duty) {
         this.run = run;
         this.lane = duty.lane();
-        this.subject = duty.subject();
+        this.duty = duty;
         // a node can send too many requests and still make progress
         int progress = run.latestOf(lane)
                 .filter(index -> duty.isNeglected())
@@ -67,7 +68,7 @@ final class Round {
 
     /**
      * At most {@code limit} events of one late round, if possible about {@code bucket}. The first one is where the round
-     * gets furthest with the subject, and the others lead up to it.
+     * gets furthest with the duty, and the others lead up to it.
      */
     List<Integer> events(int limit, int bucket) {
         List<List<Integer>> relevant = series.values().stream()
@@ -80,6 +81,9 @@ final class Round {
                 .filter(events -> sorts.add(sortOf(Iterables.getLast(events))))
                 .limit(limit)
                 .sorted(Comparator.comparing((List<Integer> events) -> !run.isInGroupOf(lane, events.get(0)))
+                        .thenComparing(events -> duty.rpc().isEmpty()
+                                || !run.event(events.get(0)).hasMark(MarkKind.APPLY))
+                        .thenComparing(events -> findsNoConfiguration(events.get(0)))
                         .thenComparing(events -> run.event(events.get(0)).kind == EventKind.TIMER)
                         .thenComparing(events -> -events.get(0)))
                 .toList();
@@ -93,6 +97,13 @@ final class Round {
                     .ifPresent(chosen::add);
         }
         return chosen;
+    }
+
+    private boolean findsNoConfiguration(int index) {
+        return run.isSharded()
+                && run.triggerOf(index)
+                        .filter(reply -> reply.topic == Label.Topic.QUERY && reply.refusal)
+                        .isPresent();
     }
 
     /** Whether an event is like those of the round, although its code may have taken other branches. */
@@ -109,14 +120,8 @@ final class Round {
                 : run.decisionsIn(index).stream().limit(2).map(MethodCall::path).toList();
     }
 
-    /** In each of its timers, a node could act. Its other events count if they deal with the subject. */
+    /** In each of its timers, a node could act. Its other events count if they deal with the duty. */
     private boolean isRelevant(int index) {
-        if (subject == Subject.ANYTHING || run.event(index).kind == EventKind.TIMER) {
-            return true;
-        }
-        return run.messageOf(index)
-                .filter(message -> message.label != null)
-                .map(message -> Subject.of(message) == subject)
-                .orElseGet(() -> run.decisionsIn(index).stream().anyMatch(subject::names));
+        return run.event(index).kind == EventKind.TIMER || duty.includes(run, index);
     }
 }

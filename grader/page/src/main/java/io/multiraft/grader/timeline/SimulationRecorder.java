@@ -158,6 +158,10 @@ final class SimulationRecorder implements RunRecorder {
         this.scriptedRequests = new ScriptedRequests(events, messages.all(), operations, this::lane);
     }
 
+    int currentEvent() {
+        return events.current();
+    }
+
     private int lane(Address address) {
         return laneNumbers.computeIfAbsent(address, key -> laneNumbers.size());
     }
@@ -385,6 +389,7 @@ final class SimulationRecorder implements RunRecorder {
             sendersByNumber.put(simulation.eventCount(), sent.sendingEventIndex);
         }
         sent.from = from;
+        sent.payload = message.payload();
         sent.to = lane(message.to());
         Optional<com.google.protobuf.Message> content =
                 protocol.parse(message.method(), message.isReply(), message.payload());

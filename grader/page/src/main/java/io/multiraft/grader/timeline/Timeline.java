@@ -4,7 +4,9 @@ package io.multiraft.grader.timeline;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
+import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.Listing;
 import io.multiraft.grader.describe.Label;
@@ -131,11 +133,12 @@ public record Timeline(
      *
      * @param focus the event at which the page opens
      * @param bucket the bucket that they are about; null if there is none
-     * @param question for a run that is stuck, who should have done what; otherwise null
+     * @param question for a run that is stuck, how far the node has got; otherwise null
      * @param isComplete whether the key events need no other rows to be understood
+     * @param mistake the first wrong action, if the finding is only its consequence; otherwise null
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    record Story(int focus, Integer bucket, String question, boolean isComplete) {}
+    record Story(int focus, Integer bucket, String question, boolean isComplete, CodeSummary.Mistake mistake) {}
 
     /**
      * A node or a scripted peer.
@@ -272,6 +275,8 @@ public record Timeline(
 
         @JsonInclude(JsonInclude.Include.NON_DEFAULT)
         public boolean refusal;
+
+        ByteString payload;
 
         /** The fields by name. */
         public Map<String, String> fields;

@@ -91,7 +91,7 @@ public final class TimelinePage {
      * @param property the name of the violated property; if the page shows only a history of client operations, the
      *     verdict on this history, for example "Not linearizable"
      * @param meaning the property as a sentence
-     * @param facts what happened, in whole sentences
+     * @param facts what happened, in whole sentences; the first line is the headline
      * @param evidence the data of the finding
      * @param hint the usual cause of such a violation
      * @param step the step to which the test belongs

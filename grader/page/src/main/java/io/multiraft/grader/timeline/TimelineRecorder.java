@@ -2,7 +2,9 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.GivenCode;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
  * Records a run as a {@link Timeline}. If the run consists of several simulations, the timeline contains only the last
  * one.
  */
-public final class TimelineRecorder implements RunRecorder {
+public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder {
     /** Limits the memory for the timeline of a simulation, which grows with the length of its trace. */
     private static final long MAX_TRACE_CHARS = 64 << 20;
 
@@ -59,6 +61,10 @@ public final class TimelineRecorder implements RunRecorder {
 
     /** What the finished run has violated; empty if it has passed. */
     private Optional<Finding> finding = Optional.empty();
+
+    private Optional<RunAnalyzer> analyzer = Optional.empty();
+    private NodeEvent eventInProgress;
+    private Message messageInProgress;
 
     /** Whether the test has last called the code directly, and not in a simulation. */
     private boolean isDirect = true;
@@ -159,11 +165,29 @@ public final class TimelineRecorder implements RunRecorder {
         isOmitting = false;
         omitsHandler = false;
         simulationCount++;
+        analyzer = Optional.empty();
         traceChars = 0;
         discardCode();
         codeOfSimulation = new CodeRecorder(calls, codeEvent, given);
         lastSimulation = new SimulationRecorder(simulation, variablesFromEvent, codeOfSimulation);
         isDirect = false;
+    }
+
+    @Override
+    public void analyzeWith(RunAnalyzer newAnalyzer) {
+        analyzer = Optional.of(newAnalyzer);
+    }
+
+    private void analyze(SimNode node, List<NodeEffect> effects, Optional<Integer> position) {
+        isInspecting = true;
+        analyzer.ifPresent(each -> each.onEvent(new HandledEvent(
+                position,
+                simulation.eventCount(),
+                node,
+                eventInProgress,
+                Optional.ofNullable(messageInProgress),
+                effects)));
+        isInspecting = false;
     }
 
     /** Where the events go: nowhere if the simulation has become too long. */
@@ -195,6 +219,8 @@ public final class TimelineRecorder implements RunRecorder {
     @Override
     public void beforeHandler(SimNode node, NodeEvent event, Message message) {
         isDirect = false;
+        eventInProgress = event;
+        messageInProgress = message;
         boolean isStart = event instanceof NodeEvent.Start;
         if (!isStart && isComplete() && isOmitting != omitted.include(simulation.eventCount())) {
             toggleOmitting();
@@ -226,11 +252,13 @@ public final class TimelineRecorder implements RunRecorder {
         } else if (omitsHandler) {
             omitsHandler = false;
             lastSimulation.afterOmittedHandler(node, effects);
+            analyze(node, effects, Optional.empty());
             return;
         }
         isInspecting = true;
         lastSimulation.afterHandler(node, effects);
         isInspecting = false;
+        analyze(node, effects, Optional.of(lastSimulation.currentEvent()));
         for (Text change : lastSimulation.takeBucketChanges()) {
             trace.record(new TraceRecord(
                     lastLine.timeMicros(), lastLine.event(), node.address().text(), "buckets", change.toString()));
@@ -301,7 +329,7 @@ public final class TimelineRecorder implements RunRecorder {
     public Timeline withCode(Timeline timeline) {
         CodeRecorder code = isDirect ? codeOfDirectCalls : codeOfSimulation;
         RecordedRun run = code.join(timeline);
-        return code.finish(run, Explanation.of(run, isDirect ? Optional.empty() : finding));
+        return code.finish(run, Explanation.of(run, isDirect ? Optional.empty() : finding, analyzer));
     }
 
     /** The code of the events that were asked for, in the result of {@link #withCode}. */

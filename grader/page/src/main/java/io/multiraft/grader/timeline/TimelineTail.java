@@ -64,7 +64,12 @@ final class TimelineTail {
         Timeline.Story story = whole.story();
         return story == null || story.focus() < first
                 ? null
-                : new Timeline.Story(story.focus() - first, story.bucket(), story.question(), /* isComplete= */ false);
+                : new Timeline.Story(
+                        story.focus() - first,
+                        story.bucket(),
+                        story.question(),
+                        /* isComplete= */ false,
+                        story.mistake());
     }
 
     /** Events have only the rows that they change, so the first remaining event of each lane gets the earlier ones. */

@@ -1,60 +1,134 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import io.multiraft.grader.timeline.StoryEvent.Part;
-import java.util.ArrayList;
+import io.multiraft.grader.describe.Label;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.probe.ProbedMethod;
+import io.multiraft.grader.probe.Recording;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Answers why a node has not done its {@link Duty}, in the manner of the Whyline (A. Ko and B. Myers, 2004): with late
- * events in which it could have, and with the events that have set the fields on which its code has turned back.
+ * events in which it could have, and with the events that have set the fields on which its code has returned early.
  */
 record WhyNot(RecordedRun run, Duty duty, Round round) {
     private static final int MAX_ORIGINS = 2;
+
+    /** A node that has got a reply more recently may be about to ask again. */
+    private static final long MIN_SILENCE_MICROS = 500_000;
 
     WhyNot(RecordedRun run, Duty duty) {
         this(run, duty, new Round(run, duty));
     }
 
-    /** At most {@code roundLimit} events of a round, and then the origins. The page opens at the first one. */
-    List<StoryEvent> events(int roundLimit) {
-        List<Integer> chances = round.events(roundLimit, duty.bucket());
-        if (chances.isEmpty()) {
-            chances = run.latestOf(duty.lane())
-                    .filter(index -> run.lab() == 0 || run.hasOwnCode(index))
-                    .limit(1)
-                    .boxed()
-                    .toList();
-        }
-        List<StoryEvent> events = new ArrayList<>();
-        for (int index : chances) {
-            run.event(index).repeats = round.repeatsOf(index);
-            events.add(new StoryEvent(index, Part.ROUND, events.isEmpty() ? 1 : 0.85));
-        }
-        chances.stream()
-                .flatMap(this::originsFor)
-                .distinct()
-                .limit(Math.min(MAX_ORIGINS, roundLimit))
-                .forEach(events::add);
-        return events;
+    /** At most {@code limit} events of a round, or else the node's last event. The page opens at the first one. */
+    List<Integer> chances(int limit, int bucket) {
+        List<Integer> chances = round.events(limit, bucket);
+        chances.forEach(index -> run.event(index).repeats = round.repeatsOf(index));
+        return chances.isEmpty()
+                ? run.latestOf(duty.lane())
+                        .filter(index -> run.lab() == 0 || run.hasOwnCode(index))
+                        .filter(index -> !onlyRefreshesRoute(index))
+                        .limit(1)
+                        .boxed()
+                        .toList()
+                : chances;
+    }
+
+    /** Whether a client that has already found a route gets another configuration. */
+    private boolean onlyRefreshesRoute(int index) {
+        return run.isClient(duty.lane())
+                && run.isSharded()
+                && run.triggerOf(index)
+                        .filter(reply -> reply.topic == Label.Topic.QUERY)
+                        .isPresent()
+                && run.requestsSince(duty.lane(), 0)
+                        .anyMatch(request -> request.topic == Label.Topic.COMMAND && request.sendingEventIndex < index);
     }
 
     /** A field that was never changed has no event worth marking. */
-    private Stream<StoryEvent> originsFor(int index) {
-        Conditions conditions = new Conditions(run, index, duty.bucket());
-        return run.decisionsIn(index).stream()
-                .filter(call -> conditions.turnOf(call).isPresent()
-                        && duty.subject()
-                                .occursIn(call.method().className()
-                                        + run.sources().textOf(call)))
-                .flatMap(call -> conditions.readingsOf(call).stream())
-                .flatMap(reading ->
-                        reading
-                                .origin()
-                                .map(origin -> new StoryEvent(origin, Part.ORIGIN, 0.75, reading.row()))
-                                .stream())
-                .filter(origin ->
-                        run.event(origin.index()).kind != EventKind.START || run.event(origin.index()).cause != null);
+    List<Integer> originsOf(List<Integer> chances) {
+        return chances.stream()
+                .flatMap(index -> {
+                    Conditions conditions = new Conditions(run, index);
+                    return earlyReturnsIn(index).stream().flatMap(line -> conditions.readingsOf(line.call()).stream());
+                })
+                .flatMap(reading -> reading.origin().stream())
+                .filter(origin -> run.event(origin).kind != EventKind.START || run.event(origin).cause != null)
+                .distinct()
+                .limit(MAX_ORIGINS)
+                .toList();
+    }
+
+    /** The conditions at which an event has stopped, if possible only in classes that can perform the missing action. */
+    List<Recording.CallLine> earlyReturnsIn(int index) {
+        Conditions conditions = new Conditions(run, index);
+        List<Recording.CallLine> all = run.decisionsIn(index).stream()
+                .flatMap(
+                        call -> conditions.turnOf(call).map(turn -> new Recording.CallLine(call, turn.line())).stream())
+                .toList();
+        List<Recording.CallLine> inMethod = all.stream()
+                .filter(line -> {
+                    ProbedMethod method = line.call().method();
+                    return canAct(method.blocks().subList(method.firstBlock(), method.endBlock()));
+                })
+                .toList();
+        List<Recording.CallLine> inClass = all.stream()
+                .filter(line -> canAct(line.call().method().blocks()))
+                .toList();
+        return Stream.of(inMethod, inClass)
+                .filter(lines -> !lines.isEmpty())
+                .findFirst()
+                .orElse(all);
+    }
+
+    private boolean canAct(List<ProbedMethod.Block> blocks) {
+        return blocks.stream()
+                .anyMatch(block -> !Collections.disjoint(
+                        block.content().methods(), duty.action().givenMethods()));
+    }
+
+    /** If the node has got a reply and has never asked again: the event in which it has drawn that conclusion. */
+    Optional<Integer> endOfExchange(int bucket) {
+        String rpc = run.isClient(duty.lane()) ? "DoCommand" : duty.rpc();
+        Predicate<Timeline.SentMessage> belongs =
+                message -> Duty.rpcOf(message).equals(rpc) && mayBeAbout(message, bucket);
+        return run.latestOf(duty.lane())
+                .filter(index -> run.hasOwnCode(index)
+                        && run.triggerOf(index)
+                                .filter(belongs.and(message -> message.reply))
+                                .filter(reply ->
+                                        !(reply.refusal && run.event(index).hasMark(MarkKind.APPLY)))
+                                .isPresent())
+                .boxed()
+                .findFirst()
+                .filter(last -> run.event(last).time + MIN_SILENCE_MICROS < run.event(run.size() - 1).time)
+                .filter(last -> run.requestsSince(duty.lane(), last).noneMatch(belongs))
+                .filter(last -> run.latestOf(duty.lane())
+                        .takeWhile(index -> index > last)
+                        .noneMatch(index -> run.event(index).hasMark(MarkKind.RESTART)
+                                || run.event(index).hasMark(MarkKind.CALL)));
+    }
+
+    private boolean mayBeAbout(Timeline.SentMessage message, int bucket) {
+        Optional<Timeline.SentMessage> request = message.reply
+                ? Optional.ofNullable(message.sendingEventIndex).flatMap(run::triggerOf)
+                : Optional.of(message);
+        return request.map(known -> known.fields.get("bucket")).stream().allMatch(Integer.toString(bucket)::equals);
+    }
+
+    /** The last event of the exchange before the node began to repeat itself. */
+    Optional<Integer> lastAction() {
+        return run.latestOf(duty.lane())
+                .filter(index -> run.hasOwnCode(index)
+                        && round.repeatsOf(index) == 0
+                        && run.event(index).kind != EventKind.TIMER)
+                .filter(index -> duty.includes(run, index) && !round.resembles(index))
+                .boxed()
+                .findFirst();
     }
 }

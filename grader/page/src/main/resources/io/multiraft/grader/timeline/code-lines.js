@@ -14,6 +14,7 @@ import { say } from './messages.js';
  * @property {number} depth
  * @property {number} times
  * @property {boolean} [main]
+ * @property {number} [mainLine]
  * @property {number[]} ran
  * @property {number[]} partly
  * @property {CodeNote[]} notes
@@ -75,12 +76,16 @@ function lineView(call, method, number, margin) {
   const notes = all.filter(({ aside }) => !aside).map(noteView);
   const others = all.filter(({ aside }) => aside).map(noteView);
   if (others.length) {
-    const summary = html('summary', {}, say('code-other-buckets', { count: others.length }));
+    const summary = html('summary', {}, say('code-more-notes', { count: others.length }));
     notes.push(html('details', { class: 'code-aside' }, summary, others));
   }
   return html(
     'div',
-    { class: `code-line ${state}`, 'data-number': number, title: state === 'partly' && say('code-partly') },
+    {
+      class: number === call.mainLine ? `code-line ${state} main` : `code-line ${state}`,
+      'data-number': number,
+      title: state === 'partly' && say('code-partly'),
+    },
     html('span', { class: 'code-number' }, String(number)),
     html('div', { style: `--columns: ${Math.max(0, indentationColumns(text) - margin)}` }, source, notes),
   );

@@ -130,8 +130,7 @@ export function showCode(panel, listing, event, title, buttons = []) {
     html('div', { class: 'code-key' }, html('b', { role: 'status' }), key),
   );
   const exception = [...panel.querySelectorAll('.of-exception')].at(-1);
-  const main = panel.querySelector('.code-call.main');
-  const target = exception ?? main?.querySelector('.of-turn') ?? main?.querySelector('.code-note') ?? main;
+  const target = exception ?? panel.querySelector('.code-line.main') ?? panel.querySelector('.code-call.main');
   if (target) revealNote(target);
 }
 

@@ -86,7 +86,7 @@ function markedEvents() {
   if (end?.kind !== 'end') return undefined;
   const links = (causes.length ? [...new Set([...causes, violation()])] : run.keyEvents).map((index) => {
     const title = headline(run, index);
-    return html('button', { 'data-marked': index, class: index === end.cause || (end.cause === undefined && index === run.story?.focus) || causes.includes(index) || run.operations.some(({ problem, to }) => problem && to === index) ? 'violation' : '', title, onclick: () => select(index) }, say('event-of', { actor: run.actorOf(index), words: title }));
+    return html('button', { 'data-marked': index, class: index === end.cause || ((end.cause === undefined || run.story?.mistake) && index === run.story?.focus) || causes.includes(index) || run.operations.some(({ problem, to }) => problem && to === index) ? 'violation' : '', title, onclick: () => select(index) }, say('event-of', { actor: run.actorOf(index), words: title }));
   });
   if (run.story?.isComplete) return html('ol', { class: 'story' }, links.map((link) => html('li', {}, link)));
   if (end.cause !== undefined || causes.length || run.story) return links;
@@ -109,10 +109,14 @@ function showHeading() {
   const story = list && rows.lastSteps.size ? html('details', {}, html('summary', {}, say('steps', { count: heading.story.length })), list) : list;
   const earlier = run.earlierSimulationCount ? say('last-simulation', { count: run.earlierSimulationCount + 1 }) : undefined;
   const test = heading.step ? say('test-and-step', { title: heading.title, step: heading.step }) : heading.title;
+  const facts = heading.facts?.split('\n') ?? [];
+  const mistake = run.story?.mistake;
+  const [title, ...details] = mistake?.sentences ?? facts;
+  const sentences = (lines) => (lines.length ? html('div', { class: 'sentences' }, ...lines.map((each) => html('div', {}, each))) : undefined);
   byId('heading').replaceChildren(
     html('h1', { class: heading.failed ? 'failed' : 'passed' }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('small', {}, heading.meaning ?? '')),
-    html('p', { class: 'facts' }, heading.facts),
-    html('dl', {}, ...line('stuck', run.story?.question), ...line('marked', markedEvents()), ...line('hint', heading.hint), ...line('note', run.omission), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('note', run.listing?.problem), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
+    html('p', { class: 'facts' }, title),
+    html('dl', {}, ...line('details', sentences(details)), ...line('later', mistake && sentences(facts)), ...line('stuck', run.story?.question), ...line('marked', markedEvents()), ...line('hint', mistake ? say('mistake-hint') : heading.hint), ...line('note', run.omission), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('note', run.listing?.problem), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
   );
 }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class CallFoldingTest {
     private static Call call(List<Note> notes) {
-        return new Call(0, 0, 1, List.of(1), List.of(), notes, List.of(), Fold.OPEN, false);
+        return new Call(0, 0, 1, List.of(1), List.of(), notes, List.of(), Fold.OPEN, false, 0);
     }
 
     @Test

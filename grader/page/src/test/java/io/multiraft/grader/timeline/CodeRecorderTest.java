@@ -67,7 +67,7 @@ class CodeRecorderTest {
         assertThat(focus.code.calls().stream().flatMap(call -> call.values().stream()))
                 .map(EventCode.Note::text)
                 .contains(
-                        "turns back here: line " + lineOf("send(); //") + " does not run",
+                        "stops here: line " + lineOf("send(); //") + " does not run",
                         "count = 8 since event 1",
                         "returns true");
     }

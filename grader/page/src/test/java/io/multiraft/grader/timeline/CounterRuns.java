@@ -17,6 +17,7 @@ import io.multiraft.grader.load.ProbedCode;
 import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.probe.CallRecorder;
+import io.multiraft.grader.probe.Recording;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
@@ -44,6 +45,20 @@ final class CounterRuns {
     /** The number of the first line that contains {@code text}. */
     static int lineOf(String text) {
         return (int) SOURCE.substring(0, SOURCE.indexOf(text) + 1).lines().count();
+    }
+
+    /** The calls of the event in which the node runs {@code method}. */
+    Recording record(String method) {
+        ProbedCode probed = ProbedCode.of(code, ShownSource.STUDENT);
+        CallRecorder calls = new CallRecorder(probed.table(), /* stopsLoops= */ true);
+        Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);
+        return calls.during(() -> {
+            Address node = new Address("n1");
+            simulation.addNode(node, report -> probed.implementations().warmUp());
+            calls.start(List.of());
+            simulation.submit(node, method, ByteString.EMPTY, result -> {});
+            return calls.take();
+        });
     }
 
     /** Starts the node, and lets it call the methods with these names, each in an event of its own. */

@@ -71,7 +71,7 @@ class GroupLanesTest {
         List<Lane> lanes = Stream.of(servers)
                 .map(name -> new Lane(name, name.contains("-") ? name.substring(0, 2) : "", "server"))
                 .toList();
-        Timeline.Story story = step.startsWith("4") ? new Timeline.Story(marked, null, null, true) : null;
+        Timeline.Story story = step.startsWith("4") ? new Timeline.Story(marked, null, null, true, null) : null;
         Path page = folder.resolve("run.html");
         TimelinePage.write(
                 page,

@@ -25,7 +25,8 @@ final class CodeOfFailure {
         this.home = home;
         Optional<CodeSummary> summary =
                 new FailurePages(home).latest(test + "-").flatMap(CodeSummary::readBeside);
-        this.code = new CodeText(summary.orElse(new CodeSummary(List.of(), new Listing(List.of(), null), 0, null)));
+        this.code =
+                new CodeText(summary.orElse(new CodeSummary(List.of(), new Listing(List.of(), null), 0, null, null)));
     }
 
     /** Empty if the test has no page with code. */

@@ -230,12 +230,10 @@ public final class TextReport {
             paragraphs.printViolated(failure.property());
             paragraphs.print(Text.format("report.label-layer"), failure.layer());
         }
-        paragraphs.print(Text.format("report.label-details"), failure.shownMessage());
+
         Optional<CodeSummary> code =
                 Optional.ofNullable(failure.picture()).map(home::resolve).flatMap(CodeSummary::readBeside);
-        code.map(CodeSummary::question)
-                .ifPresent(question ->
-                        paragraphs.print(Text.format("page.ui.label-stuck"), UntrustedText.printable(question)));
+        FailureText.print(paragraphs, failure.messageText(), code);
         if (failure.replay() != null) {
             paragraphs.print(Text.format("report.label-time"), timeOf(failure, code));
         }
@@ -246,7 +244,11 @@ public final class TextReport {
                 failure.shownStory());
         paragraphs.printAll(Text.format("report.label-printed"), PrintedLines.of(home, failure));
         if (failure.hint() != null) {
-            paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.shownHint()));
+            // the usual cause of the finding would only distract from the one that the run shows
+            String hint = code.map(CodeSummary::mistake).isPresent()
+                    ? Text.format("page.ui.mistake-hint")
+                    : failure.shownHint();
+            paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", hint));
         }
         if (!failure.rules().isEmpty() && !LabHome.isHunt(home)) { // a hunt reveals the rule when it ends
             paragraphs.print(Text.format("report.label-rule"), describeRules(failure.rules()));

@@ -7,6 +7,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ShownSource;
+import io.multiraft.grader.report.FailureText;
 import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.sim.Schedule;
@@ -171,7 +172,7 @@ final class FailureReporter {
                 !outcome.hasPassed(),
                 property == null ? null : property.name(),
                 property == null ? null : property.meaning(),
-                outcome.hasPassed() ? null : Failure.shownLine(outcome.facts()),
+                outcome.hasPassed() ? null : String.join("\n", FailureText.lines(outcome.facts())),
                 Evidence.of(outcome.finding()),
                 property == null ? null : hint(test, outcome).shown(),
                 test.step(),

@@ -11,6 +11,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.FailureOrigin;
+import io.multiraft.grader.report.FailureText;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.Paragraphs;
@@ -304,7 +305,8 @@ final class WatchScreen {
         Finding finding = shown.finding();
         // the tasks of the warm-up begin as failures, so that students see their diagrams
         paragraphs.print(step.isWarmUp() ? Text.format("watch.to-do") : Text.format("watch.failed"), shown.title());
-        paragraphs.print(Text.format("report.label-details"), GradeReport.Failure.shownLine(finding.facts()));
+        FailureText.print(
+                paragraphs, finding.facts(), Optional.ofNullable(shown.page()).flatMap(CodeSummary::readBeside));
         List<String> events = shown.events();
         paragraphs.printAll(
                 Text.format("report.label-events"),

@@ -243,6 +243,11 @@ public final class Text {
         return in(Language.current());
     }
 
+    /** The {@link #shown} words, sentence by sentence. */
+    public List<String> shownSentences() {
+        return Wording.sentencesOf(this, Language.current());
+    }
+
     /** The English words, whatever the reader's language: they may be hashed, compared and stored. */
     @Override
     public String toString() {

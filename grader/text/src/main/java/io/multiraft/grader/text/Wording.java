@@ -1,13 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.text;
 
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Chooses the words of a {@link Text} in one language. */
 final class Wording {
     private static final String SENTENCE_ENDS = ".?!…。？！";
     private static final String WIDE_PUNCTUATION = "。？！，；：、（）";
+
+    private static final Pattern SENTENCE_BOUNDARY = Pattern.compile("(\\. |。)(?=.)");
+    private static final Pattern OPEN_PARENTHESIS = Pattern.compile("[(（][^()（）]*$");
+
+    /** The positions of the characters that come from strings. */
+    private final BitSet inStrings = new BitSet();
 
     private final Language language;
     private final StringBuilder words = new StringBuilder();
@@ -23,6 +32,25 @@ final class Wording {
         Wording wording = new Wording(language);
         wording.add(text);
         return wording.words.toString();
+    }
+
+    /** The same words, sentence by sentence. Only the catalogue can end a sentence, and never a string. */
+    static List<String> sentencesOf(Text text, Language language) {
+        Wording wording = new Wording(language);
+        wording.add(text);
+        String all = wording.words.toString();
+        List<String> sentences = new ArrayList<>();
+        int start = 0;
+        for (Matcher end = SENTENCE_BOUNDARY.matcher(all); end.find(); ) {
+            String sentence = all.substring(start, end.end());
+            if (!wording.inStrings.get(end.start())
+                    && !OPEN_PARENTHESIS.matcher(sentence).find()) {
+                sentences.add(sentence.strip());
+                start = end.end();
+            }
+        }
+        sentences.add(all.substring(start).strip());
+        return sentences;
     }
 
     private void add(Text text) {
@@ -93,6 +121,7 @@ final class Wording {
                 words.append(' ');
             }
         }
+        inStrings.set(words.length(), words.length() + piece.length(), isString);
         words.append(piece);
         endsWithString = isString;
     }

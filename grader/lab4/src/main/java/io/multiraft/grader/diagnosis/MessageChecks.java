@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.diagnosis;
+
+import static io.multiraft.shard.rpc.BucketStatus.FROZEN;
+import static io.multiraft.shard.rpc.BucketStatus.PULLING;
+import static io.multiraft.shard.rpc.BucketStatus.SERVING;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.diagnosis.ClientData.Item;
+import io.multiraft.grader.diagnosis.ConfigHistory.Transfer;
+import io.multiraft.grader.diagnosis.Exchanges.Exchange;
+import io.multiraft.grader.diagnosis.Suspicions.Harm;
+import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.text.Text;
+import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.Chunk;
+import io.multiraft.shard.rpc.DeleteRequest;
+import io.multiraft.shard.rpc.PullRequest;
+import io.multiraft.shard.rpc.PushRequest;
+import io.multiraft.shard.rpc.TransferError;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Compares a message of a handover with the configurations, and with the state of its sender. */
+record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc rpc, Handover handover) {
+    private static final int MIN_REPETITIONS = 5;
+
+    void checkRequest() {
+        boolean isPush = rpc.request() instanceof PushRequest;
+        List<Transfer> own = run.configs
+                .transfersOf(bucket())
+                .filter(each -> (isPush ? each.fromGid() : each.toGid()) == sender.gid())
+                .toList();
+        Optional<Transfer> named =
+                own.stream().filter(each -> each.handover().equals(handover)).findFirst();
+        Optional<Transfer> current = own.stream()
+                .filter(each -> each.gainVersion() <= sender.version())
+                .findFirst();
+        Harm harm = rpc.request() instanceof DeleteRequest ? Harm.GARBAGE : Harm.STALL;
+        if (named.isPresent()) {
+            checkRequest(named.get(), isPush ? named.get().toGid() : named.get().fromGid(), harm);
+        } else if (current.isPresent()) {
+            suspect(
+                    Harm.ANY,
+                    Text.of(
+                            "diagnosis.wrong-version",
+                            sender.server(),
+                            rpc.name(),
+                            bucket(),
+                            handover.version(),
+                            current.get().version(),
+                            current.get().fromGid()));
+        } else {
+            suspect(
+                    harm,
+                    Text.of("diagnosis.no-such-handover", sender.server(), rpc.name(), bucket(), handover.version()));
+        }
+    }
+
+    private void checkRequest(Transfer transfer, long otherGid, Harm harm) {
+        if (ConfigHistory.gidOf(rpc.callee()) != otherGid) {
+            suspect(
+                    harm,
+                    Text.of("diagnosis.wrong-receiver", sender.server(), rpc.name(), bucket(), rpc.callee(), otherGid));
+        } else if (rpc.request() instanceof PullRequest pull) {
+            checkCursor(pull.getCursor(), run.receivedChunks);
+        } else if (rpc.request() instanceof PushRequest push) {
+            requireField("config_version", push.getConfigVersion(), transfer.gainVersion());
+            checkCursor(push.getChunk().getCursor(), run.sentChunks);
+            checkContent(push.getChunk());
+        } else if (!run.installed.contains(handover) && sender.status(bucket()) == PULLING && isAwaited()) {
+            suspect(Harm.ANY, Text.of("diagnosis.deletes-early", sender.server(), bucket()));
+        }
+    }
+
+    private void checkCursor(ByteString cursor, ChunkLog log) {
+        Set<Chunk> chunks = log.of(handover);
+        if (!cursor.isEmpty()
+                && chunks.stream().noneMatch(chunk -> chunk.getNextCursor().equals(cursor))) {
+            suspect(
+                    Harm.ANY,
+                    Text.of(
+                            "diagnosis.unknown-cursor",
+                            sender.server(),
+                            rpc.name(),
+                            bucket(),
+                            FieldText.describe(cursor)));
+        } else if (run.exchanges.of(rpc.name(), handover).lastReply == TransferError.OK) {
+            // repeating a request is harmless, unless the handover never gets any further
+            chunks.stream()
+                    .filter(chunk -> chunk.getCursor().equals(cursor) && !chunk.getDone())
+                    .findFirst()
+                    .ifPresent(chunk -> suspectRepetition(chunk, log));
+        }
+    }
+
+    private void suspectRepetition(Chunk chunk, ChunkLog log) {
+        if (run.confirmedChunks.count(chunk) > 0) {
+            Text facts = Text.of(
+                    "diagnosis.same-cursor",
+                    sender.server(),
+                    rpc.name(),
+                    bucket(),
+                    FieldText.describe(chunk.getCursor()),
+                    FieldText.describe(chunk.getNextCursor()));
+            suspicions.add(
+                    bucket(),
+                    Harm.STALL,
+                    rpc.action(),
+                    facts,
+                    finding -> run.confirmedChunks.count(chunk) >= MIN_REPETITIONS
+                            && !log.isComplete(handover)
+                            && log.of(handover).stream()
+                                    .noneMatch(next -> next.getCursor().equals(chunk.getNextCursor())));
+        }
+    }
+
+    /** {@code versionAtArrival} is the version that the sender had adopted when the request arrived. */
+    void checkReply(long versionAtArrival) {
+        long needed = rpc.request() instanceof PushRequest push ? push.getConfigVersion() : handover.version();
+        TransferError error = rpc.error();
+        if (sender.version() < needed && (error == TransferError.OK || error == TransferError.GONE)) {
+            suspectReply(Harm.ANY, Text.of("diagnosis.not-adopted", sender.version()));
+        } else if (error == TransferError.NOT_YET && versionAtArrival >= needed) {
+            checkRefusal();
+        } else if (error == TransferError.GONE
+                && isLastLoss()
+                && run.isCopyNeeded(handover)
+                && sender.status(bucket()) != SERVING) {
+            suspectReply(Harm.ANY, Text.of("diagnosis.must-have-copy"));
+        } else if (error == TransferError.OK) {
+            checkSuccess();
+        } else if (error == TransferError.GONE && rpc.request() instanceof DeleteRequest) {
+            suspectReply(Harm.GARBAGE, Text.of("diagnosis.gone-is-ok"));
+        }
+    }
+
+    /** A refusal only delays a handover, so it counts if no later request has succeeded. */
+    private void checkRefusal() {
+        Exchange exchange = run.exchanges.of(rpc.name(), handover);
+        int successes = exchange.successes;
+        suspicions.add(
+                bucket(),
+                rpc.request() instanceof DeleteRequest ? Harm.GARBAGE : Harm.STALL,
+                rpc.action(),
+                describeReply(Text.of("diagnosis.adopted", sender.version())),
+                finding -> exchange.successes == successes);
+    }
+
+    private void checkSuccess() {
+        if (rpc.request() instanceof PullRequest pull) {
+            Chunk chunk = rpc.chunk().orElseThrow();
+            requireField("bucket", chunk.getBucket(), pull.getBucket());
+            requireField("version", chunk.getVersion(), pull.getVersion());
+            requireField("cursor", FieldText.describe(chunk.getCursor()), FieldText.describe(pull.getCursor()));
+            checkContent(chunk);
+        } else if (rpc.request() instanceof PushRequest push) {
+            if (push.getChunk().getDone() && sender.status(bucket()) == PULLING && isAwaited()) {
+                suspectReply(Harm.ANY, Text.of("diagnosis.still-pulling"));
+            }
+        } else if (sender.status(bucket()) == FROZEN && isLastLoss()) {
+            suspicions.add(
+                    bucket(),
+                    Harm.GARBAGE,
+                    rpc.action(),
+                    describeReply(Text.of("diagnosis.still-frozen")),
+                    finding -> run.viewOf(sender.server())
+                            .filter(view -> view.status(bucket()) == FROZEN)
+                            .isPresent());
+        }
+    }
+
+    private void checkContent(Chunk chunk) {
+        if (!chunk.getDone()
+                && (chunk.getNextCursor().isEmpty() || chunk.getNextCursor().equals(chunk.getCursor()))) {
+            suspect(
+                    Harm.STALL,
+                    Text.of(
+                            "diagnosis.cursor-stands-still",
+                            sender.server(),
+                            bucket(),
+                            FieldText.describe(chunk.getNextCursor())));
+        }
+        ServerView.Data frozen = run.dataBeforeLoss.get(handover);
+        if (frozen == null || !chunk.getDone() || !run.sentChunks.isComplete(handover)) {
+            return;
+        }
+        Set<ByteString> sent = run.sentChunks.records(handover).keySet();
+        for (Item item : frozen.items().get(bucket())) {
+            if (!sent.contains(item.key()) && !run.clientData.mayBeErased(item.key())) {
+                suspect(Harm.WRONG_DATA, Text.of("diagnosis.key-not-sent", sender.server(), bucket(), item.keyText()));
+            }
+        }
+        long sessions = run.sentChunks.sessionCount(handover);
+        if (sessions < frozen.sessions().count(bucket())) {
+            suspect(
+                    Harm.WRONG_SESSIONS,
+                    Text.of(
+                            "diagnosis.sessions-not-sent",
+                            sender.server(),
+                            bucket(),
+                            sessions,
+                            frozen.sessions().count(bucket())));
+        }
+    }
+
+    private void requireField(String field, Object actual, Object expected) {
+        if (!actual.equals(expected)) {
+            suspect(Harm.STALL, Text.of("diagnosis.wrong-field", sender.server(), bucket(), field, actual, expected));
+        }
+    }
+
+    private boolean isLastLoss() {
+        return run.configs.lastLoss(sender.gid(), bucket(), sender.version()).equals(Optional.of(handover));
+    }
+
+    private boolean isAwaited() {
+        return run.configs
+                .transferTo(sender.gid(), bucket(), sender.version())
+                .map(Transfer::handover)
+                .equals(Optional.of(handover));
+    }
+
+    private void suspectReply(Harm harm, Text objection) {
+        suspect(harm, describeReply(objection));
+    }
+
+    private Text describeReply(Text objection) {
+        return Text.of(
+                "diagnosis.wrong-reply",
+                sender.server(),
+                rpc.error(),
+                rpc.name(),
+                bucket(),
+                handover.version(),
+                objection);
+    }
+
+    private void suspect(Harm harm, Text facts) {
+        suspicions.add(bucket(), harm, rpc.action(), facts);
+    }
+
+    private int bucket() {
+        return handover.bucket();
+    }
+}

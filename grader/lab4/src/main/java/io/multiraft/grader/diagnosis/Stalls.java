@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.diagnosis;
+
+import static io.multiraft.shard.rpc.BucketStatus.FROZEN;
+import static io.multiraft.shard.rpc.BucketStatus.PULLING;
+import static io.multiraft.shard.rpc.BucketStatus.SERVING;
+
+import io.multiraft.grader.check.Diagnosis.Action;
+import io.multiraft.grader.check.Diagnosis.MissingAction;
+import io.multiraft.grader.check.Diagnosis.WrongAction;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.diagnosis.ConfigHistory.Transfer;
+import io.multiraft.grader.diagnosis.Exchanges.Exchange;
+import io.multiraft.grader.diagnosis.Suspicions.Harm;
+import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Argument;
+import io.multiraft.grader.text.Text;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Finds the exchange for which a run waits at its end, and says how far it has got. */
+record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer> namedBuckets) {
+    private static final int MIN_REPETITIONS = 10;
+    private static final long RECENT_MICROS = 1_000_000;
+
+    record Stall(MissingAction action, Optional<Integer> bucket, Optional<WrongAction> cause) {
+        Stall(MissingAction action, Optional<Integer> bucket) {
+            this(action, bucket, Optional.empty());
+        }
+    }
+
+    Optional<Stall> find() {
+        if (Harm.GARBAGE.fits(finding)) {
+            return transfers().filter(this::lacksDeletion).findFirst().map(this::ofDeletion);
+        } else if (!Harm.STALL.fits(finding)
+                || finding.property() == Property.RPC_BUDGET
+                || finding.facts().has("shard-spec.no-reply")) {
+            return Optional.empty();
+        }
+        // a group that lacks a bucket may only wait for one that lacks a configuration
+        return groups().filter(group -> lacksCommit())
+                .findFirst()
+                .map(Stalls::ofCommit)
+                .or(() -> groups().filter(this::lacksConfig).findFirst().map(this::ofConfig))
+                .or(() -> transfers()
+                        .filter(this::lacksChunks)
+                        .findFirst()
+                        .map(transfer -> ofExchange(transfer, usesPush(transfer) ? "Push" : "Pull")));
+    }
+
+    /** The most advanced running server of each group, beginning with the group that has the oldest configuration. */
+    private Stream<ServerView> groups() {
+        return run.views.values().stream()
+                .map(ServerView::gid)
+                .distinct()
+                .flatMap(gid -> group(gid).stream())
+                .sorted(Comparator.comparingLong(ServerView::version));
+    }
+
+    private Optional<ServerView> group(long gid) {
+        return run.views.values().stream()
+                .filter(view ->
+                        view.gid() == gid && simulation.node(view.server()).isRunning())
+                .max(Comparator.comparingLong(ServerView::version)
+                        .thenComparing(view -> view.bucketsThatAre(SERVING).size())
+                        .thenComparing(view -> -view.buckets().size()));
+    }
+
+    /** The transfers of the buckets that the finding names, or else all, unless the test keeps their groups apart. */
+    private Stream<Transfer> transfers() {
+        Stream<Integer> buckets = namedBuckets.isEmpty()
+                ? IntStream.range(0, run.configs.bucketCount()).boxed()
+                : namedBuckets.stream();
+        return buckets.flatMap(run.configs::transfersOf)
+                .filter(transfer -> canReach(transfer.fromGid(), "g" + transfer.toGid() + "-")
+                        && canReach(transfer.toGid(), "g" + transfer.fromGid() + "-"))
+                .filter(transfer -> group(transfer.fromGid()).isPresent()
+                        || group(transfer.toGid()).isPresent());
+    }
+
+    /** Whether a group can send to a node whose name has this prefix. Nodes that the test plays count as reachable. */
+    private boolean canReach(long gid, String prefix) {
+        List<SimNode> others = simulation.nodes().stream()
+                .filter(node -> node.address().text().startsWith(prefix))
+                .toList();
+        return others.isEmpty()
+                || others.stream()
+                        .anyMatch(other -> other.isRunning()
+                                && group(gid)
+                                        .filter(view -> simulation.isCut(view.server(), other.address()))
+                                        .isEmpty());
+    }
+
+    private boolean lacksCommit() {
+        return finding.facts().has("shard-spec.needs-own-entry")
+                || finding.facts().has("shard-tests.old-entries-not-committed");
+    }
+
+    private static Stall ofCommit(ServerView group) {
+        return new Stall(
+                new MissingAction(
+                        "g" + group.gid(), "AppendEntries", Action.calling("RaftStatus.lastApplied"), Text.EMPTY),
+                Optional.empty());
+    }
+
+    private boolean lacksConfig(ServerView group) {
+        boolean isOutdated = group.version() < run.configs.latestVersion()
+                || finding.facts().has("shard-spec.config-not-proposed")
+                || finding.valuesOf(Argument.Type.VERSION)
+                        .anyMatch(named -> named instanceof Long version && version > group.version());
+        return isOutdated && group.bucketsThatAre(PULLING).isEmpty() && canReach(group.gid(), "cfg");
+    }
+
+    private Stall ofConfig(ServerView group) {
+        long next = group.version() + 1;
+        RunFacts.Query last = run.lastQueries.get(group.gid());
+        Text facts = Text.of("diagnosis.no-query", group.gid(), next);
+        if (run.receivedVersions.containsEntry(group.gid(), next)) {
+            facts = Text.of("diagnosis.config-not-adopted", group.gid(), next);
+        } else if (last != null) {
+            facts = Text.of("diagnosis.config-not-received", group.gid(), next, last.version(), seconds(last.micros()));
+        }
+        Action queries = Action.calling("ConfigClient.execute");
+        // a group may query any version, but not only the wrong one
+        Optional<WrongAction> cause = Optional.ofNullable(last)
+                .filter(query -> query.version() != next
+                        && query.count() >= MIN_REPETITIONS
+                        && query.micros() > simulation.nowMicros() - RECENT_MICROS
+                        && !run.receivedVersions.containsEntry(group.gid(), next))
+                .map(query -> new WrongAction(
+                        query.event(),
+                        queries,
+                        Text.of("diagnosis.wrong-query", query.event().node(), query.version(), next)));
+        return new Stall(
+                new MissingAction("g" + group.gid(), MissingAction.QUERY, queries, facts), Optional.empty(), cause);
+    }
+
+    private boolean lacksChunks(Transfer transfer) {
+        return group(transfer.toGid())
+                .map(owner -> owner.status(transfer.bucket()) == PULLING
+                        && run.configs
+                                .transferTo(owner.gid(), transfer.bucket(), owner.version())
+                                .equals(Optional.of(transfer)))
+                .orElseGet(() ->
+                        finding.facts().has("shard-spec.neighbour-waits") && run.isCopyNeeded(transfer.handover()));
+    }
+
+    private boolean usesPush(Transfer transfer) {
+        return run.pushes() || run.exchanges.of("Push", transfer.handover()).successes > 0;
+    }
+
+    private boolean lacksDeletion(Transfer transfer) {
+        Exchange deletes = run.exchanges.of("Delete", transfer.handover());
+        boolean isUnconfirmed = deletes.successes == 0
+                && (deletes.requests > 0 || (run.installed.contains(transfer.handover()) && !usesPush(transfer)));
+        return isUnconfirmed
+                || group(transfer.fromGid())
+                        .filter(owner ->
+                                owner.status(transfer.bucket()) == FROZEN && run.released.contains(transfer.handover()))
+                        .isPresent();
+    }
+
+    private Stall ofDeletion(Transfer transfer) {
+        boolean isRequested = run.exchanges.of("Delete", transfer.handover()).requests > 0;
+        return ofExchange(transfer, usesPush(transfer) && !isRequested ? "Push" : "Delete");
+    }
+
+    private Stall ofExchange(Transfer transfer, String rpc) {
+        Exchange exchange = run.exchanges.of(rpc, transfer.handover());
+        long caller = rpc.equals("Push") ? transfer.fromGid() : transfer.toGid();
+        long callee = rpc.equals("Push") ? transfer.toGid() : transfer.fromGid();
+        // a caller that keeps asking a group under test has done its part, unless it ignores the reply OK
+        boolean isRefused =
+                exchange.successes == 0 && exchange.repliers.size() > 1 && exchange.requests >= MIN_REPETITIONS;
+        long actor = group(caller).isEmpty() || (isRefused && group(callee).isPresent()) ? callee : caller;
+        Text facts = Text.of("diagnosis.no-request", caller, rpc, transfer.bucket(), transfer.version());
+        if (exchange.requests > 0) {
+            facts = Text.sentences(
+                    Text.of(
+                            "diagnosis.requests",
+                            caller,
+                            exchange.requests,
+                            rpc,
+                            transfer.bucket(),
+                            transfer.version(),
+                            seconds(exchange.lastMicros)),
+                    exchange.replier == null
+                            ? Text.of("diagnosis.no-reply")
+                            : Text.of("diagnosis.last-reply", exchange.lastReply, exchange.replier));
+        } else if (actor != caller) {
+            facts = Text.EMPTY;
+        }
+        return new Stall(
+                new MissingAction("g" + actor, rpc, Action.calling("ShardKvServiceGrpc.get" + rpc + "Method"), facts),
+                Optional.of(transfer.bucket()));
+    }
+
+    private static String seconds(long micros) {
+        return String.format(Locale.ROOT, "%.3f", micros / 1e6);
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.diagnosis;
+
+import static io.multiraft.shard.rpc.BucketStatus.FROZEN;
+import static io.multiraft.shard.rpc.BucketStatus.PULLING;
+import static io.multiraft.shard.rpc.BucketStatus.SERVING;
+
+import io.multiraft.grader.check.Diagnosis.Action;
+import io.multiraft.grader.diagnosis.ConfigHistory.Transfer;
+import io.multiraft.grader.diagnosis.Suspicions.Harm;
+import io.multiraft.grader.text.Text;
+import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.BucketStatus;
+import java.util.Optional;
+
+/** Compares the status of each bucket with what the configurations and the chunks demand. */
+record StatusChecks(RunFacts run, Suspicions suspicions) {
+    private static final Action STORES = Action.calling("State.put", "State.delete");
+
+    /** Checks a server whose status has changed. */
+    void check(ServerView view) {
+        for (int bucket = 0; bucket < run.configs.bucketCount(); bucket++) {
+            if (run.configs.owner(view.version(), bucket) == view.gid()) {
+                checkOwned(view, bucket);
+            } else {
+                checkForeign(view, bucket);
+            }
+        }
+    }
+
+    private void checkOwned(ServerView view, int bucket) {
+        BucketStatus status = view.status(bucket);
+        Transfer transfer =
+                run.configs.transferTo(view.gid(), bucket, view.version()).orElse(null);
+        if (transfer == null) {
+            if (status != SERVING) {
+                suspect(view, bucket, SERVING, Text.of("diagnosis.no-other-owner"));
+            }
+        } else if (status == SERVING
+                && (run.installed.contains(transfer.handover())
+                        || run.receivedChunks.isComplete(transfer.handover()))) {
+            run.installed.add(transfer.handover());
+        } else if (run.configs
+                .lastLoss(view.gid(), bucket, view.version())
+                .filter(loss -> loss.version() > transfer.gainVersion())
+                .isPresent()) {
+            suspect(view, bucket, SERVING, Text.of("diagnosis.no-other-owner"));
+        } else if (status != PULLING && run.receivedChunks.isComplete(transfer.handover())) {
+            suspect(view, bucket, SERVING, Text.of("diagnosis.all-arrived", transfer.fromGid()));
+        } else if (status != PULLING) {
+            suspect(
+                    view,
+                    bucket,
+                    PULLING,
+                    Text.of("diagnosis.not-all-arrived", transfer.fromGid(), transfer.version()));
+        }
+    }
+
+    private void checkForeign(ServerView view, int bucket) {
+        BucketStatus status = view.status(bucket);
+        Optional<Handover> copy =
+                run.configs.lastLoss(view.gid(), bucket, view.version()).filter(run::isCopyNeeded);
+        if (status == SERVING || status == PULLING) {
+            suspicions.add(
+                    bucket,
+                    Harm.ANY,
+                    STORES,
+                    Text.of("diagnosis.not-owned", view.server(), bucket, status, view.version()));
+        } else if (status != FROZEN && copy.isPresent()) {
+            suspect(
+                    view,
+                    bucket,
+                    FROZEN,
+                    Text.of("diagnosis.copy-needed", copy.get().version()));
+        }
+    }
+
+    private void suspect(ServerView view, int bucket, BucketStatus expected, Text reason) {
+        suspicions.add(
+                bucket,
+                Harm.ANY,
+                STORES,
+                Text.of(
+                        "diagnosis.wrong-status",
+                        view.server(),
+                        bucket,
+                        view.status(bucket),
+                        expected,
+                        view.version(),
+                        reason));
+    }
+}

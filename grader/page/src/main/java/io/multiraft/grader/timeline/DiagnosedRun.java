@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
+import io.multiraft.grader.check.Diagnosis;
+import io.multiraft.grader.check.Diagnosis.Action;
+import io.multiraft.grader.check.Diagnosis.WrongAction;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.code.OpenCalls;
+import io.multiraft.grader.describe.Label;
+import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.probe.MethodCall;
+import io.multiraft.grader.probe.Recording;
+import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Text;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Chooses the few events that explain a failure with a {@link Diagnosis}. The page opens at the first of these that
+ * exists: the first wrong action, a round of the node that is stuck, the origin of wrong data, and the violation.
+ */
+final class DiagnosedRun {
+    private static final int MAX_EVENTS = 6;
+    private static final int EVENTS_OF_ROUND = 3;
+    private static final int LATEST_REQUESTS = 200;
+
+    /** The lines that are unfolded in the event at which the page opens, and in each other marked event. */
+    private static final int LINES_OF_FOCUS = 100;
+
+    private static final int LINES_OF_OTHERS = 40;
+
+    private final RecordedRun run;
+    private final Finding finding;
+    private final Diagnosis diagnosis;
+    private final int bucket;
+
+    /** The marked events. The page opens at the first one. */
+    private final Map<Integer, OpenCalls.Choice> marked = new LinkedHashMap<>();
+
+    private final Set<Integer> round = new HashSet<>();
+
+    DiagnosedRun(RecordedRun run, Finding finding, Diagnosis diagnosis) {
+        this.run = run;
+        this.finding = finding;
+        this.diagnosis = diagnosis;
+        this.bucket = diagnosis.bucket().orElse(MethodCall.NO_BUCKET);
+    }
+
+    /** Empty if the run has no event to begin with. */
+    Optional<Explanation> explain() {
+        Optional<WrongAction> wrong = diagnosis.wrongAction();
+        wrong.ifPresent(first -> first.event()
+                .position()
+                .ifPresent(index -> mark(index, callsOf(index).lineOf(first.action()))));
+        Optional<Duty> duty = Duty.in(run, finding, diagnosis.missingAction()).or(this::busiestSender);
+        if (marked.isEmpty()) {
+            schedulingOfRetry().ifPresent(this::mark);
+            duty.ifPresent(this::markRound);
+        }
+        diagnosis.origin().ifPresent(this::mark);
+        if (marked.isEmpty() || run.violatingEvent().isPresent() || hasWrongResult()) {
+            violation().ifPresent(this::markViolation);
+        }
+        if (marked.isEmpty()) {
+            return Optional.empty();
+        }
+        int focus = marked.keySet().iterator().next();
+        markHistory(focus);
+
+        // an oracle that has objected at once has the better words
+        CodeSummary.Mistake mistake = wrong.filter(
+                        first -> first.event().position().isEmpty()
+                                || !first.event().position().equals(run.violatingEvent()))
+                .map(first -> new CodeSummary.Mistake(
+                        first.event().number(),
+                        first.facts().withStrings(UntrustedText::printable).shownSentences()))
+                .orElse(null);
+        String question =
+                duty.filter(stuck -> wrong.isEmpty()).map(Duty::shownSentence).orElse(null);
+        Timeline.Story story =
+                new Timeline.Story(focus, diagnosis.bucket().orElse(null), question, /* isComplete= */ true, mistake);
+        return Optional.of(new Explanation(
+                run.timeline().with(marked.keySet().stream().sorted().toList(), story), marked, round));
+    }
+
+    private OpenCalls callsOf(int index) {
+        return new OpenCalls(run.codeOf(index), run.sources(), bucket);
+    }
+
+    /** What an entry changes matters more than the requests that follow it. */
+    private void mark(int index) {
+        OpenCalls calls = callsOf(index);
+        boolean isSendingWrong = run.violatingEvent().equals(Optional.of(index))
+                && !run.timeline().messages().isEmpty()
+                && Iterables.getLast(run.timeline().messages()).lost == null
+                && Iterables.getLast(run.timeline().messages()).handlingEvents.isEmpty();
+        mark(
+                index,
+                calls.lineOf(
+                        run.event(index).hasMark(MarkKind.APPLY) && !isSendingWrong
+                                ? Action.calling("State.put", "State.delete")
+                                : run.lastSendingIn(index)));
+    }
+
+    private void mark(int index, Optional<Recording.CallLine> line) {
+        if (marked.size() < MAX_EVENTS && !marked.containsKey(index)) {
+            marked.put(index, callsOf(index).choose(line, marked.isEmpty() ? LINES_OF_FOCUS : LINES_OF_OTHERS));
+        }
+    }
+
+    private void markRound(Duty duty) {
+        WhyNot whyNot = new WhyNot(run, duty);
+        List<Integer> chances = whyNot.chances(EVENTS_OF_ROUND, bucket);
+        round.addAll(chances);
+        whyNot.endOfExchange(bucket).filter(last -> duty.isNeglected()).ifPresent(last -> mark(last, Optional.empty()));
+        for (int index : chances) {
+            mark(
+                    index,
+                    callsOf(index)
+                            .lineOf(duty.action())
+                            .or(() -> whyNot.earlyReturnsIn(index).stream().findFirst()));
+        }
+        whyNot.originsOf(chances).forEach(this::mark);
+        whyNot.lastAction().ifPresent(this::mark);
+    }
+
+    /** If a timer has sent a client's retry at the wrong time or to the wrong server: the event that has set the timer. */
+    private Optional<Integer> schedulingOfRetry() {
+        if (finding.property() != Property.LIVENESS && finding.property() != Property.RPC_BUDGET) {
+            return Optional.empty();
+        }
+        return run.violatingEvent()
+                .map(this::nearestWithCode)
+                .map(run::event)
+                .filter(retry -> retry.kind == EventKind.TIMER && run.isClient(retry.lane))
+                .map(retry -> retry.cause)
+                .filter(cause -> run.hasOwnCode(cause)
+                        && run.requestsSince(run.event(cause).lane, cause)
+                                .noneMatch(request -> request.sendingEventIndex.equals(cause)
+                                        && request.topic == Label.Topic.COMMAND));
+    }
+
+    /** If a client has got a wrong value from a server under test, that server comes first. */
+    private void markViolation(int violation) {
+        run.messageOf(violation)
+                .filter(message ->
+                        hasWrongResult() && message.topic == Label.Topic.COMMAND && run.isServer(message.from))
+                .map(message -> message.sendingEventIndex)
+                .ifPresent(this::mark);
+        mark(violation);
+    }
+
+    /** How the node has come to its state before {@code focus}. */
+    private void markHistory(int focus) {
+        int lane = run.event(focus).lane;
+        List<Integer> earlier = run.before(focus)
+                .filter(index -> run.isOn(lane, index) && run.hasOwnCode(index))
+                .boxed()
+                .toList();
+        if (run.isClient(lane)) {
+            Set<Long> paths = new HashSet<>(Set.of(run.event(focus).path));
+            earlier.stream()
+                    .filter(index -> paths.add(run.event(index).path))
+                    .limit(MAX_EVENTS)
+                    .forEach(this::mark);
+            return;
+        }
+        run.causeOf(focus)
+                .filter(cause -> run.hasOwnCode(cause) && run.event(focus).kind != EventKind.TIMER)
+                .ifPresent(this::mark);
+        earlier.stream()
+                .filter(index -> run.event(index).hasMark(MarkKind.RESTART)
+                        || run.event(index).hasMark(MarkKind.SNAPSHOT))
+                .limit(1)
+                .forEach(this::mark);
+        diagnosis.history().stream()
+                .filter(index -> index < focus && !run.event(index).appliedBefore)
+                .limit(MAX_EVENTS / 2)
+                .forEach(this::mark);
+    }
+
+    /** The node that has sent the most of the latest requests, if the finding does not say who has sent too many. */
+    private Optional<Duty> busiestSender() {
+        if (finding.property() != Property.RPC_BUDGET
+                || (run.violatingEvent()
+                                .map(this::nearestWithCode)
+                                .filter(run::hasOwnCode)
+                                .isPresent()
+                        && run.laneNamedIn(finding).isPresent())) {
+            return Optional.empty();
+        }
+        Multiset<Duty> requests = LinkedHashMultiset.create();
+        Lists.reverse(run.timeline().messages()).stream()
+                .filter(message -> !message.reply
+                        && message.label != null
+                        && message.sendingEventIndex != null
+                        && run.hasOwnCode(message.sendingEventIndex))
+                .limit(LATEST_REQUESTS)
+                .forEach(message -> requests.add(new Duty(
+                        message.from,
+                        Duty.rpcOf(message),
+                        Action.calling("NodeContext.call"),
+                        Text.EMPTY,
+                        /* isNeglected= */ false)));
+        return requests.elementSet().stream().max(Comparator.comparingInt(requests::count));
+    }
+
+    private boolean hasWrongResult() {
+        return run.timeline().operations().stream().anyMatch(operation -> operation.problem() != null);
+    }
+
+    private Optional<Integer> violation() {
+        if (!run.timeline().keyEvents().isEmpty()
+                && (hasWrongResult() || run.violatingEvent().isPresent())) {
+            return Optional.of(nearestWithCode(LeadingEvents.violationIn(run.timeline())));
+        }
+        // the test has inspected a node, so its last action has left what was found
+        Optional<Integer> named = run.laneNamedIn(finding);
+        return run.before(run.size())
+                .filter(index -> named.isEmpty() || run.isOn(named.get(), index))
+                .filter(index -> run.event(index).lane != null
+                        && (run.lab() == 0 || !run.decisionsIn(index).isEmpty()))
+                .filter(index -> run.isClient(run.event(index).lane) || isMoreThanPolling(index))
+                .boxed()
+                .findFirst();
+    }
+
+    private boolean isMoreThanPolling(int index) {
+        return !run.event(index).marks.isEmpty()
+                || run.messageOf(index)
+                        .filter(message -> message.label != null && message.topic != Label.Topic.QUERY)
+                        .isPresent();
+    }
+
+    /** If the receiver of a message has no code, as when the test plays it, the event that has sent the message. */
+    private int nearestWithCode(int index) {
+        Timeline.Event event = run.event(index);
+        return !event.ranCode && event.messageIndex != null && event.cause != null && !run.isServer(event.lane)
+                ? event.cause
+                : index;
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.report;
+
+import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.text.Columns;
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Says what went wrong in a run: a short headline, and then each further fact on its own line. */
+public final class FailureText {
+    /** A message of about 30 words needs no headline. */
+    private static final int MAX_HEADLINE_COLUMNS = 180;
+
+    private FailureText() {}
+
+    /** The lines of {@code facts} in the reader's language. The first one is the headline. */
+    public static List<String> lines(Text facts) {
+        String whole = GradeReport.Failure.shownLine(facts);
+        if (Columns.width(whole) <= MAX_HEADLINE_COLUMNS || facts.has("run.to-do")) {
+            return List.of(whole);
+        }
+        List<String> lines = new ArrayList<>();
+        int length = 0;
+        for (String sentence : facts.shownSentences()) {
+            if (length > GradeReport.Failure.MAX_MESSAGE_LENGTH) {
+                lines.add("…");
+                break;
+            }
+            lines.add(GradeReport.Failure.shownLine(Text.verbatim(sentence)));
+            length += sentence.length();
+        }
+        return lines;
+    }
+
+    /** Prints the first wrong action that the recording of the run has found, and then the {@code facts} of the finding. */
+    public static void print(Paragraphs paragraphs, Text facts, Optional<CodeSummary> recording) {
+        Optional<CodeSummary.Mistake> mistake = recording.map(CodeSummary::mistake);
+        mistake.ifPresent(first -> {
+            paragraphs.printAll(
+                    Text.format("report.label-mistake"),
+                    first.sentences().stream().map(UntrustedText::printable).toList());
+            paragraphs.print("", Text.format("report.mistake-in-event", first.event()));
+        });
+        paragraphs.printAll(
+                Text.format(mistake.isPresent() ? "page.ui.label-later" : "report.label-details"), lines(facts));
+        recording
+                .map(CodeSummary::question)
+                .ifPresent(question ->
+                        paragraphs.print(Text.format("page.ui.label-stuck"), UntrustedText.printable(question)));
+    }
+}
