@@ -103,8 +103,7 @@ final class HandoverCases {
 
     private static List<Case> of(ShardTestProfile profile) {
         return switch (profile) {
-            case ROUTING -> List.of();
-            case AVAILABILITY -> withoutConfigServer();
+            case ROUTING, AVAILABILITY -> List.of();
             case MIGRATION, GARBAGE ->
                 Cases.concat(
                         withConfigChanges(incoming(profile), profile),
@@ -172,18 +171,13 @@ final class HandoverCases {
     }
 
     /** The config server crashes before the first chunk or after it, and perhaps another leader must continue. */
-    private static List<Case> withoutConfigServer() {
-        List<Case> cases = new ArrayList<>();
-        for (int stage : List.of(1, 2)) {
-            for (ShardStep next : List.of(Wait.FOR_CONFIG_POLL, ELECT_OTHER)) {
-                List<ShardStep> start = incoming(ShardTestProfile.AVAILABILITY).upTo(stage, List.of(new Leave(2)));
-                cases.add(new Case(
-                        SMALL,
-                        Cases.concat(
-                                start, List.of(CRASH_CONFIG_SERVER, next, LOSE_REQUESTS, new AwaitBuckets(GROUP_2)))));
-            }
-        }
-        return cases;
+    static Case withoutConfigServer(long seed) {
+        int stage = 1 + Math.floorMod(seed, 2);
+        ShardStep next = Math.floorMod(seed, 4) < 2 ? Wait.FOR_CONFIG_POLL : ELECT_OTHER;
+        List<ShardStep> start = incoming(ShardTestProfile.AVAILABILITY).upTo(stage, List.of(new Leave(2)));
+        return new Case(
+                SMALL,
+                Cases.concat(start, List.of(CRASH_CONFIG_SERVER, next, LOSE_REQUESTS, new AwaitBuckets(GROUP_2))));
     }
 
     /**

@@ -165,7 +165,13 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 }));
     }
 
-    /** The same for a client of lab 4. */
+    /** A handover during which the config server crashes. */
+    public static RandomSteps<?> withoutConfigServer(Implementations implementations, long seed) {
+        HandoverCases.Case input = HandoverCases.withoutConfigServer(seed);
+        return of(ShardTestProfile.AVAILABILITY, input.situation(), input.steps(), implementations, seed);
+    }
+
+    /** The {@link Cases} of a client of lab 4 that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> casesForClient(ShardClientFactory factory, long seed) {
         return ClientModelTest.cases(ClientCases.OF_SHARDS, seed, simulation -> {
             ScriptedCluster cluster = new ScriptedShardedCluster(

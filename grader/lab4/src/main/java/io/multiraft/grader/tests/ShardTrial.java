@@ -98,6 +98,11 @@ public final class ShardTrial extends Trial {
                 .forEach(this::execute);
     }
 
+    /** Checks that a group receives a bucket although the config servers crash during the handover. */
+    public void checkHandoverWithoutConfigServers() {
+        execute(ShardModelTest.withoutConfigServer(implementations(), seed()));
+    }
+
     /** Tests one task of the handout with a fixed sequence of events, which needs no method of a later task. */
     public void checkTask(ShardTask task) {
         execute(ShardModelTest.of(task, implementations(), seed()));

@@ -46,6 +46,7 @@ final class Lab4ModelBasedTests {
 
     @Graded(step = "4C", points = 2, rules = "4C.1 4C.2 4C.5", runs = 64, hasRandomRuns = true)
     void aGroupServesEachBucketThatItHas(ShardTrial trial) {
+        trial.checkHandoverWithoutConfigServers();
         trial.runRandomEvents(ShardTestProfile.AVAILABILITY);
     }
 
