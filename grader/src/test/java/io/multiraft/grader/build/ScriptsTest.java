@@ -34,15 +34,16 @@ class ScriptsTest {
                   mkdir -p $course && echo "classSchedules = ${n}00" >$course/lab.toml
                 done
                 touch grader/lab1/src/test/mutants/m{10..39}.patch grader/lab1/src/test/variants/v{10..29}.patch
-                echo '30 [mutants](docs/mutants.md) and 20 variants' | tee README.md README.zh-CN.md
+                echo '  <version>2.13.4</version>' >pom.xml
                 echo 'printf "%s\\n" "$@" >>calls; [ ! -e broken ]' >lab && chmod +x lab
                 """);
     }
 
     @Test
-    void mutantsAreGradedWithTheRunsOfAClassAndNotWithTheDefaultSeed() throws Exception {
+    void mutantsAreGradedWithTheRunsOfAClassAndTheSeedOfTheVersion() throws Exception {
         run(0, ".ci/release mutants-lab2");
-        assertThat(Files.readAllLines(folder.resolve("calls"))).containsSequence("--seed", "2", "--schedules", "200");
+        assertThat(Files.readAllLines(folder.resolve("calls")))
+                .containsSequence("--seed", "21304", "--schedules", "200");
     }
 
     @Test
@@ -56,8 +57,8 @@ class ScriptsTest {
     void thePartsHaveEachJobOnceAndTheJobsEachPatch() throws Exception {
         assertThat(run(0, ".ci/release --list --part 1/2; .ci/release --list --part 2/2")
                         .lines())
-                .contains("counts", "oldest-jdk", "tests", "mutants-lab1", "mutants-lab2", "variants-1", "variants-6")
-                .hasSize(15)
+                .contains("oldest-jdk", "tests", "mutants-lab1", "mutants-lab2", "variants-1", "variants-6")
+                .hasSize(14)
                 .doesNotHaveDuplicates();
         run(0, ".ci/release mutants-lab{1,2} variants-{1..6}");
         assertThat(Files.readAllLines(folder.resolve("calls")))
@@ -144,13 +145,6 @@ class ScriptsTest {
                 "echo '<testsuite name=\"%s\" time=\"%s\" tests=\"1\">' >target/surefire-reports/TEST-%1$s.xml; ";
         assertThat(run(0, write.formatted("a.ATest", "9.2") + write.formatted("a.BTest", "10.1") + ".ci/slowest"))
                 .containsSubsequence("10 s  a.BTest", "9 s  a.ATest");
-    }
-
-    @Test
-    void aWrongCountInTheReadmeFails() throws Exception {
-        run(0, ".ci/release counts");
-        FileAccess.write(folder.resolve("grader/src/test/mutants/lab1/new.patch"), "");
-        assertThat(run(1, ".ci/release counts")).contains("there are 31 mutants");
     }
 
     @Test
