@@ -93,24 +93,19 @@ final class CommandValidator {
             return Optional.of("group " + gid + " has no addresses");
         }
         for (String address : group.getAddressesList()) {
-            Optional<String> refusal = checkAddress(gid, address, gidByAddress);
-            if (refusal.isPresent()) {
-                return refusal;
+            if (address.isBlank()) {
+                return Optional.of("group " + gid + " has an empty address");
+            }
+            if (address.length() > Config.MAX_ADDRESS_LENGTH) {
+                return Optional.of("group " + gid + " has an address of " + address.length()
+                        + " characters; the limit is " + Config.MAX_ADDRESS_LENGTH);
+            }
+            Long owner = gidByAddress.putIfAbsent(address, gid);
+            if (owner != null) {
+                return Optional.of(addressInUse(gid, address, owner));
             }
         }
         return Optional.empty();
-    }
-
-    private static Optional<String> checkAddress(long gid, String address, Map<String, Long> gidByAddress) {
-        if (address.isBlank()) {
-            return Optional.of("group " + gid + " has an empty address");
-        }
-        if (address.length() > Config.MAX_ADDRESS_LENGTH) {
-            return Optional.of("group " + gid + " has an address of " + address.length() + " characters; the limit is "
-                    + Config.MAX_ADDRESS_LENGTH);
-        }
-        Long owner = gidByAddress.putIfAbsent(address, gid);
-        return owner == null ? Optional.empty() : Optional.of(addressInUse(gid, address, owner));
     }
 
     private static String addressInUse(long gid, String address, long owner) {
