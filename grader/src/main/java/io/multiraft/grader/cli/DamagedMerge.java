@@ -133,9 +133,9 @@ final class DamagedMerge {
         List<String> otherConflicts = new ArrayList<>(conflicts);
         for (String lab : Skeleton.labs(home)) {
             if (labs.contains(lab)) {
-                // a checkout alone would keep the files that the learner has deleted and the merge has brought back
-                lines.add(command("rm", "-rfq", "--ignore-unmatch", packageOf(lab)));
-                lines.add(command("checkout", idOf(update.own), "--", packageOf(lab)));
+                // restore cannot delete a file that is still marked as a conflict
+                lines.add(command("add", "--update", packageOf(lab)));
+                lines.add(command("restore", "--source=" + idOf(update.own), "--staged", "--worktree", packageOf(lab)));
                 otherConflicts.removeIf(file -> file.startsWith(packageOf(lab)));
             }
             if (otherConflicts.remove(hashFileOf(lab))) {

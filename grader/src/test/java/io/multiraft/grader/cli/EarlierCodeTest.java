@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.testing.Releases;
 import java.io.IOException;
@@ -40,6 +41,28 @@ class EarlierCodeTest {
         String old =
                 Releases.unpack(release, "code", folder).resolve("reference").toString();
         assertPassesATestOfAllLayers(old, old);
+    }
+
+    @Test
+    @Tag("ci")
+    void aGapThatIsAStubTodayMayBeCalledBeforeItIsWritten() throws IOException {
+        Path student = Releases.unpack("dc320376", "code", folder).resolve("reference");
+        Path file = student.resolve("lab2-kv/src/main/java/io/multiraft/lab2/PendingRequests.java");
+        FileAccess.write(
+                file,
+                FileAccess.read(file)
+                        .replaceFirst("import ", "import io.multiraft.node.TodoException;\n$0")
+                        .replaceFirst(
+                                "(?s)(void entryApplied.*?\\{\n).*?(\n {4}})",
+                                "$1        throw new TodoException(\"2A\", \"later\");$2"));
+
+        LabCommand grade = LabCommand.run(
+                "grade", "everyCommittedCommandIsExecuted", "--jobs=1", "--impl=" + student, "--raft=reference");
+
+        assertThat(grade.exitCode()).as(grade.out() + grade.err()).isZero();
+        assertThat(new LayerCompiler(Releases.HOME)
+                        .unfinishedSteps(ImplementationChoice.all(student.toString()), Layer.KV))
+                .containsExactly("2A");
     }
 
     /** The changelog of 1.5.0 tells students to keep their own version of each file whose gaps they have filled. */

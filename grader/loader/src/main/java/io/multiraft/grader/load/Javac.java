@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.sun.source.util.JavacTask;
 import io.multiraft.grader.compat.EarlierApi;
+import io.multiraft.grader.compat.EarlierGaps;
 import io.multiraft.grader.compat.SourceTranslation;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SizeLimit;
@@ -20,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.Diagnostic;
@@ -71,7 +74,7 @@ final class Javac {
     private final Path target;
 
     Javac(SourceTree tree, Path target) {
-        this(tree, tree.texts(), target);
+        this(tree, new TreeMap<>(Maps.transformValues(tree.texts(), EarlierGaps::asStubs)), target);
     }
 
     private Javac(SourceTree tree, SortedMap<Path, String> sources, Path target) {

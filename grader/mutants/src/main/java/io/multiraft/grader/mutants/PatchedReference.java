@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import java.util.HashSet;
-import com.google.common.collect.Iterables;
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Sets;
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
@@ -21,7 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,11 +100,11 @@ public final class PatchedReference {
         try {
             return attempt.run(apply(patch, lab, Map.of()), /* usesEarlierCode= */ false);
         } catch (BadPatchException problem) {
-Set<Map<Path, String>> tried = new HashSet<>();
+            Set<Map<Path, String>> tried = new HashSet<>();
             for (Map<Path, String> changed : Iterables.transform(applyToReleases(patch, lab), Supplier::get)) {
- if (!tried.add(changed)) {
- continue; // the code is the same in several releases
-}
+                if (!tried.add(changed)) {
+                    continue; // the code is the same in several releases
+                }
                 try {
                     return attempt.run(changed, /* usesEarlierCode= */ true);
                 } catch (BadPatchException earlierProblem) {

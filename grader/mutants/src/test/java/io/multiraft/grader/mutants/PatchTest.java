@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import io.multiraft.grader.testing.Releases;
 import static io.multiraft.grader.testing.PatchFixture.diff;
 import static io.multiraft.grader.testing.PatchFixture.diffOfPath;
 import static io.multiraft.grader.testing.PatchFixture.header;
@@ -14,6 +13,7 @@ import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.testing.PatchFixture;
+import io.multiraft.grader.testing.Releases;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.group.PeerRequests;
 import java.io.IOException;

@@ -10,6 +10,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.load.Stubs;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ public final class WrittenSteps {
 
     private boolean isWritten(LabStep step, SourceTree tree) {
         if (SourceMethods.unwrittenMethods(tree).stream()
-                .noneMatch(gap -> gap.step().equals(step.name()))) {
+                .noneMatch(gap -> gap.step().equals(step.name()) && Stubs.isUntouched(gap))) {
             return true;
         }
         // Another design may leave gaps in unused files. Finding those takes a compilation, which a skeleton does not
