@@ -7,7 +7,6 @@ import io.multiraft.config.ConfigChange.NewVersion;
 import io.multiraft.config.ConfigChange.Refused;
 import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.Rebalancer;
-import io.multiraft.config.rpc.Group;
 import io.multiraft.config.rpc.Join;
 import io.multiraft.config.rpc.Leave;
 import io.multiraft.config.rpc.Move;
@@ -39,9 +38,7 @@ final class ConfigRules {
             return new Refused(refusal.get());
         }
         NavigableMap<Long, List<Address>> groups = new TreeMap<>(config.groups());
-        for (Group group : join.getGroupsList()) {
-            groups.put(group.getGid(), ConfigEncoding.decodeAddresses(group));
-        }
+        join.getGroupsList().forEach(group -> groups.put(group.getGid(), ConfigEncoding.decodeAddresses(group)));
         return join.getNoRebalance() ? newVersion(config, config.buckets(), groups) : rebalance(config, groups);
         // endregion
     }

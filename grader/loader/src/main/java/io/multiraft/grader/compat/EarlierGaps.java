@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  */
 public final class EarlierGaps {
     private static final Pattern UNTOUCHED_GAP = Pattern.compile(
-            "(void\\s(?:waitForEntry|entryApplied|write)\\([^()]*+\\)\\s*+\\{\\s*+)throw\\snew\\sTodoException\\(\"(?:2A|4B)\",\\s\"[^\"\\n]*+\"\\);");
+            "(void\\s(?:waitForEntry|entryApplied|write(?=\\(Chunk\\s))\\([^()]*+\\)\\s*+\\{\\s*+)throw\\snew\\sTodoException\\(\"(?:2A|4B)\",\\s\"[^\"\\n]*+\"\\);");
 
     private EarlierGaps() {}
 
