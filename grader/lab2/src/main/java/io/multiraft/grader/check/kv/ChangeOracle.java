@@ -161,7 +161,7 @@ public final class ChangeOracle implements Observer {
                 difference,
                 wasSkippedOnce ? Text.of("kv.executed-only-once") : Text.EMPTY,
                 isSameServer ? Text.EMPTY : restorations(first, second),
-                Text.of("kv.content-of-entry", first.changes().command().get()));
+                ChangeText.ofEntry(first.changes().command().get()));
         return new Violation(Property.DETERMINISM, wasSkippedOnce ? Property.EXACTLY_ONCE : null, facts);
     }
 

@@ -14,6 +14,14 @@ record ChangeText(SimNode node, Optional<ByteString> value, SimNode otherNode, O
     private static final int MAX_KEY_BYTES = 60;
     private static final int MAX_VALUE_BYTES = 24;
     private static final int BYTES_BEFORE_DIFFERENCE = 8;
+    private static final int MAX_COMMAND_CHARACTERS = 120;
+
+    /** Leaves out a command that is long or has an unknown format, because it would only hide the difference. */
+    static Text ofEntry(Text command) {
+        boolean isLong = command.toString().length() > MAX_COMMAND_CHARACTERS;
+        boolean isUnknown = command.has("sim.bytes") || command.has("result.bytes-with");
+        return isLong || isUnknown ? Text.EMPTY : Text.of("kv.content-of-entry", command);
+    }
 
     Text ofRecord(ByteString key, Optional<ByteString> before) {
         return Text.of("kv.record-differs", nameOf(key), contrast(change(value, before), change(otherValue, before)));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -27,8 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** The test plays the applications of two servers. Entry 1 has stored a=1 and b=2 on both. */
 class ChangeOracleTest {
-    private static final Consumer<State> NOTHING = state -> {};
-
     private final Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);
     private final ChangeOracle oracle = new ChangeOracle(simulation);
     private final Server n1 = new Server("n1");
@@ -45,10 +44,10 @@ class ChangeOracleTest {
                         .andThen(put("c", "3"))
                         .andThen(put("a", "1")));
         n1.apply(3, put("c", "3").andThen(delete("b")).andThen(deleteFrom("x")));
-        n2.apply(3, NOTHING);
+        n2.apply(3, state -> {});
         n1.apply(4, put("c", "5"));
 
-        assertThatThrownBy(() -> n2.apply(4, NOTHING))
+        assertThatThrownBy(() -> n2.apply(4, state -> {}))
                 .hasMessage("n1 and n2 have changed their State differently when they applied entry 4. "
                         + "Under the key \"c\", n1 stored \"5\", but n2 left the earlier value \"3\" unchanged. "
                         + "The entry contains: a command.");
@@ -56,7 +55,7 @@ class ChangeOracleTest {
 
     @Test
     void aLaggingServerIsJudgedByTheRecordsBeforeItsEntry() {
-        n1.apply(2, NOTHING);
+        n1.apply(2, state -> {});
         n1.apply(3, delete("b"));
 
         assertThatThrownBy(() -> n2.apply(2, deleteFrom("b")))
@@ -90,8 +89,8 @@ class ChangeOracleTest {
     @Test
     void aServerIsStillComparedAfterASnapshot() {
         n1.apply(2, put("c", "3"));
-        n1.apply(3, NOTHING);
-        n1.apply(4, NOTHING);
+        n1.apply(3, state -> {});
+        n1.apply(4, state -> {});
         n2.apply(3, put("c", "3"));
 
         assertThatThrownBy(() -> n2.apply(4, put("c", "4")))
@@ -105,7 +104,7 @@ class ChangeOracleTest {
         n1.apply(2, merge);
         n2.apply(2, drop.andThen(merge));
         n1.apply(3, drop.andThen(merge));
-        n2.apply(3, NOTHING);
+        n2.apply(3, state -> {});
         n1.apply(4, drop);
 
         assertThatThrownBy(() -> n2.apply(4, merge))
@@ -117,11 +116,17 @@ class ChangeOracleTest {
     void aWriteBetweenTwoEntriesCountsForTheNextOne() {
         List<State> kept = new ArrayList<>();
         n1.apply(2, kept::add);
-        n2.apply(2, NOTHING);
+        n2.apply(2, state -> {});
         delete("a").accept(kept.get(0));
-        n1.apply(3, NOTHING);
+        n1.apply(3, state -> {});
 
-        assertThatThrownBy(() -> n2.apply(3, NOTHING)).hasMessageContaining("n1 deleted the record");
+        assertThatThrownBy(() -> n2.apply(3, state -> {})).hasMessageContaining("n1 deleted the record");
+    }
+
+    @Test
+    void aLongOrUnknownCommandIsLeftOut() {
+        assertThat(ChangeText.ofEntry(Text.verbatim("x".repeat(400)))).isEqualTo(Text.EMPTY);
+        assertThat(ChangeText.ofEntry(Text.of("sim.bytes", 7))).isEqualTo(Text.EMPTY);
     }
 
     private static Consumer<State> put(String key, String value) {
