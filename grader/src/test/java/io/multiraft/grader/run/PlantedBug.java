@@ -45,7 +45,10 @@ final class PlantedBug {
 
     /** Replaces the first match of the pattern {@code correct} in the class {@code type}, and runs a test. */
     PlantedBug(Path home, String testName, String type, String correct, String wrong) {
-        this(home, RunFixture.test(testName), () -> write(home, RunFixture.test(testName).lab(), type, correct, wrong));
+        this(
+                home,
+                RunFixture.test(testName),
+                () -> write(home, RunFixture.test(testName).lab(), type, correct, wrong));
     }
 
     /** Runs a test with a design that has a bug. */

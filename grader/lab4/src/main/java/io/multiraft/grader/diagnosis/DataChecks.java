@@ -6,6 +6,7 @@ import static io.multiraft.shard.rpc.BucketStatus.FROZEN;
 import static io.multiraft.shard.rpc.BucketStatus.PULLING;
 import static io.multiraft.shard.rpc.BucketStatus.SERVING;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.Finding;
@@ -17,6 +18,7 @@ import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Follows the keys and the sessions of one bucket through an event in which a server has applied entries. */
@@ -44,6 +46,18 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
             incoming.filter(run.receivedChunks::isComplete).ifPresent(this::checkInstallation);
         } else if (before.status(bucket) == FROZEN && after.status(bucket) == ABSENT) {
             checkDeletion();
+        } else if (before.status(bucket) == SERVING && before.version() == after.version()) {
+            incoming.ifPresent(this::checkLateChunk);
+        }
+    }
+
+    private void checkLateChunk(Handover handover) {
+        Set<Item> oldItems = oldData().items().get(bucket);
+        for (Item item : Sets.difference(newData().items().get(bucket), oldItems)) {
+            if (item.value().equals(run.receivedChunks.records(handover).get(item.key()))) {
+                Text facts = Text.of("diagnosis.resets-key", after.server(), item.keyText(), bucket);
+                suspicions.add(bucket, Harm.WRONG_DATA, STORES, facts, finding -> names(finding, item));
+            }
         }
     }
 

@@ -85,7 +85,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                             sender.server(),
                             rpc.name(),
                             bucket(),
-                            FieldText.describe(cursor)));
+                            FieldText.ofData(cursor)));
         } else if (run.exchanges.of(rpc.name(), handover).lastReply == TransferError.OK) {
             // repeating a request is harmless, unless the handover never gets any further
             chunks.stream()
@@ -96,14 +96,15 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
     }
 
     private void suspectRepetition(Chunk chunk, ChunkLog log) {
-        if (run.confirmedChunks.count(chunk) > 0) {
+        // a new owner that has not installed a chunk is right to ask for it again
+        if (run.confirmedChunks.count(chunk) > 0 && (rpc.request() instanceof PushRequest || hasInstalled(chunk))) {
             Text facts = Text.of(
                     "diagnosis.same-cursor",
                     sender.server(),
                     rpc.name(),
                     bucket(),
-                    FieldText.describe(chunk.getCursor()),
-                    FieldText.describe(chunk.getNextCursor()));
+                    FieldText.ofData(chunk.getCursor()),
+                    FieldText.ofData(chunk.getNextCursor()));
             suspicions.add(
                     bucket(),
                     Harm.STALL,
@@ -114,6 +115,11 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                             && log.of(handover).stream()
                                     .noneMatch(next -> next.getCursor().equals(chunk.getNextCursor())));
         }
+    }
+
+    private boolean hasInstalled(Chunk chunk) {
+        ServerView.Data data = sender.data().orElse(null);
+        return data != null && chunk.getRecordsList().stream().anyMatch(each -> data.hasKey(bucket(), each.getKey()));
     }
 
     /** {@code versionAtArrival} is the version that the sender had adopted when the request arrived. */
@@ -153,7 +159,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
             Chunk chunk = rpc.chunk().orElseThrow();
             requireField("bucket", chunk.getBucket(), pull.getBucket());
             requireField("version", chunk.getVersion(), pull.getVersion());
-            requireField("cursor", FieldText.describe(chunk.getCursor()), FieldText.describe(pull.getCursor()));
+            requireField("cursor", FieldText.ofData(chunk.getCursor()), FieldText.ofData(pull.getCursor()));
             checkContent(chunk);
         } else if (rpc.request() instanceof PushRequest push) {
             if (push.getChunk().getDone() && sender.status(bucket()) == PULLING && isAwaited()) {
@@ -180,7 +186,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                             "diagnosis.cursor-stands-still",
                             sender.server(),
                             bucket(),
-                            FieldText.describe(chunk.getNextCursor())));
+                            FieldText.ofData(chunk.getNextCursor())));
         }
         ServerView.Data frozen = run.dataBeforeLoss.get(handover);
         if (frozen == null || !chunk.getDone() || !run.sentChunks.isComplete(handover)) {

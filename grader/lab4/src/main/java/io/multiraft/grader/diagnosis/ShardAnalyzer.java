@@ -14,6 +14,7 @@ import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.diagnosis.Suspicions.Harm;
+import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Argument;
@@ -69,6 +70,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
     private final ListMultimap<Integer, Change> changes = ArrayListMultimap.create();
     private final Set<List<Object>> knownStatuses = new HashSet<>();
     private HandledEvent lastEvent;
+    private Optional<Integer> lastResultOfClient = Optional.empty();
 
     public ShardAnalyzer(Simulation simulation) {
         this.simulation = simulation;
@@ -101,6 +103,8 @@ public final class ShardAnalyzer implements RunAnalyzer {
             if (effect instanceof NodeEffect.Call call) {
                 Rpc.parse(node, call.to(), call.method(), call.payload(), Optional.empty())
                         .ifPresent(this::onRequest);
+            } else if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent.Returned) {
+                lastResultOfClient = event.position();
             } else if (effect instanceof NodeEffect.Reply reply) {
                 Optional.ofNullable(pendingRequests.remove(new RequestId(node, reply.requestId())))
                         .ifPresent(request -> onReply(request, reply, passesOn));
@@ -227,7 +231,8 @@ public final class ShardAnalyzer implements RunAnalyzer {
         Optional<Integer> origin = history.stream()
                 .filter(change -> change.canBeOriginOf(finding) && change.event.number() < lastEvent.number())
                 .findFirst()
-                .flatMap(change -> change.event.position());
+                .flatMap(change -> change.event.position())
+                .or(() -> lastResultOfClient.filter(last -> finding.facts().has("shard-tests.no-reason-at-deadline")));
         return new Diagnosis(
                 bucket,
                 first.map(Suspicions.Suspicion::action).or(() -> stall.flatMap(Stalls.Stall::cause)),

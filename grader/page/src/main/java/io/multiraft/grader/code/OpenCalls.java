@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.probe.MethodCall;
+import io.multiraft.grader.probe.ProbedMethod;
 import io.multiraft.grader.probe.Recording.CallLine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>the call that has performed the action, or has thrown;
  *   <li>its callers;
- *   <li>the methods whose results these have used, directly or through others;
+ *   <li>the methods that have returned a value or decided something for these, directly or through others;
  *   <li>the callbacks and the calls that have had an effect, and then the rest, again with the methods that they use.
  * </ol>
  *
@@ -141,9 +142,14 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
         return Stream.concat(
                         code.within(user).stream().filter(call -> call.depth() == user.depth() + 1),
                         code.calls().stream().filter(call -> named.contains(nameOf(call))))
-                .filter(call ->
-                        (call.method().hasResult() || call.method().isConstructor()) && !code.isAside(call, bucket))
+                .filter(call -> providesValue(call) && !code.isAside(call, bucket))
                 .toList();
+    }
+
+    /** A method without a result may leave its decision in a field. */
+    private static boolean providesValue(MethodCall call) {
+        ProbedMethod method = call.method();
+        return method.hasResult() || method.isConstructor() || method.hasBranches();
     }
 
     private static String nameOf(MethodCall call) {

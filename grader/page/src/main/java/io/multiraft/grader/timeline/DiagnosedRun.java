@@ -28,7 +28,7 @@ import java.util.Set;
 
 /**
  * Chooses the few events that explain a failure with a {@link Diagnosis}. The page opens at the first of these that
- * exists: the first wrong action, a round of the node that is stuck, the origin of wrong data, and the violation.
+ * exists: the first wrong action, the origin of wrong data, a round of the node that is stuck, and the violation.
  */
 final class DiagnosedRun {
     private static final int MAX_EVENTS = 6;
@@ -63,12 +63,12 @@ final class DiagnosedRun {
         wrong.ifPresent(first -> first.event()
                 .position()
                 .ifPresent(index -> mark(index, callsOf(index).lineOf(first.action()))));
+        diagnosis.origin().ifPresent(this::mark);
         Optional<Duty> duty = Duty.in(run, finding, diagnosis.missingAction()).or(this::busiestSender);
         if (marked.isEmpty()) {
             schedulingOfRetry().ifPresent(this::mark);
             duty.ifPresent(this::markRound);
         }
-        diagnosis.origin().ifPresent(this::mark);
         if (marked.isEmpty() || run.violatingEvent().isPresent() || hasWrongResult()) {
             violation().ifPresent(this::markViolation);
         }
@@ -125,11 +125,7 @@ final class DiagnosedRun {
         round.addAll(chances);
         whyNot.endOfExchange(bucket).filter(last -> duty.isNeglected()).ifPresent(last -> mark(last, Optional.empty()));
         for (int index : chances) {
-            mark(
-                    index,
-                    callsOf(index)
-                            .lineOf(duty.action())
-                            .or(() -> whyNot.earlyReturnsIn(index).stream().findFirst()));
+            mark(index, callsOf(index).lineOf(duty.action()).or(() -> whyNot.closestLineIn(index)));
         }
         whyNot.originsOf(chances).forEach(this::mark);
         whyNot.lastAction().ifPresent(this::mark);

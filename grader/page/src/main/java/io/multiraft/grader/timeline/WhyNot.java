@@ -19,7 +19,7 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
     private static final int MAX_ORIGINS = 2;
 
     /** A node that has got a reply more recently may be about to ask again. */
-    private static final long MIN_SILENCE_MICROS = 500_000;
+    private static final long MIN_SILENCE_MICROS = 250_000;
 
     WhyNot(RecordedRun run, Duty duty) {
         this(run, duty, new Round(run, duty));
@@ -84,6 +84,15 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
                 .filter(lines -> !lines.isEmpty())
                 .findFirst()
                 .orElse(all);
+    }
+
+    /** The line at which an event has come closest to the missing action. */
+    Optional<Recording.CallLine> closestLineIn(int index) {
+        boolean isUnknown = duty.action().givenMethods().isEmpty();
+        Stream<Recording.CallLine> calls = run.decisionsIn(index).stream().map(call -> new Recording.CallLine(call, 0));
+        return Stream.concat(earlyReturnsIn(index).stream(), calls)
+                .filter(line -> isUnknown || canAct(line.call().method().blocks()))
+                .findFirst();
     }
 
     private boolean canAct(List<ProbedMethod.Block> blocks) {

@@ -50,7 +50,7 @@ class OpenCallsTest {
 
     @Test
     void theActionComesFirstThenItsCallersItsInputsAndTheOtherEffects() {
-        assertThat(unfolded(SETS_TIMER, 100)).containsExactly("d", "c", "idle", "start", "e", "f", "b", "a");
+        assertThat(unfolded(SETS_TIMER, 100)).containsExactly("d", "c", "idle", "start", "e", "a", "f", "b");
     }
 
     @Test
