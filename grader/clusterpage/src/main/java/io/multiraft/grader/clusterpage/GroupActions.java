@@ -71,8 +71,8 @@ record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions conf
 
     private ActionResult change(ConfigCommand command, Text effect) {
         Optional<Text> obstacle = configs.latest()
-                .flatMap(latest ->
-                        ReceiverCheck.findObstacle(cluster.layout().configServers(), latest, command, Duration.ZERO));
+                .flatMap(latest -> ReceiverCheck.findObstacle(
+                        cluster.layout().configServers(), latest, command, Duration.ZERO, cluster.members()));
         if (obstacle.isPresent()) {
             return ActionResult.failed(Text.of("cluster.change-refused-early", obstacle.get()));
         }

@@ -60,6 +60,10 @@ public final class RunningCluster {
         return new Layout(members.configServers(), members.groups(), cluster.buckets());
     }
 
+    LocalMembers members() {
+        return members;
+    }
+
     ForegroundServers servers() {
         return servers;
     }

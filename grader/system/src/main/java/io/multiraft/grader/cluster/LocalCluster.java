@@ -308,16 +308,12 @@ public record LocalCluster(
         }
 
         boolean hasData() {
-            return directories().stream().anyMatch(Group::isUsed);
+            return directories().stream().anyMatch(LocalMembers::isUsed);
         }
 
         /** The first servers, if only later ones have data. On their own, they would take themselves for a new group. */
         Set<Path> lostFounders() {
-            return hasData() && founders.stream().noneMatch(Group::isUsed) ? founders : Set.of();
-        }
-
-        private static boolean isUsed(Path directory) {
-            return Files.exists(directory.resolve("FORMAT"));
+            return hasData() && founders.stream().noneMatch(LocalMembers::isUsed) ? founders : Set.of();
         }
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -55,6 +56,22 @@ public record LocalMembers(Path folder) {
                 file.groups(folder).keySet(),
                 gid -> List.copyOf(file.servers(folder, file.isSharded() ? ShardLayers.KIND + " " + gid : KvLayers.KIND)
                         .values())));
+    }
+
+    /** Whether the folder has a cluster with these config servers and the group {@code gid}, but no data of that group. */
+    boolean hasLostDirectories(List<Address> configServers, long gid) {
+        String group = GroupSurvey.nameOf(gid);
+        return ClusterFile.readIfPresent(folder)
+                .filter(file -> file.configServers(folder).stream().anyMatch(configServers::contains))
+                .map(file -> file.servers(folder, group).keySet())
+                .filter(ids -> !ids.isEmpty()
+                        && ids.stream().noneMatch(id -> isUsed(folder.resolve(ClusterFile.directoryName(group, id)))))
+                .isPresent();
+    }
+
+    /** Whether a server has ever started with this data directory. */
+    static boolean isUsed(Path directory) {
+        return Files.exists(directory.resolve("FORMAT"));
     }
 
     /** The name of the group in which the cluster runs {@code server}, or has run it. */

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 /**
  * Keeps a change of the configuration from giving buckets to a group that the config servers would refuse. No later change
@@ -27,8 +28,10 @@ public final class ReceiverCheck {
 
     private final List<Address> configServers;
     private final UnaryCalls calls;
+    private final LongPredicate hasLostDirectories;
 
-    ReceiverCheck(List<Address> configServers, UnaryCalls calls) {
+    ReceiverCheck(List<Address> configServers, UnaryCalls calls, LongPredicate hasLostDirectories) {
+        this.hasLostDirectories = hasLostDirectories;
         this.configServers = configServers;
         this.calls = calls;
     }
@@ -37,11 +40,13 @@ public final class ReceiverCheck {
      * Why {@code change} must not be applied to the {@code latest} configuration.
      *
      * @param patience how long to wait for groups that have run before, and may be starting
+     * @param local the folder of a local cluster, which counts only if that cluster has these config servers
      */
     public static Optional<Text> findObstacle(
-            List<Address> configServers, Config latest, ConfigCommand change, Duration patience) {
+            List<Address> configServers, Config latest, ConfigCommand change, Duration patience, LocalMembers local) {
         try (UnaryCalls calls = new GrpcCalls()) {
-            return new ReceiverCheck(configServers, calls).findObstacle(latest, change, patience);
+            return new ReceiverCheck(configServers, calls, gid -> local.hasLostDirectories(configServers, gid))
+                    .findObstacle(latest, change, patience);
         }
     }
 
@@ -62,7 +67,7 @@ public final class ReceiverCheck {
             }
             if (doubtful.isEmpty() || calls.nanoTime() - deadlineNanos >= 0) {
                 return doubtful.keySet().stream()
-                        .flatMap(gid -> judgeSilence(gid, doubtful.get(gid), latest, config).stream())
+                        .flatMap(gid -> judgeSilence(gid, doubtful.get(gid), config).stream())
                         .findFirst();
             }
             calls.await(new CompletableFuture<>(), POLL_INTERVAL);
@@ -82,13 +87,13 @@ public final class ReceiverCheck {
                 .orElse(true);
     }
 
-    /** The directories of a group that has left are often deleted. Any other group counts as stopped, unless it was refused. */
-    private static Optional<Text> judgeSilence(long gid, List<Address> servers, Config latest, GroupSurvey config) {
+    /** A silent group counts as stopped, unless its servers were refused or its directories are known to be gone. */
+    private Optional<Text> judgeSilence(long gid, List<Address> servers, GroupSurvey config) {
         if (config.hasRefused(gid)) {
             return Optional.of(Text.of("cluster.group-was-refused", gid));
         }
         return config.shardGroup(gid)
-                .filter(known -> !latest.groups().containsKey(gid))
+                .filter(known -> hasLostDirectories.test(gid))
                 .map(known -> Text.of(
                         "cluster.group-has-run-before",
                         gid,

@@ -31,6 +31,7 @@ class LostGroupTest {
     private Group config;
     private Group one;
     private Group two;
+    private boolean areDirectoriesVisiblyGone;
 
     private void start(int size) {
         config = cluster.addGroup(Kind.CONFIG, size);
@@ -55,6 +56,7 @@ class LostGroupTest {
         assertThat(obstacleTo(join())).isEmpty();
         assertThatThrownBy(this::forget).hasMessageContaining("still runs");
         wipe();
+        areDirectoriesVisiblyGone = true;
         assertThat(obstacleTo(join())).contains("has run in this cluster before", "./lab config forget 1");
 
         forget();
@@ -68,6 +70,25 @@ class LostGroupTest {
         change(join());
         startFounders();
         requireAllKeys();
+    }
+
+    @Test
+    void aStoppedGroupMayJoinAgainBeforeItsServersRun() {
+        start(1);
+        change(leave());
+        one.founders.forEach(SimulatedServer::stop);
+        change(join());
+        startFounders();
+        requireAllKeys();
+    }
+
+    @Test
+    void aGroupWhoseEmptyServersWereRefusedMayNotJoinAgain() {
+        start(1);
+        change(leave());
+        wipe();
+        startFounders();
+        assertThat(obstacleTo(join())).contains("./lab config forget 1");
     }
 
     @Test
@@ -209,7 +230,7 @@ class LostGroupTest {
 
     private String obstacleTo(ConfigCommand command) {
         try (SimulatedClient calls = new SimulatedClient(cluster.hosts, (context, services) -> {})) {
-            return new ReceiverCheck(config.addresses(), calls)
+            return new ReceiverCheck(config.addresses(), calls, gid -> areDirectoriesVisiblyGone)
                     .findObstacle(cluster.query(ConfigCommands.LATEST), command, Duration.ofSeconds(1))
                     .map(Text::toString)
                     .orElse("");

@@ -13,6 +13,7 @@ import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.CurrentMembers;
 import io.multiraft.grader.cluster.ExpectedServers;
 import io.multiraft.grader.cluster.GroupChangeException;
+import io.multiraft.grader.cluster.LocalMembers;
 import io.multiraft.grader.cluster.LostGroup;
 import io.multiraft.grader.cluster.ReceiverCheck;
 import io.multiraft.grader.cluster.StatusQuery;
@@ -71,7 +72,8 @@ final class ConfigCommandRunner extends CommandOutput {
     private Optional<Text> findObstacle(List<Address> configServers, ConfigResult latest, ConfigCommand change) {
         if (latest instanceof ConfigResult.Found found) {
             Duration patience = Duration.ofSeconds(Math.min(timeout, START_SECONDS));
-            return ReceiverCheck.findObstacle(configServers, found.config(), change, patience);
+            return ReceiverCheck.findObstacle(
+                    configServers, found.config(), change, patience, new LocalMembers(localFolder()));
         }
         return latest instanceof ConfigResult.GaveUp gaveUp
                 ? Optional.of(Text.verbatim(gaveUp.reason()))
@@ -142,13 +144,17 @@ final class ConfigCommandRunner extends CommandOutput {
         return printError(Text.format("cluster.change-refused-early", reason));
     }
 
+    private Path localFolder() {
+        return data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
+    }
+
     private List<Address> addresses() {
         if (servers != null) {
             return ExpectedServers.CONFIG_SERVERS.require("--servers", Addresses.parse("--servers", servers));
         } else if (data == null && DestinationOptions.isSet(CONFIG_SERVERS_VARIABLE)) {
             return DestinationOptions.configServersIn(CONFIG_SERVERS_VARIABLE);
         }
-        Path folder = data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
+        Path folder = localFolder();
         List<Address> localServers = ClusterFile.readIfPresent(folder)
                 .map(cluster -> cluster.configServers(folder))
                 .orElse(List.of());
