@@ -43,10 +43,15 @@ final class TodoCommand extends Subcommand {
                         : Text.format("cli.methods-to-write", step.name(), step.title(), open.size()));
         TaskProgress progress = new ProgressFile(LabHome.path()).tasksOf(step.name());
         Optional<LabTask> current = progress.current();
-        // without gaps, only a failed check shows that a task is open
+        boolean nextHasNoGaps = current.filter(task -> task.gaps().isEmpty())
+                .filter(task -> task.number() > progress.lastPassedNumber())
+                .isPresent();
+        // once its gaps are filled, only a failed check shows that a task is open
         boolean showsTasks = !LabHome.isHunt(LabHome.path())
                 && current.isPresent()
-                && (!open.isEmpty() || progress.firstUnfinished().isPresent());
+                && (!open.isEmpty()
+                        || nextHasNoGaps
+                        || progress.firstUnfinished().isPresent());
         List<UnwrittenMethod> others = new ArrayList<>(open);
         if (showsTasks) {
             for (LabTask task : LabTask.of(step.name())) {

@@ -81,9 +81,13 @@ class TasksTest {
             List<String> selected =
                     Stream.concat(justDone.stream(), checks.stream().skip(done)).toList();
             GradeReport report = grade(step, RunFixture.CATALOGUE.select(selected), repository);
-            softly.assertThat(report.allTests().map(GradeReport.Test::status))
-                    .as("untouched stubs after task %d", done)
-                    .doesNotContain(GradeReport.Status.FAILED);
+            boolean nextHasNoGaps =
+                    done < tasks.size() && tasks.get(done).gaps().isEmpty();
+            softly.assertThat(report.allTests()
+                            .filter(test -> test.status() == GradeReport.Status.FAILED)
+                            .map(GradeReport.Test::name))
+                    .as("after task %d, only written code fails, and no untouched stub", done)
+                    .isEqualTo(nextHasNoGaps ? List.of(checks.get(done)) : List.of());
             StringWriter screen = new StringWriter();
             new TextReport(new PrintWriter(screen), HOME, false).print(report, 1);
 
@@ -92,6 +96,9 @@ class TasksTest {
                     .containsExactlyInAnyOrderElementsOf(justDone);
             softly.assertThat(screen.toString())
                     .contains(done < tasks.size() ? "next is task " + (done + 1) + " of " + tasks.size() : "last task");
+            if (nextHasNoGaps) {
+                softly.assertThat(screen.toString()).doesNotContain("This failure points to rule");
+            }
             if (PRINTS) {
                 List<TestCase> all = RunFixture.CATALOGUE.select(List.of(step.name())).stream()
                         .filter(test -> !test.hasRandomRuns())

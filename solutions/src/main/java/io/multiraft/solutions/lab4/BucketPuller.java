@@ -49,9 +49,11 @@ final class BucketPuller {
      */
     void sendRequests() {
         // region 4B (empty in the skeleton)
+        // before 4C: for (long gid : group.bucketsToPull().gids().stream().limit(1).toList()) {
         for (long gid : group.bucketsToPull().gids()) {
+            // before 4C: for (int id : group.bucketsToPull().get(gid).stream().limit(1).toList()) {
             for (int id : requests.inRoundRobinOrder(group.bucketsToPull().get(gid))) {
-                if (requests.isAtLimit(gid)) {
+                if (requests.isAtLimit(gid)) { // 4C
                     break;
                 }
                 startAttempt(group.bucket(id));

@@ -141,8 +141,14 @@ public record LabTask(
         return methods.stream().filter(method -> !withoutGap.contains(method)).toList();
     }
 
-    /** Whether all gaps of this task are among the {@code open} methods, and are still as in the skeleton. */
+    /**
+     * Whether all gaps of this task are among the {@code open} methods, and are still as in the skeleton. A task without
+     * gaps improves code that the student has written, and counts as untouched as long as the task before it does.
+     */
     public boolean isUntouched(List<UnwrittenMethod> open) {
+        if (gaps().isEmpty()) {
+            return number > 1 && of(step.name()).get(number - 2).isUntouched(open);
+        }
         return gapsAmong(open).stream()
                 .filter(Stubs::isUntouched)
                 .map(UnwrittenMethod::name)

@@ -15,6 +15,7 @@ public enum ShardStage {
     UNASSIGNED(ShardTestProfile.MIGRATION),
     NO_OP(ShardTestProfile.MIGRATION),
     SERVING(ShardTestProfile.AVAILABILITY),
+    INDEPENDENT_HANDOVERS(ShardTestProfile.AVAILABILITY),
     DELETING(ShardTestProfile.GARBAGE),
     ASKING_TO_DELETE(ShardTestProfile.GARBAGE);
 

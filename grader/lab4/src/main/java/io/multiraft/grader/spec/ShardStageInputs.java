@@ -90,6 +90,7 @@ public final class ShardStageInputs {
             case UNASSIGNED -> all.addUnassigned();
             case NO_OP -> all.addNoOp();
             case SERVING -> all.addServing();
+            case INDEPENDENT_HANDOVERS -> all.addIndependentHandovers();
             case DELETING -> all.addDeleting();
             case ASKING_TO_DELETE -> all.addAskingToDelete();
         }
@@ -353,6 +354,11 @@ public final class ShardStageInputs {
                 command(Operation.GET, 1),
                 command(Operation.APPEND, 1),
                 USE_BUCKETS);
+        // the small buckets arrive while a large one is still incomplete
+        addAfterStart(new Fill(4, 15, 0), new KeepOnly(1), ADOPT, ONE_CHUNK, USE_BUCKETS, ONE_CHUNK, USE_BUCKETS);
+    }
+
+    private void addIndependentHandovers() {
         addAfterStart(new KeepOnly(1), ADOPT, new ShardStep.AwaitBuckets(GROUP_2), USE_BUCKETS);
         addAfterStart(
                 new KeepOnly(1),

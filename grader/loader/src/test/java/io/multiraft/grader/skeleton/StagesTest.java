@@ -70,6 +70,7 @@ class StagesTest {
         "lab2, 2B, (?i)compact|snapshot",
         "lab2, 2C, Reads?\\(",
         "lab4, 4A, Pull|FROZEN",
+        "lab4, 4B, isAtLimit|inRoundRobinOrder",
         "lab4, 4C, pendingDeletions|scheduleDeletion"
     })
     void finishedCodeLacksTheWordsOfLaterSteps(String lab, String lastStepWithout, String words) {

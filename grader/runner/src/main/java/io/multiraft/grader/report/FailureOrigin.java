@@ -37,6 +37,9 @@ public record FailureOrigin(LabStep step, String test, Finding finding) {
 
     /** The earlier tasks that state the broken rule. Unless that is exactly one, also those whose code has run. */
     List<Text> tasks(Optional<CodeSummary> code) {
+        if (isExpectedBeforeTask()) {
+            return List.of();
+        }
         List<Text> lines = new ArrayList<>();
         List<LabTask> byRule = earlierTasks()
                 .filter(task -> !Collections.disjoint(task.rules(), finding.rules()))
@@ -58,6 +61,13 @@ public record FailureOrigin(LabStep step, String test, Finding finding) {
             }
         }
         return lines;
+    }
+
+    /** Until a task without gaps is done, its rules are broken even if all earlier tasks are right. */
+    private boolean isExpectedBeforeTask() {
+        return LabTask.checkedBy(test)
+                .filter(task -> task.gaps().isEmpty() && !Collections.disjoint(task.rules(), finding.rules()))
+                .isPresent();
     }
 
     /** For each step, the numbers of the earlier tasks of which a method has run. */

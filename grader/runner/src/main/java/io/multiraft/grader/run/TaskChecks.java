@@ -109,7 +109,7 @@ final class TaskChecks {
                     .or(() -> unwritten)
                     .ifPresent(task -> tally.replaceLast(new RunOutcome.NotStarted(
                             failure.totals(),
-                            toDo(task.gapsAmong(open).get(0), ofStep),
+                            toDo(Iterables.getFirst(task.gapsAmong(open), open.get(0)), ofStep),
                             failure.lastRun().orElse(null))));
         }
     }

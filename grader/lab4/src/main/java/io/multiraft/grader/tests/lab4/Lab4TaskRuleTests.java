@@ -114,12 +114,18 @@ final class Lab4TaskRuleTests {
     }
 
     @Order(118)
-    @Graded(step = "4C", points = 0, rules = "4C.1 4C.2 4C.3 4C.5")
+    @Graded(step = "4C", points = 0, rules = "4C.1 4C.2")
     void exactlyTheCompleteBucketsAreServed(ShardTrial trial) {
         trial.checkRules(ShardStage.SERVING);
     }
 
     @Order(119)
+    @Graded(step = "4C", points = 0, rules = "4C.3 4C.5")
+    void aHandoverNeedsOnlyItsTwoGroups(ShardTrial trial) {
+        trial.checkRules(ShardStage.INDEPENDENT_HANDOVERS);
+    }
+
+    @Order(120)
     @Graded(step = "4D", points = 0, rules = "4D.1 4D.2 4D.7 4D.8")
     void aNewOwnerAsksForEachDeletionUntilItGetsOk(ShardTrial trial) {
         trial.checkRules(ShardStage.ASKING_TO_DELETE);
