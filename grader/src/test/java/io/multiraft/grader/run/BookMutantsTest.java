@@ -42,7 +42,7 @@ class BookMutantsTest {
         "book-counts-only-successes, 4Atask6, only-successes",
         "sc-10-gives-up-without-owner, 4Atask6, error-to-caller",
         "sc-06-gives-up-on-wrong-group, 4Atask9, error-to-caller",
-        "book-latest-configuration, 4Btask1, latest",
+        "sm-04-skips-configs, 4Btask1, latest",
         "sm-22-last-owner-forgotten, 4Btask6, last-config"
     })
     void eachFailureOfTheCheckExplainsTheBooksCode(String mutant, String taskName, String note)
@@ -66,7 +66,7 @@ class BookMutantsTest {
     @CsvSource({
         "cs-39-join-never-rebalances, KILLED, 3Btask2",
         "book-decimal-keys, KILLED, 4Atask4",
-        "book-latest-configuration, KILLED, 4Btask1",
+        "sm-04-skips-configs, KILLED, 4Btask1",
         "book-counts-only-successes, SEVERAL_TASKS, ''",
         "sc-10-gives-up-without-owner, SURVIVED, 4Atask5"
     })
