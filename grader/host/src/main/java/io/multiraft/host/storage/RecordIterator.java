@@ -12,7 +12,7 @@ interface RecordIterator {
      * @param isUnresolved whether a cursor must still {@linkplain ValueFiles#resolve resolve} the value
      */
     record PhysicalRecord(PhysicalKey key, ByteString value, boolean isUnresolved) {
-        PhysicalRecord(PhysicalKey key, ByteString value) {
+        public PhysicalRecord(PhysicalKey key, ByteString value) {
             this(key, value, false);
         }
     }
