@@ -31,8 +31,8 @@ final class ReplicatedState {
             ShardKvServiceGrpc.getStatusMethod().getFullMethodName(),
             StatusRequest.getDefaultInstance().toByteString());
 
-    /** A bucket as a page shows it. {@code records} is 0 if the server does not count them. */
-    record ShownBucket(int bucket, String status, long version, long records) {}
+    /** A bucket as a page shows it. {@code from}, the previous owner, and {@code records} are 0 if not reported. */
+    record ShownBucket(int bucket, String status, long version, long from, long records) {}
 
     private final SimNode node;
     private final RunNames names;
@@ -125,6 +125,7 @@ final class ReplicatedState {
                                     each.getBucket(),
                                     Ascii.toLowerCase(each.getStatus().name()),
                                     each.getVersion(),
+                                    each.getFromGid(),
                                     each.getRecords()))
                             .toList());
         }
