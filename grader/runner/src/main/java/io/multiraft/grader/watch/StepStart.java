@@ -32,7 +32,9 @@ record StepStart(boolean hasTodos, boolean hasGaps, List<String> checksOfWritten
     static final StepStart WITHOUT_GAPS = new StepStart(false, false, List.of());
 
     static StepStart of(Path home, LabStep step) {
-        List<Layer> layers = LabDescription.named(step.lab()).layers();
+        List<Layer> layers = LabDescription.named(step.lab()).layers().stream()
+                .filter(layer -> step.changes(layer.lab()))
+                .toList();
         try {
             boolean hasTodos = layers.stream()
                     .filter(layer -> layer.belongsTo(step.lab()))
