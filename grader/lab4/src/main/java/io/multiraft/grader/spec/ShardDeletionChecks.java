@@ -120,7 +120,7 @@ record ShardDeletionChecks(
     private Optional<Text> findMissingDelete(NeighbourGroup neighbour) {
         long gid = neighbour.gid();
         return judge.state().pendingDeletions().stream()
-                .filter(neighbour.state().copies()::containsKey)
+                .filter(handover -> neighbour.state().copies().containsKey(handover))
                 .filter(neighbours.pushes()::needsDelete)
                 .findFirst()
                 .map(handover -> Text.of("shard-spec.neighbour-keeps-copy", gid, handover.bucket(), handover.version()))
