@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.course.Remark;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,38 @@ class OtherDesignsTest {
         assertThat(design.run("theTransferOfALargeBucketDoesNotDelayOthers", 1, 1)
                         .hasPassed())
                 .isTrue();
+    }
+
+    @Test
+    void aHandoverThatNeedsTheConfigServersIsToldItsRule() {
+        RunOutcome outcome = Design.named("outbox")
+                .with(
+                        "OutboxServer",
+                        "private long barrierTerm;",
+                        "private long barrierTerm; private ConfigClient directory;")
+                .with("OutboxServer", "log = service;", "log = service; directory = configClient;")
+                .with(
+                        "OutboxServer",
+                        "fetcher.run();",
+                        "directory.execute(io.multiraft.config.ConfigCommands.query(1), result -> { if (result instanceof io.multiraft.config.ConfigResult.Found) fetcher.run(); });")
+                .compileIn(home)
+                .run("aGroupServesEachBucketThatItHas", 1, 4);
+
+        assertThat(outcome.finding().rules()).containsExactly("4C.5");
+        assertThat(outcome.message()).contains("config servers are down");
+    }
+
+    @Tag("release")
+    @Test
+    void aTransferThatKeepsTheOldAddressesGetsAWarningAndItsPoints() {
+        RunOutcome outcome = PUSH.with(
+                        "Sender", "private long ended;", "private long ended; private List<Address> servers;")
+                .with("Sender", "List<Address> servers = configs", "servers = servers != null ? servers : configs")
+                .compileIn(home)
+                .run("bucketsMoveCompletelyInEveryOrderOfEvents", 1, 128);
+
+        assertThat(outcome.message()).isEmpty();
+        assertThat(Remark.in(outcome.totals().coverage())).containsExactly(Remark.TRANSFER_KEEPS_OLD_ADDRESSES);
     }
 
     private void assertPasses(Design design, String... tests) {

@@ -316,7 +316,7 @@ record ShardTaskSteps(
     /** The handovers for which the group waits, and for which {@code neighbour} is ready. */
     private List<Handover> awaitedFrom(NeighbourGroup neighbour) {
         return judge.state().awaitedHandovers().values().stream()
-                .filter(neighbour.state().copies()::containsKey)
+                .filter(handover -> neighbour.state().copies().containsKey(handover))
                 .toList();
     }
 
