@@ -82,6 +82,7 @@ class FindingsTest {
             Map.entry("HandoverRun.awaitCopyGone", GARBAGE),
             Map.entry("ShardCluster.expectHandedOverDataDeleted", GARBAGE),
             Map.entry("ShardRun.awaitDeletion", GARBAGE),
+            Map.entry("ShardTaskSteps.writeAllKeys", List.of("shard-task.foreign-key-in-range")),
             Map.entry("ShardHandoverChecks.awaitSettled", List.of("shard-spec.not-settled")));
 
     @Test

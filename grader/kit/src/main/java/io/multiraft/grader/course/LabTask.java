@@ -4,6 +4,7 @@ package io.multiraft.grader.course;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.Stubs;
+import io.multiraft.grader.load.UsedSources;
 import io.multiraft.grader.text.Text;
 import java.net.URL;
 import java.util.ArrayList;
@@ -139,6 +140,17 @@ public record LabTask(
     /** The names of the gaps of the skeleton that this task fills. */
     public List<String> gaps() {
         return methods.stream().filter(method -> !withoutGap.contains(method)).toList();
+    }
+
+    /**
+     * Whether this task is {@linkplain #isUntouched untouched} in code that is used. Otherwise, its stubs cannot explain a
+     * failure.
+     */
+    public boolean isStillStub(List<UnwrittenMethod> open, UsedSources used) {
+        return isUntouched(open)
+                && (gaps().isEmpty()
+                        ? of(step.name()).get(number - 2).isStillStub(open, used)
+                        : gapsAmong(open).stream().map(UnwrittenMethod::file).anyMatch(used::contains));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.Stubs;
+import io.multiraft.grader.load.UsedSources;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.text.Text;
@@ -92,20 +93,26 @@ final class TaskChecks {
      * because of them the same result as that exception would.
      */
     private static void markUnwritten(List<Grading.Tally> ofStep, List<UnwrittenMethod> open) {
-        List<Grading.Tally> failed = ofStep.stream()
-                .filter(tally ->
-                        TaskProgress.canBeCausedByStub(tally.lastOutcome().property()))
-                .toList();
+        UsedSources used = new UsedSources();
 
         TaskProgress progress = progressOf(ofStep);
         Optional<LabTask> unwritten = progress.firstUnfinished()
-                .filter(task -> task.isUntouched(open)
+                .filter(task -> task.isStillStub(open, used)
                         || (progress.statusOf(task) == GradeReport.Status.NOT_STARTED
                                 && !task.gapsAmong(open).isEmpty()));
+        // a task that must also change earlier code brings situations that this code cannot handle yet
+        boolean mayCrash = unwritten
+                .filter(task -> task.isUntouched(open) && !task.withoutGap().isEmpty())
+                .isPresent();
+        List<Grading.Tally> failed = ofStep.stream()
+                .filter(tally ->
+                        TaskProgress.canBeCausedByStub(tally.lastOutcome().property())
+                                || (mayCrash && tally.lastOutcome().property() == Property.CRASH))
+                .toList();
         for (Grading.Tally tally : failed) {
             RunOutcome failure = tally.lastOutcome();
             LabTask.checkedBy(tally.test().name())
-                    .filter(task -> task.isUntouched(open))
+                    .filter(task -> task.isStillStub(open, used))
                     .or(() -> unwritten)
                     .ifPresent(task -> tally.replaceLast(new RunOutcome.NotStarted(
                             failure.totals(),

@@ -11,6 +11,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.load.UsedSources;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.PrimaryFailure;
@@ -47,8 +48,9 @@ record StepStart(boolean hasTodos, boolean hasGaps, List<String> checksOfWritten
                             .isEmpty());
             List<UnwrittenMethod> open = new LayerCompiler(home)
                     .unwrittenMethods(ImplementationChoice.all("mine"), layers, step.name(), LabStep::isOptional);
+            UsedSources used = new UsedSources();
             List<String> checks = LabTask.of(step.name()).stream()
-                    .filter(task -> !task.isUntouched(open))
+                    .filter(task -> !task.isStillStub(open, used))
                     .flatMap(task -> task.tests().stream())
                     .toList();
             return new StepStart(hasTodos, !open.isEmpty(), checks);
