@@ -175,13 +175,23 @@ public final class LayerCompiler {
     /** The methods of {@code step} that are still to be written; the reference has none. */
     public List<UnwrittenMethod> unwrittenMethods(
             ImplementationChoice choice, List<Layer> layers, String step, Predicate<String> isOptional) {
+        return gapsOf(choice, layers)
+                .flatMap(gaps -> gaps.toWriteIn(step, isOptional).stream())
+                .limit(MAX_UNWRITTEN_METHODS)
+                .toList();
+    }
+
+    /** The gaps of all steps, whether or not any code calls them. */
+    public List<UnwrittenMethod> markedGaps(ImplementationChoice choice, List<Layer> layers) {
+        return gapsOf(choice, layers).flatMap(gaps -> gaps.marked().stream()).toList();
+    }
+
+    private Stream<Gaps> gapsOf(ImplementationChoice choice, List<Layer> layers) {
         return layers.stream()
                 .filter(layer -> !choice.of(layer).equals(REFERENCE))
                 .map(layer -> SourceTree.of(home, choice.of(layer), layer))
                 .distinct()
-                .flatMap(tree -> gaps(tree).toWriteIn(step, isOptional).stream())
-                .limit(MAX_UNWRITTEN_METHODS)
-                .toList();
+                .map(this::gaps);
     }
 
     /** Compiles the chosen implementation of {@code layer}. */

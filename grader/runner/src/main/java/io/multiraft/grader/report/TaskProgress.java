@@ -71,7 +71,7 @@ public record TaskProgress(String step, Map<String, Status> results) {
         return !hasWrongTask() && Status.isNotStarted(statuses);
     }
 
-    /** Whether a stub that does nothing can cause a violation of this property. An exception rarely has this cause. */
+    /** Whether a stub that does nothing can cause a violation of this property. It never causes an exception. */
     public static boolean canBeCausedByStub(Property violated) {
         return violated != null && violated != Property.CRASH && violated != Property.FORBIDDEN_API;
     }

@@ -59,8 +59,21 @@ final class TaskChecks {
             List<UnwrittenMethod> open = compiler.unwrittenMethods(
                     first.choice(), first.test().layers(), first.test().step(), LabStep::isOptional);
             markWrong(ofStep, open);
-            markUnwritten(ofStep, open);
+            markUnwritten(ofStep, open.isEmpty() ? gapsWithoutCaller(ofStep, compiler) : open);
         }
+    }
+
+    /** A task may have to add the first call of its own stubs. Until then, no used code has a gap, and its check stalls. */
+    private static List<UnwrittenMethod> gapsWithoutCaller(List<Grading.Tally> ofStep, LayerCompiler compiler) {
+        LabTask task = progressOf(ofStep).firstUnfinished().orElseThrow();
+        PlannedTest first = ofStep.get(0).planned();
+        boolean stalls = ofStep.stream()
+                .anyMatch(tally -> tally.test().name().equals(task.check())
+                        && tally.lastOutcome().property() == Property.LIVENESS);
+        return stalls && !task.withoutGap().isEmpty()
+                ? task.gapsAmong(
+                        compiler.markedGaps(first.choice(), first.test().layers()))
+                : List.of();
     }
 
     /** A check needs no later task. If a written task reaches the gap of one, it has taken a wrong turn. */
@@ -100,14 +113,9 @@ final class TaskChecks {
                 .filter(task -> task.isStillStub(open, used)
                         || (progress.statusOf(task) == GradeReport.Status.NOT_STARTED
                                 && !task.gapsAmong(open).isEmpty()));
-        // a task that must also change earlier code brings situations that this code cannot handle yet
-        boolean mayCrash = unwritten
-                .filter(task -> task.isUntouched(open) && !task.withoutGap().isEmpty())
-                .isPresent();
         List<Grading.Tally> failed = ofStep.stream()
                 .filter(tally ->
-                        TaskProgress.canBeCausedByStub(tally.lastOutcome().property())
-                                || (mayCrash && tally.lastOutcome().property() == Property.CRASH))
+                        TaskProgress.canBeCausedByStub(tally.lastOutcome().property()))
                 .toList();
         for (Grading.Tally tally : failed) {
             RunOutcome failure = tally.lastOutcome();
