@@ -114,7 +114,7 @@ class TranslatedMessagesTest {
         Path file = GraderSources.files("resources/.*/todo.properties").get(0);
         String generated = SourceMethods.unwrittenMethods(GraderSources.HOME).stream()
                 .map(method -> "todo." + method.name() + " = " + method.instruction() + "\n")
-                .collect(Collectors.joining("", "# Generated from the reference; see CONTRIBUTING.md.\n", ""));
+                .collect(Collectors.joining("", "# Generated from the reference; see docs/changing-labs.md.\n", ""));
         if ("update".equals(System.getProperty("handouts"))) {
             Files.writeString(file, generated);
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The Chinese pages agree with the English ones. {@code -Dhandouts=update} copies the code blocks and marks outdated
- * sections; {@code -Dtranslated=PAGE#ANCHOR,…} confirms sections. CONTRIBUTING.md describes the procedure.
+ * sections; {@code -Dtranslated=PAGE#ANCHOR,…} confirms sections. See docs/writing-docs.md.
  */
 class TranslationsTest {
     private static final Path HOME = GraderSources.HOME;
