@@ -52,7 +52,7 @@ class ShardedMistakesTest {
 
         LabCommand join = lab("config join 2 " + typo + " --servers " + follower);
         assertThat(join.out()).isEqualTo("version 2\n");
-        assertThat(join.err()).contains("nobody answers at " + typo, "docs/running.md");
+        assertThat(join.err()).contains("no server answers at " + typo, "docs/running.md");
         outputOf("config leave 2", inData);
         awaitProblem("from group 2, which does not answer at " + typo, inData);
 

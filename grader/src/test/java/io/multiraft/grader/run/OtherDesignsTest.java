@@ -3,7 +3,7 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,7 +109,7 @@ class OtherDesignsTest {
                 .run("bucketsMoveCompletelyInEveryOrderOfEvents", 1, 128);
 
         assertThat(outcome.message()).isEmpty();
-        assertThat(Remark.in(outcome.totals().coverage())).containsExactly(Remark.TRANSFER_KEEPS_OLD_ADDRESSES);
+        assertThat(Warning.in(outcome.totals().coverage())).containsExactly(Warning.TRANSFER_KEEPS_OLD_ADDRESSES);
     }
 
     private void assertPasses(Design design, String... tests) {

@@ -70,9 +70,9 @@ final class Commands {
         if (!words.stream().allMatch(KEY_OR_VALUE.asMatchPredicate())) {
             throw new InvalidRunException(line.number(), Text.of("explore.invalid-value"));
         } else if (!node.isUp()) {
-            throw new MisfitException(Text.of("explore.is-down", node));
+            throw new InapplicableActionException(Text.of("explore.is-down", node));
         } else if (journal.awaitsResult(node)) {
-            throw new MisfitException(Text.of("explore.client-busy", node));
+            throw new InapplicableActionException(Text.of("explore.client-busy", node));
         }
         switch (line.verb()) {
             case PROPOSE -> propose(node, ByteString.copyFromUtf8(words.get(0)));

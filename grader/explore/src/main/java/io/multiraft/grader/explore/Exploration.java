@@ -118,7 +118,7 @@ final class Exploration {
         if (thrown.isPresent() && !(thrown.get() instanceof ManualControl.Stopped)) {
             fail(thrown.get());
         } else if (simulation.eventCount() < fork.event()) {
-            throw new MisfitException(Text.of("explore.run-is-shorter", simulation.eventCount()));
+            throw new InapplicableActionException(Text.of("explore.run-is-shorter", simulation.eventCount()));
         } else if (fork.input() instanceof RunInput.WithSchedule) {
             nodes.addClientToFork();
         }
@@ -191,7 +191,7 @@ final class Exploration {
             action.run();
         } catch (InvalidRunException e) {
             end = new End(Cause.INVALID, currentLine, null, e.reason());
-        } catch (MisfitException e) {
+        } catch (InapplicableActionException e) {
             end = new End(Cause.MISFIT, currentLine, null, e.reason());
         } catch (RuntimeException | StackOverflowError e) {
             fail(e);

@@ -105,7 +105,7 @@ final class Traffic {
                 .filter(copy -> kind.map(kindOf(copy.message())::equals).orElse(true))
                 .skip(number - 1L)
                 .findFirst()
-                .orElseThrow(() -> new MisfitException(
+                .orElseThrow(() -> new InapplicableActionException(
                         onLink.isEmpty()
                                 ? Text.of("explore.no-message", link.get(0), link.get(1))
                                 : Text.of(
@@ -155,7 +155,7 @@ final class Traffic {
         control.fire(timers.stream()
                 .filter(timer -> name.map(nameOf(timer)::equalsIgnoreCase).orElse(true))
                 .findFirst()
-                .orElseThrow(() -> new MisfitException(
+                .orElseThrow(() -> new InapplicableActionException(
                         timers.isEmpty()
                                 ? Text.of(node.isUp() ? "explore.no-timer" : "explore.is-down", node)
                                 : Text.of(

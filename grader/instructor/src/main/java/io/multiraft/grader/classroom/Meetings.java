@@ -178,7 +178,7 @@ public final class Meetings {
         return withoutBug(
                 result,
                 minutes,
-                "no good bug was found in " + String.join(", ", steps) + " within " + minutes
+                "no suitable bug was found in " + String.join(", ", steps) + " within " + minutes
                         + " min each; a higher --time-limit searches again"
                         + (remarks.isEmpty() ? "" : "; " + String.join("; ", remarks)));
     }

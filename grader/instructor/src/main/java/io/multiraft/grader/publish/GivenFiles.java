@@ -26,7 +26,7 @@ public final class GivenFiles {
     private static final Pattern SOURCE =
             Pattern.compile("lab\\d-\\w+/src/main/(?!java/io/multiraft/lab\\d/).*\\.(java|proto)");
 
-    private static final String OTHER_POINTS = ", so students may see other points than you; enter ./lab course update";
+    private static final String OTHER_POINTS = ", so students may see other points than you; run ./lab course update";
 
     /** The files that decide the points. */
     private static final List<String> COURSE = List.of(Course.PATH, Points.PROPERTIES);

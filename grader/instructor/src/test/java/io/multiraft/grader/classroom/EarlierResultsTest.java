@@ -217,7 +217,7 @@ class EarlierResultsTest {
 
         assertThat(you.run("grade config late" + options))
                 .contains("the prepared meetings of 1002 are outdated, because " + reason
-                        + "; enter ./lab class hunt config");
+                        + "; run ./lab class hunt config");
         assertThat(you.run("hunt config"))
                 .contains("the first key of 1002 王小明 is no longer valid", "discard the printed keys");
         assertThat(changedLines("replaced/1002-first-1/1002-first.html")).isEqualTo(printed);

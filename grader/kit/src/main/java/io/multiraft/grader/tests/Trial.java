@@ -6,7 +6,7 @@ import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
@@ -184,15 +184,15 @@ public abstract class Trial {
         return metrics.stepsWithoutSimulation() - before;
     }
 
-    /** Lets the report make a remark, although the test passes. */
-    final void remark(Remark remark) {
-        context.metrics().addCoverage(remark.counter(), 1);
+    /** Adds a warning to the report, although the test passes. */
+    final void warn(Warning warning) {
+        context.metrics().addCoverage(warning.counter(), 1);
     }
 
-    /** Makes {@code remark} if one of {@code inputs} fails. The test passes in any case. */
-    final void remarkIfAnyFails(Remark remark, List<RandomSteps<?>> inputs) {
+    /** Reports {@code warning} if one of {@code inputs} fails. The test passes in any case. */
+    final void warnIfAnyFails(Warning warning, List<RandomSteps<?>> inputs) {
         if (inputs.stream().anyMatch(input -> input.fails(context.metrics()::addFinished))) {
-            remark(remark);
+            warn(warning);
         }
     }
 

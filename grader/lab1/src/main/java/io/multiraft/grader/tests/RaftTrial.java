@@ -6,7 +6,7 @@ import io.multiraft.grader.campaign.OptionalStepsSchedules;
 import io.multiraft.grader.campaign.RaftProfile;
 import io.multiraft.grader.campaign.RaftRun;
 import io.multiraft.grader.campaign.RaftSchedules;
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.OptionalStepsCases;
@@ -113,7 +113,7 @@ public final class RaftTrial extends Trial {
         execute(RaftModelTest.random(stage, raft, seed()));
     }
 
-    /** Commits commands one after the other, and makes a remark if this would be too slow for rule 2A.6. */
+    /** Commits commands one after the other, and warns if this would be too slow for rule 2A.6. */
     public void remarkOnSlowCommits(RaftCluster cluster) {
         int commands = 10;
         Duration limit = Duration.ofMillis(20).multipliedBy(commands);
@@ -123,7 +123,7 @@ public final class RaftTrial extends Trial {
             cluster.commit(1).onServers(1);
         }
         if (cluster.now().minus(begin).compareTo(limit) > 0) {
-            remark(Remark.SLOW_COMMITS);
+            warn(Warning.SLOW_COMMITS);
         }
     }
 }

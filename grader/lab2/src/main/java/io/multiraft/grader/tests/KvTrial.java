@@ -4,7 +4,7 @@ package io.multiraft.grader.tests;
 import io.multiraft.grader.campaign.KvProfile;
 import io.multiraft.grader.campaign.KvRun;
 import io.multiraft.grader.campaign.KvSchedules;
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.spec.ClientModelTest;
@@ -136,12 +136,12 @@ public final class KvTrial extends Trial {
 
     /**
      * Checks that the client finds the majority of scripted servers, whichever minority has the old leader.
-     * Makes a remark if another reply can hold the client.
+     * Warns if another reply can make the client get stuck.
      */
     public void checkClientInEachPartition() {
         executeAll(ClientPartitionTest.all(implementations().kvClient(), seed()));
-        remarkIfAnyFails(
-                Remark.CLIENT_HELD_BY_SERVERS,
+        warnIfAnyFails(
+                Warning.CLIENT_HELD_BY_SERVERS,
                 RepeatedReplyTest.ofOneGroup(implementations().kvClient(), seed()));
     }
 }

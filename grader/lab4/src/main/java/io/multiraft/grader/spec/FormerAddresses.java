@@ -3,7 +3,7 @@ package io.multiraft.grader.spec;
 
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.shard.HandoverMessages;
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.PushRequest;
@@ -70,7 +70,7 @@ final class FormerAddresses {
         if (test.nowMicros() - firstLossMicros < SWITCH_TIME) {
             return true;
         }
-        test.remark(Remark.TRANSFER_KEEPS_OLD_ADDRESSES);
+        test.warn(Warning.TRANSFER_KEEPS_OLD_ADDRESSES);
         return false;
     }
 }

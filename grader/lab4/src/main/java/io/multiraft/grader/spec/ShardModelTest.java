@@ -7,7 +7,7 @@ import io.multiraft.grader.campaign.ShardDimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
 import io.multiraft.grader.check.shard.LastConfigQueries;
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
@@ -90,7 +90,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private final ShardHandoverChecks handovers;
     private boolean hasReachedGap;
     private ScriptedConfigServer configServer;
-    private Consumer<Remark> onRemark = remark -> {};
+    private Consumer<Warning> onWarning = warning -> {};
 
     private ShardModelTest(
             ShardTestProfile profile,
@@ -153,14 +153,14 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                                 seed)));
     }
 
-    /** The same for the {@link HandoverCases}, which can make remarks. */
+    /** The same for the {@link HandoverCases}, which can report warnings. */
     public static Stream<RandomSteps<?>> handoverCases(
-            ShardTestProfile profile, Implementations implementations, long seed, Consumer<Remark> onRemark) {
+            ShardTestProfile profile, Implementations implementations, long seed, Consumer<Warning> onWarning) {
         return HandoverCases.ofRun(profile, seed)
                 .map(each -> new RandomSteps<>(each.steps(), () -> {
                     ShardModelTest test = new ShardModelTest(
                             profile, each.situation(), Optional.empty(), /* isCase= */ true, implementations, seed);
-                    test.onRemark = onRemark;
+                    test.onWarning = onWarning;
                     return test;
                 }));
     }
@@ -296,8 +296,8 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return simulation.runUntil(simulation.nowMicros() + micros, condition);
     }
 
-    void remark(Remark remark) {
-        onRemark.accept(remark);
+    void warn(Warning warning) {
+        onWarning.accept(warning);
     }
 
     long nowMicros() {

@@ -6,7 +6,7 @@ import io.multiraft.grader.campaign.ShardRun;
 import io.multiraft.grader.campaign.ShardSchedules;
 import io.multiraft.grader.campaign.SimulatedShardSystem;
 import io.multiraft.grader.check.RunAnalyzer;
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.diagnosis.ShardAnalyzer;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimRandom;
@@ -94,7 +94,7 @@ public final class ShardTrial extends Trial {
     public void runRandomEvents(ShardTestProfile profile) {
         execute(ShardModelTest.random(profile, implementations(), seed()));
         ShardModelTest.cases(profile, implementations(), seed()).forEach(this::execute);
-        ShardModelTest.handoverCases(profile, implementations(), seed(), this::remark)
+        ShardModelTest.handoverCases(profile, implementations(), seed(), this::warn)
                 .forEach(this::execute);
     }
 
@@ -153,13 +153,13 @@ public final class ShardTrial extends Trial {
 
     /**
      * Checks that the client finds the majority of a scripted group, whichever minority has the old leader.
-     * Makes a remark if another reply of a minority or of a former owner can hold the client.
+     * Warns if another reply of a minority or of a former owner can make the client get stuck.
      */
     public void checkClientInEachPartition() {
         ShardClientFactory clients = implementations().shardClient();
         executeAll(ShardModelTest.partitionsForClient(clients, seed()));
-        remarkIfAnyFails(Remark.ROUTING_HELD_BY_SERVERS, RepeatedShardReplies.ofMinority(clients, seed()));
-        remarkIfAnyFails(Remark.ROUTING_HELD_BY_GROUP, RepeatedShardReplies.ofFormerOwner(clients, seed()));
+        warnIfAnyFails(Warning.ROUTING_HELD_BY_SERVERS, RepeatedShardReplies.ofMinority(clients, seed()));
+        warnIfAnyFails(Warning.ROUTING_HELD_BY_GROUP, RepeatedShardReplies.ofFormerOwner(clients, seed()));
     }
 
     /**

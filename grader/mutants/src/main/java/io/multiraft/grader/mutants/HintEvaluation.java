@@ -263,12 +263,12 @@ public final class HintEvaluation {
         return phrases.isEmpty() ? phrases : wordsOfCode().without(phrases);
     }
 
-    private WordsOfCode wordsOfCode() {
+    private StringLiterals wordsOfCode() {
         Stream<Path> sources = Stream.concat(
                         Stream.of("solutions"), Stream.of(Layer.values()).map(Layer::module))
                 .distinct()
                 .map(module -> LabHome.path().resolve(module).resolve("src/main/java"));
-        return WordsOfCode.in(Stream.concat(Stream.of(entry.file()), sources));
+        return StringLiterals.in(Stream.concat(Stream.of(entry.file()), sources));
     }
 
     private static Result withoutHint(PatchRepository.Entry entry, String step, List<String> rules, boolean killed) {

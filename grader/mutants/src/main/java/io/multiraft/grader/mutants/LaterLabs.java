@@ -5,7 +5,7 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.course.LabDescription;
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.Layer;
@@ -52,7 +52,7 @@ public final class LaterLabs {
 
     private final PatchRunner runner;
     private final Set<String> searches = ConcurrentHashMap.newKeySet();
-    private final Map<Design, Set<String>> remarkedRules = new ConcurrentHashMap<>();
+    private final Map<Design, Set<String>> warnedRules = new ConcurrentHashMap<>();
 
     private LaterLabs(PatchRunner runner) {
         this.runner = runner;
@@ -193,23 +193,24 @@ public final class LaterLabs {
             suspects.removeIf(design -> faulty.contains(design.entry()));
             RunOutcome outcome = run(failure.test(), classesOf(suspects));
             if (!outcome.hasPassed()) {
-                String remark = " (only with all of " + namesOf(suspects) + ")";
-                FalseAlarm alarm = FalseAlarm.of(failure.test(), outcome, remark);
+                String suffix = " (only with all of " + namesOf(suspects) + ")";
+                FalseAlarm alarm = FalseAlarm.of(failure.test(), outcome, suffix);
                 suspects.forEach(design -> result.falseAlarms().put(design.entry(), alarm));
             }
         }
     }
 
-    /** Whether the design's own lab has made a {@link Remark} about the rule that it breaks here. */
+    /** Whether the design's own lab has reported a {@link Warning} about the rule that it breaks here. */
     private boolean wasAnnounced(RunOutcome failure, Design design) {
         return !Collections.disjoint(
-                failure.finding().rules(), remarkedRules.computeIfAbsent(design, this::findRemarkedRules));
+                failure.finding().rules(), warnedRules.computeIfAbsent(design, this::findWarnedRules));
     }
 
-    private Set<String> findRemarkedRules(Design design) {
+    private Set<String> findWarnedRules(Design design) {
         Set<String> rules = new HashSet<>();
         for (TestCase test : runner.tests(design.entry().lab(), "")) {
-            Remark.in(run(test, design.classes()).totals().coverage()).forEach(remark -> rules.add(remark.laterRule()));
+            Warning.in(run(test, design.classes()).totals().coverage())
+                    .forEach(warning -> rules.add(warning.laterRule()));
         }
         return rules;
     }

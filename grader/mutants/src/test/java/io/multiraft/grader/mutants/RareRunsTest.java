@@ -3,7 +3,7 @@ package io.multiraft.grader.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.mutants.PatchRepository.Entry;
 import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.run.RunRequest;
@@ -68,15 +68,15 @@ class RareRunsTest {
     }
 
     @Test
-    void aClientThatSomeRepliesHoldGetsRemarksAndPasses() throws Exception {
+    void aClientThatCanGetStuckGetsWarningsAndPasses() throws Exception {
         RunOutcome ofLab2 = run("client-stays-after-timeout", "aClientTriesOtherServersIfOneDoesNotReply", 1);
         RunOutcome ofLab4 =
                 run("client-treats-each-reply-differently", "aClientFindsTheLeaderOfEachGroupAndItsSuccessor", 1);
 
         assertThat(List.of(ofLab2, ofLab4)).hasOnlyElementsOfType(RunOutcome.Passed.class);
-        assertThat(Remark.in(ofLab2.totals().coverage())).containsExactly(Remark.CLIENT_HELD_BY_SERVERS);
-        assertThat(Remark.in(ofLab4.totals().coverage()))
-                .containsExactly(Remark.ROUTING_HELD_BY_SERVERS, Remark.ROUTING_HELD_BY_GROUP);
+        assertThat(Warning.in(ofLab2.totals().coverage())).containsExactly(Warning.CLIENT_HELD_BY_SERVERS);
+        assertThat(Warning.in(ofLab4.totals().coverage()))
+                .containsExactly(Warning.ROUTING_HELD_BY_SERVERS, Warning.ROUTING_HELD_BY_GROUP);
     }
 
     private static RunOutcome run(String variant, String testName, long seed) throws BadPatchException {

@@ -3,7 +3,7 @@ package io.multiraft.grader.run;
 
 import com.google.common.collect.Multimaps;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.course.Remark;
+import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
@@ -36,9 +36,9 @@ record GradeReportBuilder(
                 groups(tallies, TestCase::lab).map(this::lab).toList();
         List<Text> notes = new ArrayList<>(notesOnLayers);
         tallies.stream()
-                .flatMap(tally -> Remark.in(tally.coverage()).stream())
+                .flatMap(tally -> Warning.in(tally.coverage()).stream())
                 .distinct()
-                .forEach(remark -> notes.add(remark.text()));
+                .forEach(warning -> notes.add(warning.text()));
         Map<String, String> layers = new LinkedHashMap<>();
         labs.forEach(lab -> layers.putAll(lab.layers()));
         return new GradeReport(

@@ -138,7 +138,7 @@ class LostGroupTest {
         assertThatThrownBy(this::forget).hasMessageContaining("only copy of bucket");
         apply(join());
         two.founders.forEach(SimulatedServer::stop);
-        assertThatThrownBy(this::forget).hasMessageContaining("no leader of theirs answers: 2");
+        assertThatThrownBy(this::forget).hasMessageContaining("none of their leaders answers: 2");
 
         two.founders.forEach(SimulatedServer::start);
         one.founders.forEach(SimulatedServer::putOwnDirectoryBack);

@@ -255,7 +255,7 @@ final class ClassGradeCommand extends Subcommand {
                             others.stream().map(Choice::submission).collect(Collectors.joining(", "))));
         }
         printKeptResults(table);
-        printLine("The results are in " + resultsPath + ". To see a table, enter: " + results.command("table"));
+        printLine("The results are in " + resultsPath + ". To see a table, run: " + results.command("table"));
     }
 
     /** Tells the instructor the choices if some results that count were not made as a new one would be. */

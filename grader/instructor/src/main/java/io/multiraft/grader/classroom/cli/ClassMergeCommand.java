@@ -46,7 +46,7 @@ final class ClassMergeCommand extends Subcommand {
                 missing.isEmpty()
                         ? "All submissions have a result."
                         : "Submissions that are not graded yet: " + missing.size()
-                                + ". To grade them, enter ./lab class grade again.");
+                                + ". To grade them, run ./lab class grade again.");
         return missing.isEmpty()
                         && merge.conflicts().isEmpty()
                         && merge.otherOptions().isEmpty()

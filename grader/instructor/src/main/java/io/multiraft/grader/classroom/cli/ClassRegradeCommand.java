@@ -161,12 +161,12 @@ final class ClassRegradeCommand extends Subcommand {
                     + (attempt.rejection() == null
                             ? ""
                             : " (" + attempt.rejection().reason() + ")")
-                    + "; replace it, and enter ./lab class grade again");
+                    + "; replace it, and run ./lab class grade again");
         } else if (corrected.isPresent() && !copies.isCurrent(corrected.get())) {
             throw new IllegalArgumentException(
                     "by your rules, " + attempt.arrival().file() + " counts now, but "
                             + copies.sources(corrected.get().submission())
-                            + " has another attempt; enter ./lab class grade again, and then correct the code");
+                            + " has another attempt; run ./lab class grade again, and then correct the code");
         }
         return corrected
                 .flatMap(member -> copies.correction(member.submission()))

@@ -60,7 +60,7 @@ record Classroom50Result(
                 .toList();
         if (!missing.isEmpty()) {
             throw new IllegalArgumentException("Classroom 50 requires the values of " + String.join(", ", missing)
-                    + ", which are not set; enter this command in its autograder, or set these environment variables");
+                    + ", which are not set; run this command in its autograder, or set these environment variables");
         }
         String commit = environment.get("COMMIT_URL");
         String tag = environment.get("SUBMISSION_TAG");

@@ -56,7 +56,7 @@ public final class DownloadArchive {
                 new DownloadArchive(archive, target).unpackTar(new TarArchiveInputStream(tar, "UTF-8"));
             } else {
                 throw new IllegalArgumentException(archive + " is " + (format.isEmpty() ? "" : format + ", and ")
-                        + "no archive of a supported format (zip, tar, tar.gz); unpack it, and name the folder");
+                        + "not an archive in a supported format (zip, tar, tar.gz); unpack it, and name the folder");
             }
         } catch (IOException | InvalidPathException e) {
             throw new IllegalArgumentException(

@@ -74,7 +74,7 @@ public final class OutdatedWork {
             if (!students.isEmpty()) {
                 notes.add(UntrustedText.printable(lab.name() + MarkSheets.SUFFIX
                         + ": another version of the grader has prepared the meetings of " + Lateness.some(students)
-                        + "; to check that they can still be ended, enter " + results.command("hunt " + lab.name())));
+                        + "; to check that they can still be ended, run " + results.command("hunt " + lab.name())));
             }
         }
         return notes;
@@ -111,7 +111,7 @@ public final class OutdatedWork {
         }
         if (!changes.isEmpty()) {
             notes.add("results of " + lab.name() + " are outdated, because the course has changed ("
-                    + String.join("; ", changes) + "); enter " + results.commandToGradeAgain(lab));
+                    + String.join("; ", changes) + "); run " + results.commandToGradeAgain(lab));
         }
     }
 
@@ -123,7 +123,7 @@ public final class OutdatedWork {
                 .toList();
         if (!names.isEmpty()) {
             notes.add(lab.name() + ": after a failed test, release 1.4.0 has graded " + Lateness.some(names)
-                    + " on the reference's lower layers, which may hide a bug; to check this, enter "
+                    + " on the reference's lower layers, which may hide a bug; to check this, run "
                     + results.command("regrade " + names.get(0) + " --lab " + lab.name() + " --why REASON"));
         }
     }
@@ -151,12 +151,12 @@ public final class OutdatedWork {
         for (MeetingKeys.OutdatedBy change : MeetingKeys.OutdatedBy.values()) {
             if (prepared.containsKey(change)) {
                 notes.add(hunt + ": the prepared meetings of " + Lateness.some(prepared.get(change))
-                        + " are outdated, because " + change.description() + "; enter " + command);
+                        + " are outdated, because " + change.description() + "; run " + command);
             }
             if (marked.containsKey(change)) {
                 notes.add(hunt + ": the marks of " + Lateness.some(marked.get(change))
                         + " still count, but may be outdated, because " + change.description()
-                        + "; to repeat a meeting, empty its cells, and enter " + command);
+                        + "; to repeat a meeting, empty its cells, and run " + command);
             }
         }
     }

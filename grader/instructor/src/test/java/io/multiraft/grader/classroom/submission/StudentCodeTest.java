@@ -164,13 +164,13 @@ class StudentCodeTest {
         write(submissions.resolve("eve.zip"), "PK but no archive");
         assertRejected(Reason.UNREADABLE, "is damaged");
         write(submissions.resolve("eve.zip"), "Rar!");
-        assertRejected(Reason.UNREADABLE, "no archive of a supported format");
+        assertRejected(Reason.UNREADABLE, "not an archive in a supported format");
     }
 
     @Test
     void anArchiveCannotDemandGigabytesOfMemory() throws IOException {
         Files.write(submissions.resolve("eve.tar"), new byte[] {0x1f, (byte) 0x9d, (byte) 0x9e, 0, 0, 0});
-        assertRejected(Reason.UNREADABLE, "no archive of a supported format");
+        assertRejected(Reason.UNREADABLE, "not an archive in a supported format");
     }
 
     @Test

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 
 /**
  * A test has seen something that costs no points: only a later lab forbids it, or an earlier handout has allowed it. A
- * remark travels with the counters of the test's coverage.
+ * warning travels with the counters of the test's coverage.
  */
-public enum Remark {
+public enum Warning {
     /** A leader sends or commits entries only with its heartbeats. */
     SLOW_COMMITS("slowCommits", "2A.6", "course.remark-slow-commits"),
 
@@ -30,20 +30,20 @@ public enum Remark {
     private final String laterRule;
     private final String messageKey;
 
-    Remark(String counter, String laterRule, String messageKey) {
+    Warning(String counter, String laterRule, String messageKey) {
         this.counter = counter;
         this.laterRule = laterRule;
         this.messageKey = messageKey;
     }
 
-    /** The remarks in the coverage of a test. */
-    public static List<Remark> in(Map<String, Long> coverage) {
+    /** The warnings in the coverage of a test. */
+    public static List<Warning> in(Map<String, Long> coverage) {
         return Stream.of(values())
-                .filter(remark -> coverage.containsKey(remark.counter))
+                .filter(warning -> coverage.containsKey(warning.counter))
                 .toList();
     }
 
-    /** The counter with which a test makes this remark. */
+    /** The counter with which a test reports this warning. */
     public String counter() {
         return counter;
     }

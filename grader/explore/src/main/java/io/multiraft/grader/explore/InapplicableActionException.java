@@ -4,12 +4,12 @@ package io.multiraft.grader.explore;
 import io.multiraft.grader.text.Text;
 
 /** An action is not possible in the current state, although it may be with other code. It has changed nothing. */
-final class MisfitException extends RuntimeException {
+final class InapplicableActionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final transient Text reason;
 
-    MisfitException(Text reason) {
+    InapplicableActionException(Text reason) {
         this.reason = reason;
     }
 

@@ -13,12 +13,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The string literals of the code under test. Reports and pages quote its messages, and cannot translate them. */
-record WordsOfCode(String literals) {
+record StringLiterals(String literals) {
     private static final Pattern LITERAL = Pattern.compile("\"(?:[^\"\\\\\\n]++|\\\\.)*+\"");
 
     /** The literals in these files and folders. */
-    static WordsOfCode in(Stream<Path> sources) {
-        return new WordsOfCode(sources.flatMap(WordsOfCode::files)
+    static StringLiterals in(Stream<Path> sources) {
+        return new StringLiterals(sources.flatMap(StringLiterals::files)
                 .flatMap(file -> LITERAL.matcher(TextFile.read(file)).results())
                 .map(MatchResult::group)
                 .collect(Collectors.joining("\n")));

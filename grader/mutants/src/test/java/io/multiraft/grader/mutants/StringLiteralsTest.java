@@ -10,14 +10,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class WordsOfCodeTest {
+class StringLiteralsTest {
     @Test
     void onlyLiteralsAreTheWordsOfTheCode(@TempDir Path folder) {
         FileAccess.write(
                 folder.resolve("Client.java"),
                 "// the leader has changed\nString reason = n + \" attempts\" + \"; no reply from \" + server;");
 
-        List<String> left = WordsOfCode.in(Stream.of(folder))
+        List<String> left = StringLiterals.in(Stream.of(folder))
                 .without(List.of("attempts; no reply from", "the leader has changed", "attempts; no leader"));
 
         assertThat(left).containsExactly("the leader has changed", "attempts; no leader");
@@ -27,7 +27,7 @@ class WordsOfCodeTest {
     void aClauseMayContinueInAnotherLiteralOrWithALetter(@TempDir Path folder) {
         FileAccess.write(folder.resolve("Groups.java"), "\" has the address \" + a; \"but \" + \"it was refused\";");
 
-        List<String> left = WordsOfCode.in(Stream.of(folder))
+        List<String> left = StringLiterals.in(Stream.of(folder))
                 .without(
                         List.of("has the address x", "but it was refused", "has the address twice", "but was refused"));
 
