@@ -9,7 +9,10 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import java.util.function.Consumer;
 
-/** Tells the host of a real shard server whether the config servers reply, and whether the group has joined. */
+/**
+ * Tells the host of a real shard server whether the config servers reply, and whether the group has joined. A query for a
+ * configuration with the group fails while the group {@linkplain ConfigLink#awaitsRegistration awaits its registration}.
+ */
 record ReportingConfigClient(ConfigClient client, long gid, ConfigLink link) implements ConfigClient {
 
     @Override
@@ -26,6 +29,10 @@ record ReportingConfigClient(ConfigClient client, long gid, ConfigLink link) imp
                     && found.config().groups().containsKey(gid)) {
                 link.recordResult(true);
                 link.recordListedAddresses(found.config().groups().get(gid));
+                if (link.awaitsRegistration()) {
+                    onResult.accept(new ConfigResult.GaveUp("the config servers have not registered this group yet"));
+                    return;
+                }
             } else {
                 link.recordResult(false);
             }

@@ -15,6 +15,7 @@ public final class ConfigLink {
     private final List<Address> servers;
     private long firstVersion;
     private boolean hasJoined;
+    private boolean awaitsRegistration;
     private List<Address> listedAddresses = List.of();
     private Optional<String> failure = Optional.empty();
     private long failureNanos;
@@ -53,6 +54,18 @@ public final class ConfigLink {
 
     void setFirstVersion(long version) {
         firstVersion = version;
+    }
+
+    /**
+     * Whether the config servers may not have stored the group's directories yet. The group must not take buckets until
+     * then: if it lost its directories, empty servers would be accepted in its place.
+     */
+    public boolean awaitsRegistration() {
+        return awaitsRegistration;
+    }
+
+    void setAwaitsRegistration(boolean awaits) {
+        awaitsRegistration = awaits;
     }
 
     long gid() {

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 
 /**
  * Ties a shard server to its config servers. It stores which directories they have, and they store those of its group
- * as soon as the group has joined. A whole group that comes back empty, or from another cluster, is noticed in this way.
+ * before the group takes buckets. A whole group that comes back empty, or from another cluster, is noticed in this way.
  * When the members of the group change, the config servers store that too, so that clients can find the group.
  * Throws a {@link RefusedException} from a round if the server must stop.
  */
@@ -55,6 +55,7 @@ final class ConfigServerCheck {
         this.problems = problems;
         link.servers().forEach(address -> servers.add(address.text()));
         link.setFirstVersion(member.identity().getGeneration().getFirstVersion());
+        link.setAwaitsRegistration(true);
     }
 
     /** Greets the config servers again, if {@code address} is that of one. */
@@ -85,17 +86,22 @@ final class ConfigServerCheck {
                         handleAnswers(answers);
                     }
                     problems.set(WAITING, describeWait());
-                    network.schedule(pauseAfter(network.now().minus(greetedAt)), this::runRound);
+                    network.schedule(pauseAfter(network.now().minus(greetedAt), answers), this::runRound);
                 });
     }
 
     /** Each greeting opens a connection. Without a backoff, many groups that start together overload the config servers. */
-    private Duration pauseAfter(Duration round) {
-        if (isConfirmed) {
+    private Duration pauseAfter(Duration round, Map<String, Answer> answers) {
+        if (isConfirmed || !wereAllGreeted(answers)) {
             return Member.ROUND_INTERVAL;
         }
         Duration backoff = Comparators.min(round.multipliedBy(BACKOFF_FACTOR), MAX_BACKOFF);
         return Comparators.max(Member.ROUND_INTERVAL, backoff);
+    }
+
+    /** False if the answers have named further config servers. */
+    private boolean wereAllGreeted(Map<String, Answer> answers) {
+        return answers.keySet().containsAll(servers);
     }
 
     /** Only the leader sees a configuration, and only once. Clients must find a changed group even if it has crashed then. */
@@ -164,6 +170,24 @@ final class ConfigServerCheck {
             matching.forEach(this::learnGeneration);
             isConfirmed = others.isEmpty() && matching.stream().allMatch(this::isUpToDate);
         }
+        if (isRegistered(matching, answers)) {
+            link.setAwaitsRegistration(false);
+        }
+    }
+
+    /**
+     * A group may be able to reach only some config servers, which then tell the others. Those of release 1.0.0 store
+     * nothing about groups.
+     */
+    private boolean isRegistered(List<Identity> matching, Map<String, Answer> answers) {
+        if (matching.isEmpty()) {
+            return answers.containsValue(NoReply.NOT_UNDERSTOOD);
+        }
+        KnownGroup own = Identities.asKnownGroup(member.identity());
+        String name = member.identity().getGroup();
+        return (wereAllGreeted(answers) || ofMajority(matching).isPresent())
+                && matching.stream()
+                        .allMatch(server -> KnownGroups.isSameGroup(own, Identities.otherGroup(server, name)));
     }
 
     private void learnGeneration(Identity configServer) {
