@@ -61,21 +61,22 @@
     <lab.test.tags>!ci &amp; !release</lab.test.tags>
     <!-- after this time, a single test counts as hanging -->
     <lab.test.seconds>900</lab.test.seconds>
-    <!-- when the tests of the command line run, and what they test -->
-    <lab.test.phase>integration-test</lab.test.phase>
-    <lab.test.program>grader.jar</lab.test.program>
-    <lab.test.classes>queue/test-classes</lab.test.classes>
-    <!-- whether a module leaves its tests to the queue of the module "grader" -->
-    <lab.test.queued>true</lab.test.queued>
+    <!-- when the tests of the module "grader" run, and what they test; the profiles "ci" and "release" need its jar -->
+    <lab.test.phase>test</lab.test.phase>
+    <lab.test.program>classes</lab.test.program>
+    <!-- whether they work in a copy of the repository -->
+    <lab.test.inCopy>true</lab.test.inCopy>
     <!-- the number of JVMs for the tests of a module -->
     <lab.test.forks>1</lab.test.forks>
-    <!-- whether the tests begin while the archive of classes is still being written -->
-    <lab.test.archive.async>true</lab.test.archive.async>
+    <!-- A CDS archive works only with the jar. -->
+    <lab.test.skipArchive>true</lab.test.skipArchive>
+    <lab.test.archive></lab.test.archive>
     <!-- end -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.1</protobuf.version>
     <!-- the latest patch release of the version that this gRPC is built with -->
     <netty.version>4.2.22.Final</netty.version>
+    <surefire.version>3.5.6</surefire.version>
     <junit.version>5.14.5</junit.version>
     <!-- Never newer: from 1.10 on, its authors ask that coding agents do not use it, and every run says so. -->
     <jqwik.version>1.9.3</jqwik.version>
@@ -414,7 +415,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>${surefire.version}</version>
           <configuration>
             <argLine>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m ${lab.test.jit} ${lab.test.system} -Djqwik.database=</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -435,6 +436,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
         </plugin>
         <!-- end -->
       </plugins>
@@ -512,7 +518,7 @@
   <!-- not for students -->
   <profiles>
     <profile>
-      <!-- A test that is named runs whatever its level is, and without the packaged grader. -->
+      <!-- A test that is named runs whatever its level is, and may update generated files in the repository. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -521,10 +527,9 @@
       </activation>
       <properties>
         <lab.test.tags>any() | none()</lab.test.tags>
-        <lab.test.phase>test</lab.test.phase>
-        <lab.test.program>classes</lab.test.program>
-        <lab.test.classes>test-classes</lab.test.classes>
+        <lab.test.inCopy>false</lab.test.inCopy>
         <lab.test.seconds>14400</lab.test.seconds>
+        <!-- Only one module has the test. The module grader/testing rejects a name that no module has. -->
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
@@ -533,10 +538,11 @@
       <id>ci</id>
       <properties>
         <lab.test.tags>ci &amp; !release</lab.test.tags>
-        <lab.test.archive.async>false</lab.test.archive.async>
+        <lab.test.skipArchive>false</lab.test.skipArchive>
+        <lab.test.archive>"-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</lab.test.archive>
         <lab.test.phase>integration-test</lab.test.phase>
         <lab.test.program>grader.jar</lab.test.program>
-        <lab.test.classes>queue/test-classes</lab.test.classes>
+        <lab.test.inCopy>true</lab.test.inCopy>
       </properties>
     </profile>
     <profile>
@@ -544,10 +550,11 @@
       <id>release</id>
       <properties>
         <lab.test.tags>release</lab.test.tags>
-        <lab.test.archive.async>false</lab.test.archive.async>
+        <lab.test.skipArchive>false</lab.test.skipArchive>
+        <lab.test.archive>"-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</lab.test.archive>
         <lab.test.phase>integration-test</lab.test.phase>
         <lab.test.program>grader.jar</lab.test.program>
-        <lab.test.classes>queue/test-classes</lab.test.classes>
+        <lab.test.inCopy>true</lab.test.inCopy>
         <lab.test.jit>-XX:TieredStopAtLevel=4</lab.test.jit>
         <lab.test.seconds>14400</lab.test.seconds>
       </properties>
@@ -704,32 +711,6 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.2</version>
-            <executions>
-              <execution>
-                <!-- If the build will reach the integration tests of the module "grader", the tests of this module
-                     run there, in one queue with all others (ADR 47). In any other build, they run here. -->
-                <id>leave-tests-to-the-queue</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>regex-property</goal>
-                </goals>
-                <configuration>
-                  <name>skipTests</name>
-                  <value>${lab.test.queued} ${lab.test.phase} ${session.goals} ${session.projects} end</value>
-                  <regex>(true) integration-test [^\]]*[\[ ](integration-test|verify|install|deploy)[,\]].*:grader:.*|.+</regex>
-                  <replacement>$1</replacement>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- The launcher's own build: its own output folder, without student-owned packages, tests and checks of style. -->

@@ -12,12 +12,10 @@
   <name>Grader: command line</name>
 
   <properties>
-    <!-- This module runs the queue. -->
-    <lab.test.queued>false</lab.test.queued>
     <!-- Many tests wait for real servers or for the disk, so this is also right for two cores. -->
     <lab.test.forks>3</lab.test.forks>
-    <!-- The classes in src/test/longest-classes.csv begin first. -->
-    <lab.test.order>balanced</lab.test.order>
+    <!-- The longest tests, those of the package "run", begin first. -->
+    <lab.test.order>reversealphabetical</lab.test.order>
   </properties>
 
   <dependencies>
@@ -270,7 +268,6 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.4</version>
             <executions>
               <execution>
                 <!-- Writes classes.txt, with which the launcher of the package starts faster. -->
@@ -286,7 +283,7 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- The archive of classes for the processes that tests start. Java ignores it until it is whole. -->
+                <!-- The CDS archive for the processes that the integration tests start. -->
                 <id>class-archive</id>
                 <phase>pre-integration-test</phase>
                 <goals>
@@ -295,7 +292,7 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <workingDirectory>${project.build.directory}</workingDirectory>
-                  <async>${lab.test.archive.async}</async>
+                  <skip>${lab.test.skipArchive}</skip>
                   <commandlineArgs>-Xshare:dump -Xlog:disable -XX:SharedClassListFile=classes.txt -XX:SharedArchiveFile=classes.jsa -cp "${project.build.directory}/grader.jar"</commandlineArgs>
                 </configuration>
               </execution>
@@ -326,60 +323,21 @@
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Collects the tests of all modules that have lab.test.queued (ADR 47). -->
-                <id>queue</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <delete dir="${project.build.directory}/queue" />
-                    <copy todir="${project.build.directory}/queue/test-classes" includeEmptyDirs="false">
-                      <fileset dir="..">
-                        <include name="*/target/test-classes/" />
-                        <include name="grader/*/target/test-classes/" />
-                        <exclude name="grader/runner/" />
-                      </fileset>
-                      <regexpmapper from="/target/test-classes/(.+)" to="\1" handledirsep="true" />
-                    </copy>
-                    <!-- Surefire begins with the classes whose time it does not know, so each class gets one. -->
-                    <pathconvert property="all.classes" pathsep="${line.separator}">
-                      <fileset dir="${project.build.directory}/queue/test-classes" includes="**/*Test.class" />
-                      <chainedmapper>
-                        <regexpmapper from=".*/test-classes/(.+)" to="\1" handledirsep="true" />
-                        <packagemapper from="*.class" to="1,0,*,any" handledirsep="true" />
-                      </chainedmapper>
-                    </pathconvert>
-                    <copy file="src/test/longest-classes.csv" tofile=".surefire-times" overwrite="true" />
-                    <echo file=".surefire-times" append="true" message="${all.classes}" />
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <argLine>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:MaxTenuringThreshold=1 -XX:MetaspaceSize=256m ${lab.test.jit} ${lab.test.system} -Djqwik.database= -Xlog:disable "-XX:SharedArchiveFile=${project.build.directory}/classes.jsa"</argLine>
+              <argLine>-Xms1g -Xmx1g -XX:+UseSerialGC -XX:MaxTenuringThreshold=1 -XX:MetaspaceSize=256m ${lab.test.jit} ${lab.test.system} -Djqwik.database= -Xlog:disable ${lab.test.archive}</argLine>
               <classesDirectory>${project.build.directory}/${lab.test.program}</classesDirectory>
-              <testClassesDirectory>${project.build.directory}/${lab.test.classes}</testClassesDirectory>
               <enablePropertiesElement>false</enablePropertiesElement>
               <runOrder>${lab.test.order}</runOrder>
-              <runOrderStatisticsFileChecksum>times</runOrderStatisticsFileChecksum>
               <systemPropertyVariables>
                 <lab.test.phase>${lab.test.phase}</lab.test.phase>
+                <lab.test.inCopy>${lab.test.inCopy}</lab.test.inCopy>
                 <lab.copy>${project.build.directory}/home-${surefire.forkNumber}</lab.copy>
                 <lab.package>${project.basedir}/../target/multi-raft-labs-${project.version}.zip</lab.package>
               </systemPropertyVariables>
             </configuration>
             <executions>
               <execution>
-                <!-- These tests start processes, so they run after the jar is packaged. -->
                 <id>default-test</id>
                 <phase>${lab.test.phase}</phase>
               </execution>

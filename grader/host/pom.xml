@@ -12,6 +12,10 @@
   <artifactId>host</artifactId>
   <name>Host: runs a node over gRPC and LevelDB</name>
 
+  <properties>
+    <lab.test.forks>2</lab.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>

@@ -12,6 +12,10 @@
   <artifactId>grader-instructor</artifactId>
   <name>Grader: instructors' tools</name>
 
+  <properties>
+    <lab.test.forks>2</lab.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>

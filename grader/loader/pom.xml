@@ -12,6 +12,10 @@
   <artifactId>grader-loader</artifactId>
   <name>Grader: loader</name>
 
+  <properties>
+    <lab.test.forks>2</lab.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>

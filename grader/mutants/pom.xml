@@ -12,6 +12,10 @@
   <artifactId>grader-mutants</artifactId>
   <name>Grader: mutants and variants</name>
 
+  <properties>
+    <lab.test.forks>2</lab.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>

@@ -12,11 +12,6 @@
   <artifactId>grader-runner</artifactId>
   <name>Grader: runner</name>
 
-  <properties>
-    <!-- Its tests have a toy course, so the real labs must not be on their class path. -->
-    <lab.test.queued>false</lab.test.queued>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>

@@ -12,6 +12,10 @@
   <artifactId>grader-system</artifactId>
   <name>Grader: real system</name>
 
+  <properties>
+    <lab.test.forks>2</lab.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>

@@ -13,9 +13,9 @@ import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
 /**
- * Prepares a JVM of the integration tests. The processes that they start run the packaged jar, because only then can
- * they use its archive of classes. Several such JVMs run at a time, so each gets its own copy of the repository, in
- * which commands keep their progress and failures.
+ * Prepares a JVM for the tests of this module. Several such JVMs run at a time, so each gets its own copy of the repository,
+ * in which commands keep their progress and failures. The processes that integration tests start run the packaged jar,
+ * because only then can they use its CDS archive.
  */
 public final class PackagedGrader implements LauncherSessionListener {
     private static final String CACHE = ".lab/classes";
@@ -23,8 +23,7 @@ public final class PackagedGrader implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         String copy = System.getProperty("lab.copy");
-        if (!"integration-test".equals(System.getProperty("lab.test.phase"))
-                || copy.equals(System.getProperty("lab.home"))) {
+        if (!Boolean.getBoolean("lab.test.inCopy") || copy.equals(System.getProperty("lab.home"))) {
             return;
         }
         Path home = Path.of(copy);
@@ -37,9 +36,11 @@ public final class PackagedGrader implements LauncherSessionListener {
             throw new UncheckedIOException(e);
         }
         System.setProperty("lab.home", copy);
-        System.setProperty(
-                "java.class.path",
-                home.resolveSibling("grader.jar") + File.pathSeparator + home.resolveSibling("queue/test-classes"));
+        if ("integration-test".equals(System.getProperty("lab.test.phase"))) {
+            System.setProperty(
+                    "java.class.path",
+                    home.resolveSibling("grader.jar") + File.pathSeparator + home.resolveSibling("test-classes"));
+        }
     }
 
     /** The copy also gets the compiled reference, which the training run has left in the cache. */
