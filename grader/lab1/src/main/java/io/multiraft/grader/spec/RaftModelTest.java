@@ -133,14 +133,18 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(RaftTestProfile profile, RaftFactory factory, long seed) {
-        return RaftCases.ofRun(profile, seed)
-                .map(each -> new RandomSteps<>(
-                        each.steps(),
-                        () -> new RaftModelTest(
-                                profile,
-                                factory,
-                                seed,
-                                RaftCases.situation(profile, seed).with(each.needs()))));
+        return RaftCases.ofRun(profile, seed).map(each -> ofCase(profile, factory, seed, each));
+    }
+
+    static RandomSteps<RaftStep> ofCase(
+            RaftTestProfile profile, RaftFactory factory, long seed, RaftCases.Case script) {
+        return new RandomSteps<>(
+                script.steps(),
+                () -> new RaftModelTest(
+                        profile,
+                        factory,
+                        seed,
+                        RaftCases.situation(profile, seed).with(script.needs())));
     }
 
     @Override

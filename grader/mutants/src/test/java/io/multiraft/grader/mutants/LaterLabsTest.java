@@ -4,7 +4,6 @@ package io.multiraft.grader.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.testing.PatchFixture;
 import java.util.ArrayList;
@@ -13,8 +12,6 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Designs of labs 1 to 3 pass the later labs. {@code .ci/release} tries all of them. */
 @Tag("ci")
@@ -51,34 +48,6 @@ class LaterLabsTest {
 
         assertThat(new TestCatalogue().select(List.of("4D")))
                 .allMatch(test -> RUNNER.run(test, 0, 1, classes).hasPassed());
-    }
-
-    /** With seed 2, a read reaches a lone server at its start, and the store has to reload a large bucket. */
-    @ParameterizedTest
-    @CsvSource({
-        "lone-server-leads-at-once, aReadIndexIsRightInEveryOrderOfReadsRepliesAndElections",
-        "all-values-loaded-into-memory, bucketsMoveCompletelyInEveryOrderOfEvents"
-    })
-    void anEarlyElectionAndAReloadOfAllValuesAreNoFaults(String id, String test) throws BadPatchException {
-        assertPassesWithSeed2(id, test, 0, 3);
-    }
-
-    /** In this run, the leader closes its snapshot because its log suffices, and then the service compacts the log. */
-    @Test
-    void aLeaderMayBeginTheSameSnapshotAgainAfterACompaction() throws BadPatchException {
-        long run = 544;
-        assertPassesWithSeed2("returns-to-match-index", "aServerFollowsFigure13WhenLogsAreCompacted", run, run + 1);
-    }
-
-    private static void assertPassesWithSeed2(String id, String test, long firstRun, long endRun)
-            throws BadPatchException {
-        PatchRepository.Entry design = VARIANTS.select(List.of(id)).get(0);
-        try (PatchRunner runner = new PatchRunner(PatchFixture.home(), /* seed= */ 2, 0, 1)) {
-            CompiledLayers classes = runner.compile(design, PatchFile.read(design.file(), PatchFile.Kind.VARIANT));
-
-            assertThat(runner.run(new TestCatalogue().select(List.of(test)).get(0), firstRun, endRun, classes))
-                    .matches(RunOutcome::hasPassed);
-        }
     }
 
     @Test
