@@ -111,6 +111,7 @@ class HintsTest {
             assertThat(hint.check().toString()).as(hint.id()).endsWith(".");
         }
         assertThat(GraderSources.catalogue().keySet().stream().filter(key -> key.startsWith("hints")))
+                .as("each hint has a table in hints-labN.toml, and the entries question, rule and check; delete others")
                 .hasSize(ALL.size() * Hint.LEVELS);
     }
 

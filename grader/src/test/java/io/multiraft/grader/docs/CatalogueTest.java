@@ -9,6 +9,7 @@ import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.NewClassTree;
+import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
 import io.multiraft.grader.check.Finding;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,9 +56,11 @@ class CatalogueTest {
             Pattern.compile("IllegalStateException|AssertionError|UnsupportedOperationException");
     private static final Pattern WORDS = Pattern.compile("(?<![\\w:=.$-])[A-Za-z][a-z]+ [a-z]{2,}(?![\\w=(])");
 
-    /** The message of a reply is not ours: the code under test has written it. */
+    /** The message of a reply or of a client's result is not ours: the code under test has written it. */
+    private static final Pattern TYPE_OF_REPLY = Pattern.compile("\\w*Reply|(\\w+\\.)?(Refused|TooLarge|GaveUp)");
+
     private static final Pattern EXAMINES_WORDS = Pattern.compile(
-            "(?s).*\\b((?<!reply\\.)getMessage\\(\\)|message\\(\\)|Text\\.format\\(.*\\)|(facts|text)(\\(\\))?\\.toString\\(\\))"
+            "(?s).*\\b((?<![rR]eply\\.)getMessage\\(\\)|message\\(\\)|Text\\.format\\(.*\\)|(facts|text)(\\(\\))?\\.toString\\(\\))"
                     + "\\.(contains|startsWith|endsWith|matches|indexOf|equals)");
 
     private static final Map<String, Catalogue.Entry> CATALOGUE = GraderSources.catalogue();
@@ -67,6 +71,7 @@ class CatalogueTest {
         final List<String> examinedWords = new ArrayList<>();
         final List<String> wrongUses = new ArrayList<>();
         final Set<String> strings = new HashSet<>();
+        private final Map<String, String> declaredTypes = new HashMap<>();
         private String file;
 
         Scanner(List<Path> files) throws IOException {
@@ -76,6 +81,7 @@ class CatalogueTest {
                         null, manager, null, List.of("-proc:none"), null, manager.getJavaFileObjectsFromPaths(files));
                 for (CompilationUnitTree unit : task.parse()) {
                     file = unit.getSourceFile().toUri().getPath();
+                    declaredTypes.clear();
                     scan(unit, NOT_FOR_STUDENTS.matcher(file).matches());
                 }
             }
@@ -119,10 +125,23 @@ class CatalogueTest {
                 literalsOf(call.getArguments().get(0))
                         .filter(key -> key.contains(".") && Catalogue.find(key).isEmpty())
                         .forEach(key -> wrongUses.add(at(key)));
-            } else if (EXAMINES_WORDS.matcher(method).matches()) {
+            } else if (EXAMINES_WORDS.matcher(method).matches() && !isCalledOnReply(method)) {
                 examinedWords.add(at(call));
             }
             return super.visitMethodInvocation(call, mayHaveWords || method.equals("Pattern.compile"));
+        }
+
+        @Override
+        public Void visitVariable(VariableTree variable, Boolean mayHaveWords) {
+            declaredTypes.put(variable.getName().toString(), String.valueOf(variable.getType()));
+            return super.visitVariable(variable, mayHaveWords);
+        }
+
+        private boolean isCalledOnReply(String method) {
+            String receiver = method.substring(0, method.indexOf('.'));
+            return TYPE_OF_REPLY
+                    .matcher(declaredTypes.getOrDefault(receiver, ""))
+                    .matches();
         }
 
         private static Stream<String> literalsOf(ExpressionTree key) {
@@ -144,17 +163,24 @@ class CatalogueTest {
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
-        assertThat(new TreeSet<>(grader.sentences)).containsExactlyInAnyOrderElementsOf(data);
+        assertThat(new TreeSet<>(grader.sentences))
+                .as("move each sentence to the catalogue and use Text.of; list other strings in not-sentences.txt")
+                .containsExactlyInAnyOrderElementsOf(data);
     }
 
     @Test
     void noCodeExaminesTheWordsOfAMessage() {
-        assertThat(grader.examinedWords).isEmpty();
+        assertThat(grader.examinedWords)
+                .as("messages are translated, so test their keys with Text.has; to examine a student's message,"
+                        + " declare a variable with the type of the reply")
+                .isEmpty();
     }
 
     @Test
     void eachMessageExistsAndGetsAValueForEachParameter() {
-        assertThat(grader.wrongUses).isEmpty();
+        assertThat(grader.wrongUses)
+                .as("add each key to the catalogue, and pass one value for each of its parameters")
+                .isEmpty();
     }
 
     @Test
@@ -162,6 +188,9 @@ class CatalogueTest {
         Path file = folder.resolve("Example.java");
         FileAccess.write(file, """
                 class Example {
+                    boolean namesBucket(ConfigResult result) {
+                        return result instanceof ConfigResult.Refused refused && refused.message().contains("77");
+                    }
                     Object run(Exception e) {
                         return e.getMessage().contains("voted") ? e + " has voted" : Text.of("text.verbatim", 1, 2);
                     }
@@ -184,11 +213,12 @@ class CatalogueTest {
         new TestCatalogue().allWithChecks().forEach(test -> titles.add(test.lab() + ".test." + test.name()));
         assertThat(CATALOGUE.keySet().stream()
                         .filter(key -> !key.startsWith("hints")) // see HintsTest
-                        .filter(key -> !key.startsWith("why-")) // see RulesTest
+                        .filter(key -> !key.matches("lab\\d\\.rule\\..*")) // see RulesTest
                         .filter(key -> !key.startsWith("todo.")) // see TranslatedMessagesTest
                         .filter(key -> !grader.strings.contains(key)
                                 && !titles.contains(key)
                                 && prefixes.stream().noneMatch(key::startsWith)))
+                .as("no code uses these entries; delete them in both languages")
                 .isEmpty();
     }
 
@@ -212,7 +242,9 @@ class CatalogueTest {
                     .as(key)
                     .allMatch(entry.parameters()::contains);
             boolean isGeneral = entry.rules().stream().anyMatch(generalRules::contains);
-            assertThat(entry.rules()).as(key).isSubsetOf(isGeneral ? generalRules : rules);
+            assertThat(entry.rules())
+                    .as("%s may name either general rules, or rules with a summary in labN.properties", key)
+                    .isSubsetOf(isGeneral ? generalRules : rules);
         });
     }
 }

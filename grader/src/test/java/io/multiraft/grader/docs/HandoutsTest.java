@@ -49,6 +49,7 @@ class HandoutsTest {
         Stream<String> limits = all(LIMIT, visible).stream().flatMap(Splitter.on(", ")::splitToStream);
         assertThat(labels).doesNotHaveDuplicates();
         assertThat(Stream.concat(labels.stream(), limits))
+                .as("each rule needs a label in the handout, and a summary in %s.properties", step.lab())
                 .hasSameElementsAs(step.rules().keySet());
     }
 

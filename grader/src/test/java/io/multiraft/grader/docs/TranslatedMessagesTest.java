@@ -75,7 +75,9 @@ class TranslatedMessagesTest {
 
     @Test
     void eachMessageAndEachHelpTextIsTranslatedWithAllItsValues() throws IOException {
-        assertThat(mistakes(patterns("text/[^_]+"), patterns("text/.+_zh"))).isEmpty();
+        assertThat(mistakes(patterns("text/[^_]+"), patterns("text/.+_zh")))
+                .as("correct the file whose name ends with _zh.properties")
+                .isEmpty();
         assertThat(mistakes(patterns("cli/help"), patterns("cli/help_zh"))).isEmpty();
     }
 

@@ -21,9 +21,9 @@ public record Rule(String id) {
         return LabStep.named(id.substring(0, id.indexOf('.')));
     }
 
-    /** Each lab has its questions and reasons in a file such as {@code why-lab1.properties}. */
+    /** Each lab has its questions and reasons in a file such as {@code lab1.properties}. */
     private String key(String part) {
-        return "why-" + step().lab() + "." + id + "." + part;
+        return step().lab() + ".rule." + id + "." + part;
     }
 
     /** Whether a bug against this rule teaches little about the protocol. */

@@ -7,6 +7,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.common.io.Resources;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * A lab, as the resource {@code lab.toml} of its module describes it. The module also has the lab's graded tests, its
- * {@link Hints}, the titles of its steps and tests, and a question and a reason for each rule.
+ * {@link Hints}, the titles of its steps and tests, and a summary, a question and a reason for each rule.
  *
  * @param name for example {@code lab1}
  * @param handout path of the handout in the repository
@@ -90,11 +91,7 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
 
     private static LabStep stepOf(JsonNode lab, JsonNode step, List<String> buildsOn) {
         String name = step.required("name").asText();
-        Map<String, String> rules = new LinkedHashMap<>();
-        step.path("rules")
-                .properties()
-                .forEach(rule ->
-                        rules.put(name + "." + rule.getKey(), rule.getValue().asText()));
+
         return new LabStep(
                 name,
                 lab.get("name").asText(),
@@ -104,7 +101,20 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
                 buildsOn,
                 strings(step.path("needs")).toList(),
                 Optional.ofNullable(step.get("extendsLayer")).map(layer -> Layer.valueOf(layer.asText())),
-                Collections.unmodifiableMap(rules));
+                rulesOf(lab.get("name").asText(), name));
+    }
+
+    /** A rule exists if the catalogue has its summary, such as {@code lab1.rule.1A.9.summary}. Numbered rules come first. */
+    private static Map<String, String> rulesOf(String lab, String step) {
+        String prefix = lab + ".rule." + step + ".";
+        Map<String, String> rules = new LinkedHashMap<>();
+        Catalogue.area(lab).keySet().stream()
+                .filter(key -> key.startsWith(prefix) && key.endsWith(".summary"))
+                .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
+                .forEach(key -> rules.put(
+                        step + "." + key.substring(prefix.length(), key.lastIndexOf('.')),
+                        Catalogue.area(lab).get(key).pattern()));
+        return Collections.unmodifiableMap(rules);
     }
 
     static Stream<String> strings(JsonNode array) {

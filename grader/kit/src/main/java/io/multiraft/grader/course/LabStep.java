@@ -105,6 +105,11 @@ public record LabStep(
         return Text.of(lab + ".step." + name);
     }
 
+    /** A few words for one of its {@link #rules}. */
+    public Text summaryOf(String rule) {
+        return Text.of(lab + ".rule." + rule + ".summary");
+    }
+
     /** All steps that this one builds on, directly or not, in their usual order. */
     public List<LabStep> prerequisites() {
         Set<String> names = new HashSet<>(buildsOn);

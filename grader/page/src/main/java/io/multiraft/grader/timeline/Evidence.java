@@ -5,7 +5,6 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Catalogue;
-import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,15 +37,10 @@ public record Evidence(List<Argument> arguments, List<Value> values, List<String
                         .toList(),
                 values.stream().distinct().limit(MAX_ARGUMENTS).toList(),
                 LabStep.ALL.stream()
-                        .flatMap(step -> step.rules().entrySet().stream())
-                        .filter(rule -> finding.rules().contains(rule.getKey()))
-                        .map(rule -> describeRule(rule.getKey(), rule.getValue()))
+                        .flatMap(step -> step.rules().keySet().stream()
+                                .filter(finding.rules()::contains)
+                                .map(rule -> rule + ": " + step.summaryOf(rule).shown()))
                         .toList());
-    }
-
-    /** The summaries of rules exist only in English. */
-    private static String describeRule(String name, String summary) {
-        return Language.current() == Language.ENGLISH ? name + ": " + summary : Text.format("page.see-rule", name);
     }
 
     private static void addValues(Text text, List<Value> values) {
