@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Why the generated mutants of a lab that survive do so. The file has a line {@code ID CLASS REASON} for each; lines
+ * Why the generated mutants of a lab that survive do so. The file has a line {@code ID CATEGORY REASON} for each; lines
  * that begin with {@code #} are comments.
  */
 public record Classification(Map<String, Status> classes) {
