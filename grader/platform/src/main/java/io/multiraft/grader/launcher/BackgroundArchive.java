@@ -11,7 +11,7 @@ import java.util.Timer;
 import java.util.TimerTask;
 
 /**
- * The process that creates the archive of classes for a jar that the launcher has built, while commands go on without
+ * The process that creates the CDS archive for a jar that the launcher has built, while commands go on without
  * it. It gives up when the next build begins or the repository is deleted.
  */
 final class BackgroundArchive {

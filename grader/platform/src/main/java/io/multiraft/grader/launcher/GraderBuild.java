@@ -34,7 +34,7 @@ public final class GraderBuild {
 
     private static final Path STATE = Path.of(".lab");
 
-    /** Locked by the process that creates the archive of classes. That process ends when the stamp disappears. */
+    /** Locked by the process that creates the CDS archive. That process ends when the stamp disappears. */
     static final Path ARCHIVING = STATE.resolve("archiving");
 
     private static final Path LOG = STATE.resolve("build.log");

@@ -11,7 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
- * The work that is done once for each jar and JDK, and kept in the folder {@code .lab}: an archive of classes from which
+ * The work that is done once for each jar and JDK, and kept in the folder {@code .lab}: a CDS archive from which
  * Java starts faster (class data sharing), and the tested options. A file there is valid if it has exactly the
  * modification time of the jar. Commands also work if the folder cannot be written.
  *
