@@ -61,6 +61,9 @@ final class TodoCommand extends Subcommand {
                                 ? Text.format("tasks.done", task.heading())
                                 : task.heading().shown());
                 task.gapsAmong(open).forEach(this::print);
+                if (task.gaps().isEmpty() && !progress.isDone(task)) {
+                    task.methods().forEach(method -> printLine("  " + Text.format("tasks.change", method)));
+                }
                 others.removeAll(task.gapsAmong(open));
             }
         }

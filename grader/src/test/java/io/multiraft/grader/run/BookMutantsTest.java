@@ -41,7 +41,7 @@ class BookMutantsTest {
         "book-number-not-sent, 4Atask6, number-not-sent",
         "book-counts-only-successes, 4Atask6, only-successes",
         "sc-10-gives-up-without-owner, 4Atask6, error-to-caller",
-        "sc-06-gives-up-on-wrong-group, 4Atask9, error-to-caller",
+        "sc-06-gives-up-on-wrong-group, 4Atask7, error-to-caller",
         "sm-04-skips-configs, 4Btask1, latest",
         "sm-22-last-owner-forgotten, 4Btask6, last-config"
     })

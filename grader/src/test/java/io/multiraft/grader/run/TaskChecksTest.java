@@ -17,6 +17,7 @@ import io.multiraft.grader.report.TextReport;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -63,15 +64,15 @@ class TaskChecksTest {
                 "curConfig.version() == 0 && next.version() > 0",
                 "next.version() > curConfig.version()");
 
-        assertThat(grade("4Btask1", "4Btask2")).contains("4B failed", "HANDOVER", "next is task 1 of 7", "Query(-1)");
+        assertThat(grade("4Btask1", "4Btask2")).contains("4B failed", "HANDOVER", "next is task 1 of 6", "Query(-1)");
     }
 
     @Test
     @Tag("ci")
     void aFailedCheckLeadsBackToTheFirstWrongTask() {
-        write("4A", 9, "RoutingClient", "isRefreshing = false;", "");
+        write("4A", 7, "RoutingClient", "isRefreshing = false;", "");
 
-        assertThat(grade("4Atask9")).contains("next is task 5 of 10", "(step 4A): a routing client keeps querying");
+        assertThat(grade("4Atask7")).contains("next is task 5 of 8", "(step 4A): a routing client keeps querying");
     }
 
     @Test
@@ -89,7 +90,7 @@ class TaskChecksTest {
                 repository, "aRoutingClientFindsTheNewOwnerOfABucket", "RoutingClient", "isRefreshing = false;", "");
 
         assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("has used tasks 5, 6, 7, 8 of step 4A");
+                .contains("has used tasks 5, 6 of step 4A");
     }
 
     @Test
@@ -104,6 +105,40 @@ class TaskChecksTest {
 
         assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
                 .contains("rule 4A.7", "./lab grade 4Atask3");
+    }
+
+    @Test
+    @Tag("ci")
+    void aTaskThatContinuesARuleDoesNotLeadToTheTaskThatStatesIt() {
+        PlantedBug bug = new PlantedBug(
+                repository,
+                "aRoutingClientFindsTheLeaderDespiteOutdatedHints",
+                "RoutingClient",
+                "startAttempt\\(pending, true\\);",
+                "retryElsewhere(pending, attempt);");
+
+        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
+                .contains("rule 4A.14")
+                .doesNotContain("2B.16", "4Atask6", "4Atask7");
+    }
+
+    @Test
+    void aTaskContinuesOnlyRulesThatAnEarlierTaskStates() {
+        List<String> stated = new ArrayList<>();
+        for (LabStep step : LabStep.REQUIRED) {
+            for (LabTask task : LabTask.of(step.name())) {
+                assertThat(task.continues()).as(task.name()).isSubsetOf(stated);
+                stated.addAll(task.rules());
+            }
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void aBucketNumberThatIsLoadedWronglyIsNotBlamedOnTheMissingKeys() {
+        write("4A", 2, "GroupState", "BUCKET_PREFIX.size()", "0");
+
+        assertThat(grade("4Atask2")).contains("4A failed", "stored and loaded").doesNotContain("task 4");
     }
 
     @Test

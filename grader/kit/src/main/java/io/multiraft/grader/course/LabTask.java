@@ -4,7 +4,6 @@ package io.multiraft.grader.course;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.Stubs;
-import io.multiraft.grader.load.UsedSources;
 import io.multiraft.grader.text.Text;
 import java.net.URL;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import java.util.regex.Pattern;
  * @param tests the names of the tests that form the task's check. They cover its rules, and need no later task. The first
  *     fails until the task is done, and its name is the key of the title
  * @param rules the rules that the task's section of the handout states
+ * @param continues rules that an earlier task states, and of which this task writes another part
  * @param methods what a student writes or changes who follows the skeleton, such as {@code Chunks.read}. Only the check
  *     decides whether a task is done, so other designs need not have these methods
  * @param withoutGap those of the {@code methods} for which the skeleton has no gap of this step
@@ -31,6 +31,7 @@ public record LabTask(
         int number,
         List<String> tests,
         List<String> rules,
+        List<String> continues,
         List<String> methods,
         List<String> withoutGap) {
     private static final Pattern TARGET = Pattern.compile("(?i)(\\d[A-Z])[ ,-]*task[ -]*(\\d+)");
@@ -54,6 +55,7 @@ public record LabTask(
                         number,
                         strings(task, "check"),
                         strings(task, "rules"),
+                        strings(task, "continues"),
                         strings(task, "methods"),
                         strings(task, "withoutGap")));
             }
@@ -130,6 +132,11 @@ public record LabTask(
         return step.page() + "#" + words.replaceAll("[^a-z0-9 _-]", "").replace(' ', '-');
     }
 
+    /** Whether the code of this task has a part in {@code rule}. */
+    public boolean implementsRule(String rule) {
+        return rules.contains(rule) || continues.contains(rule);
+    }
+
     /** Those of the {@code open} methods that belong to this task, in the order of its methods. */
     public List<UnwrittenMethod> gapsAmong(List<UnwrittenMethod> open) {
         return methods.stream()
@@ -143,14 +150,13 @@ public record LabTask(
     }
 
     /**
-     * Whether this task is {@linkplain #isUntouched untouched} in code that is used. Otherwise, its stubs cannot explain a
-     * failure.
+     * Whether this task is {@linkplain #isUntouched untouched}, and either in a class that is used or after such a
+     * task, which may add the first call. Otherwise, its stubs cannot explain a failure.
      */
-    public boolean isStillStub(List<UnwrittenMethod> open, UsedSources used) {
+    public boolean isStillStub(List<UnwrittenMethod> open, List<UnwrittenMethod> inUsedFiles) {
         return isUntouched(open)
-                && (gaps().isEmpty()
-                        ? of(step.name()).get(number - 2).isStillStub(open, used)
-                        : gapsAmong(open).stream().map(UnwrittenMethod::file).anyMatch(used::contains));
+                && (gapsAmong(open).stream().anyMatch(inUsedFiles::contains)
+                        || (number > 1 && of(step.name()).get(number - 2).isStillStub(open, inUsedFiles)));
     }
 
     /**

@@ -30,7 +30,7 @@ final class ClientCases {
             under(reply(ErrorCode.TIMEOUT, Hint.NOBODY)),
             under(reply(ErrorCode.NOT_LEADER, Hint.NOBODY)),
             under(reply(ErrorCode.NOT_LEADER, Hint.MEMBER)),
-            errorAfterTimeout(),
+            errorAfterTimeout(ErrorCode.NOT_LEADER),
             underLateReplies(ErrorCode.OK),
             underLateReplies(ErrorCode.NOT_LEADER));
 
@@ -60,8 +60,8 @@ final class ClientCases {
     }
 
     /** An error for the first attempt arrives just after the second one has begun. It must not start a third one. */
-    private static List<ClientStep> errorAfterTimeout() {
-        ClientStep late = new Reply(Optional.of(Pick.FIRST), ErrorCode.NOT_LEADER, Hint.NOBODY, Pick.FIRST, false);
+    static List<ClientStep> errorAfterTimeout(ErrorCode error) {
+        ClientStep late = new Reply(Optional.of(Pick.FIRST), error, Hint.NOBODY, Pick.FIRST, false);
         long timeoutMillis = ClientModelTest.USUAL_OPTIONS.attemptTimeout().toMillis();
         // the first command lets a client of lab 4 get its configuration
         return List.of(EXECUTE, new Wait(10), OK, EXECUTE, new Wait(timeoutMillis + 10), late, new Wait(100));

@@ -8,21 +8,15 @@ import java.util.Set;
 
 /** What a client can handle after a task of lab 2 or 4. A {@link ClientModelTest} lets nothing else happen. */
 public enum ClientStage {
-    /** Lab 2: results. No timer fires. */
+    /** Lab 2: results and the deadline, which comes before the timeout of an attempt. */
     RESULTS,
-    /** Lab 2: also the errors after which the client retries. */
+    /** Lab 2: results and errors. No attempt times out, so the deadline is not reached either. */
     RETRIES,
-    /** Lab 2: also timeouts, but not the deadline. */
-    TIMEOUTS,
     /** Lab 4: the queue and the deadline. The config servers are down. */
     ROUTING_QUEUE,
-    /** Lab 4: also configurations. No server replies, and the deadline comes before the timeout of an attempt. */
+    /** Lab 4: also configurations and timeouts. No server replies. */
     ROUTING_REQUESTS,
-    /** Lab 4: also results. */
-    ROUTING_RESULTS,
-    /** Lab 4: also timeouts. */
-    ROUTING_TIMEOUTS,
-    /** Lab 4: also all errors but NOT_LEADER. */
+    /** Lab 4: also all replies but NOT_LEADER. */
     ROUTING_ERRORS,
     COMPLETE;
 
@@ -31,27 +25,24 @@ public enum ClientStage {
     /** Longer than all steps of a run together. */
     private static final Duration NEVER = Duration.ofSeconds(100);
 
-    private static final long LONG_WAIT_MILLIS = 3_000;
-
     /** So short that every reply arrives before the deadline of its RPC. */
     private static final long SHORT_WAIT_MILLIS = 100;
 
     boolean handles(ErrorCode reply) {
         return switch (this) {
             case ROUTING_QUEUE, ROUTING_REQUESTS -> false;
-            case RESULTS, ROUTING_RESULTS, ROUTING_TIMEOUTS -> WITH_RESULT.contains(reply);
-            case RETRIES, TIMEOUTS -> reply != ErrorCode.SUPERSEDED;
+            case RESULTS -> WITH_RESULT.contains(reply);
             case ROUTING_ERRORS -> reply != ErrorCode.NOT_LEADER;
-            case COMPLETE -> true;
+            case RETRIES, COMPLETE -> true;
         };
     }
 
     boolean handlesTimeouts() {
-        return this == TIMEOUTS || compareTo(ROUTING_TIMEOUTS) >= 0;
+        return compareTo(ROUTING_REQUESTS) >= 0;
     }
 
     private boolean handlesDeadline() {
-        return compareTo(ROUTING_QUEUE) >= 0;
+        return this != RETRIES;
     }
 
     boolean permits(ClientStep step) {
@@ -60,9 +51,9 @@ public enum ClientStage {
         } else if (step instanceof ClientStep.Traffic steady) {
             return handlesDeadline() && steady.traffic().stream().allMatch(this::permits);
         } else if (step instanceof ClientStep.UnhandledError) {
-            return this == RESULTS || this == ROUTING_RESULTS;
+            return this == RESULTS;
         } else if (step instanceof ClientStep.Wait wait) {
-            return handlesDeadline() || wait.millis() <= (handlesTimeouts() ? LONG_WAIT_MILLIS : SHORT_WAIT_MILLIS);
+            return handlesDeadline() || wait.millis() <= SHORT_WAIT_MILLIS;
         }
         return !(step instanceof ClientStep.Reply reply) || handles(reply.error());
     }

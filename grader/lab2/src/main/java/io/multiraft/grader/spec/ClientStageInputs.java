@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -30,6 +31,7 @@ public final class ClientStageInputs {
 
     /** For lab 4: the only bucket has no owner for a while, so the client receives several configurations. */
     static final List<List<ClientStep>> WITHOUT_OWNER = List.of(
+            List.of(EXECUTE, PAUSE, UNASSIGN, AWAIT_RESULT),
             List.of(UNASSIGN, EXECUTE, new Wait(200), EXECUTE, AWAIT_RESULT, AWAIT_RESULT),
             List.of(UNASSIGN, EXECUTE, new Traffic(List.of(new ClientStep.ReplaceServers()))),
             List.of(new ClientStep.OutdatedQueries(), UNASSIGN, EXECUTE, AWAIT_RESULT),
@@ -47,8 +49,11 @@ public final class ClientStageInputs {
         List<Address> servers =
                 IntStream.rangeClosed(1, 3).mapToObj(RaftHarness::address).toList();
         Function<Simulation, ScriptedCluster> cluster = ignored -> new ScriptedCluster.SingleGroup(factory, servers);
+        List<ClientPartitionTest.OldLeader> oldLeaders =
+                stage == ClientStage.RETRIES ? List.of(ClientPartitionTest.OldLeader.HAS_STEPPED_DOWN) : List.of();
         return Cases.concat(
                 cases(stage, ClientCases.OF_ONE_GROUP, seed, cluster),
+                ClientPartitionTest.all(factory, oldLeaders, seed),
                 random(stage, ClientStepGenerator.KINDS, seed, cluster));
     }
 
@@ -74,6 +79,11 @@ public final class ClientStageInputs {
         for (ErrorCode error : List.of(ErrorCode.NOT_LEADER, ErrorCode.TIMEOUT, ErrorCode.WRONG_GROUP)) {
             cases.add(List.of(EXECUTE, PAUSE, new ClientStep.UnhandledError(error)));
         }
+        // the first command is given up, and then its reply arrives
+        ClientStep lateResult =
+                new ClientStep.Reply(Optional.of(Pick.FIRST), ErrorCode.OK, ClientStep.Hint.NOBODY, Pick.FIRST, false);
+        cases.add(List.of(EXECUTE, EXECUTE, AWAIT_RESULT, lateResult, AWAIT_RESULT));
+        cases.add(ClientCases.errorAfterTimeout(ErrorCode.TIMEOUT));
         cases.addAll(given);
         List<RandomSteps<?>> inputs = new ArrayList<>();
         cases.stream()

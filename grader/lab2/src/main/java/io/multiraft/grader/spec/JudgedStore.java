@@ -22,11 +22,13 @@ import java.util.List;
 final class JudgedStore {
     private final ServiceSpecification specification;
     private final Application<KvCommand> store;
+    private final KvStoreFactory factory;
     private final State state = new MemoryState(new MemoryStorage(MemoryStorage.Image.EMPTY));
     private ServiceState expectedState = ServiceState.EMPTY;
 
     JudgedStore(KvStoreFactory factory, KvLimits limits) {
         specification = new ServiceSpecification(limits, /* scopes= */ List.of(0L));
+        this.factory = factory;
         store = factory.create(limits);
         store.stateReplaced(state);
     }
@@ -41,6 +43,21 @@ final class JudgedStore {
         ByteString reply =
                 store.execute(store.decode(command.toByteString()), state).reply();
         return check(command, reply, "kv-spec.wrong-store-reply");
+    }
+
+    /** Lets a new store execute the command on the same state. To the first store, this looks like a snapshot. */
+    Text executeElsewhere(KvCommand command) {
+        Application<KvCommand> other = factory.create(specification.limits());
+        other.stateReplaced(state);
+        ByteString reply =
+                other.execute(other.decode(command.toByteString()), state).reply();
+        store.stateReplaced(state);
+        return check(command, reply, "kv-spec.wrong-store-reply");
+    }
+
+    /** Any reply is allowed, but no exception. */
+    void executeInvalid(ByteString bytes) {
+        store.execute(store.decode(bytes), state);
     }
 
     /** The same for a Get that does not go through the log. */

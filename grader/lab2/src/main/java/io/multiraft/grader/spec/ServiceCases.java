@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The {@link Cases} of a {@link ServiceModelTest}. All commands use the same key. */
+/** The {@link Cases} of a {@link ServiceModelTest}. Nearly all commands use the same key. */
 final class ServiceCases {
     static final Situation SITUATION = ServiceSetup.complete(KvDimensions.PLAIN)
             .with(ServiceSetup.PLAIN_KEYS, true)
@@ -137,6 +137,21 @@ final class ServiceCases {
                         List.of(GET),
                         FINISH));
             }
+        }
+        return cases;
+    }
+
+    /** A client repeats its commands after one for another scope, or after one that a closed scope has not recorded. */
+    static List<List<ServiceStep>> withScopes() {
+        ServiceStep close = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.CLOSE, Pick.FIRST, Pick.FIRST);
+        ServiceStep open = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.OPEN, Pick.FIRST, Pick.FIRST);
+        ServiceStep older = new Repeat(LEADER, CLIENT, 1);
+        List<List<ServiceStep>> cases = new ArrayList<>();
+        for (int key = 0; key < 3; key++) {
+            Write write = new Write(Operation.APPEND, new ServiceStep.Key(new Pick(key), false), Value.UNIQUE);
+            ServiceStep next = new Command(LEADER, CLIENT, 1, write, 0);
+            cases.add(
+                    List.of(APPEND, close, next, open, COMMIT, older, COMMIT, DUPLICATE, COMMIT, GET, COMMIT, CONFIRM));
         }
         return cases;
     }

@@ -93,6 +93,8 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     /** An inspection calls the store, and so could refresh what it has cached between two equal requests. */
     private boolean inspectsMembers = true;
 
+    private Optional<ServiceStage> stage = Optional.empty();
+
     private ServiceModelTest(
             ServiceTestProfile profile,
             Situation situation,
@@ -140,11 +142,12 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(ServiceTestProfile profile, Implementations implementations, long seed) {
         return ServiceCases.ofRun(profile, seed)
-                .map(steps -> ofCase(profile, steps, ServiceCases.SITUATION, implementations, seed));
+                .map(steps -> ofCase(profile, Optional.empty(), steps, ServiceCases.SITUATION, implementations, seed));
     }
 
     private static RandomSteps<?> ofCase(
             ServiceTestProfile profile,
+            Optional<ServiceStage> stage,
             List<ServiceStep> steps,
             Situation situation,
             Implementations implementations,
@@ -152,6 +155,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         return new RandomSteps<>(steps, () -> {
             ServiceModelTest test =
                     new ServiceModelTest(profile, situation, /* endsWithExamination= */ false, implementations, seed);
+            test.stage = stage;
             test.inspectsMembers = steps.stream().anyMatch(ServiceStep.InstallAndApply.class::isInstance);
             return test;
         });
@@ -163,8 +167,20 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         List<RandomSteps<?>> inputs = new ArrayList<>();
         for (List<ServiceStep> steps : ServiceCases.all(profile)) {
             if (steps.stream().allMatch(stage::permits)) {
-                inputs.add(ofCase(profile, steps, stage.restrict(ServiceCases.SITUATION), implementations, seed));
+                inputs.add(ofCase(
+                        profile,
+                        Optional.of(stage),
+                        steps,
+                        stage.restrict(ServiceCases.SITUATION),
+                        implementations,
+                        seed));
             }
+        }
+        if (stage == ServiceStage.DUPLICATES) {
+            Situation withScopes = ServiceCases.SITUATION.with(KvDimensions.SCOPES, true);
+            ServiceCases.withScopes()
+                    .forEach(steps ->
+                            inputs.add(ofCase(profile, Optional.of(stage), steps, withScopes, implementations, seed)));
         }
         LongStream.range(0, INPUTS_OF_STAGE).map(i -> seed + i).forEach(each -> {
             Situation situation = stage.restrict(DIMENSIONS
@@ -181,7 +197,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                     plainer -> {
                         ServiceModelTest test = new ServiceModelTest(
                                 profile, stage.restrict(plainer), stage.permitsExamination(), implementations, each);
-                        test.inspectsMembers = stage != ServiceStage.DUPLICATES; // an inspection scans the sessions
+                        test.stage = Optional.of(stage);
                         return test;
                     }));
         });
@@ -213,10 +229,24 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             simulation.addNode(member.address(), nodeFactory(member));
         }
         elect(members.get(0));
-        steps.forEach(this::execute);
+        if (isAt(ServiceStage.PROPOSALS)) {
+            runUpToGap(() -> steps.forEach(this::execute));
+            judgeAll();
+            return;
+        }
+        for (ServiceStep step : steps) {
+            if (stage.filter(each -> each.needsTimeoutsBefore(step)).isPresent()) {
+                waitForTimeouts();
+            }
+            execute(step);
+        }
         if (endsWithExamination) {
             examine();
         }
+    }
+
+    private boolean isAt(ServiceStage other) {
+        return stage.equals(Optional.of(other));
     }
 
     private NodeRuntime.NodeFactory nodeFactory(GroupMember member) {
@@ -323,7 +353,8 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             return;
         }
         judge.inspect(nodes.get(member), member, situation, property);
-        if (profile.hasDuplicates() && !setup.situation().get(ServiceSetup.EXAMPLE)) {
+        boolean canScanSessions = profile.hasDuplicates() && !isAt(ServiceStage.DUPLICATES);
+        if (canScanSessions && !setup.situation().get(ServiceSetup.EXAMPLE)) {
             judge.countSessions(nodes.get(member), member);
         }
     }

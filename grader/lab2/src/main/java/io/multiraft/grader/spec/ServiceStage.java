@@ -6,8 +6,12 @@ import io.multiraft.grader.campaign.Situation;
 
 /** What the service can handle after a task of lab 2. A {@link ServiceModelTest} lets nothing else happen. */
 public enum ServiceStage {
+    /** Step 2A: a run ends when an accepted command reaches the gap of the pending requests. */
+    PROPOSALS(ServiceTestProfile.OPERATIONS),
     /** Step 2A: commands that are never committed. */
     PENDING(ServiceTestProfile.OPERATIONS),
+    /** Step 2A: entries are committed only after all requests have timed out. */
+    EXECUTION(ServiceTestProfile.OPERATIONS),
     /** Step 2A, but for a single server. */
     OUTCOMES(ServiceTestProfile.OPERATIONS),
     /** Step 2B, but for copying and dropping sessions. */
@@ -37,10 +41,14 @@ public enum ServiceStage {
 
     boolean permits(ServiceStep step) {
         if (step instanceof ServiceStep.Traffic steady) {
-            return steady.traffic().stream().allMatch(this::permits);
+            return this != EXECUTION && steady.traffic().stream().allMatch(this::permits);
         }
         return switch (this) {
-            case PENDING -> step instanceof ServiceStep.Command || step instanceof ServiceStep.Wait;
+            case EXECUTION ->
+                step instanceof ServiceStep.Command command
+                        ? command.followUps() == 0
+                        : !(step instanceof ServiceStep.ManyCommands);
+            case PROPOSALS, PENDING -> step instanceof ServiceStep.Command || step instanceof ServiceStep.Wait;
             case DUPLICATES ->
                 !(step instanceof ServiceStep.ChangeScope change)
                         || change.change() == ScopedStore.Change.CLOSE
@@ -51,9 +59,17 @@ public enum ServiceStage {
         };
     }
 
+    /** Whether all pending requests must time out before {@code step}, because the service cannot complete them otherwise. */
+    boolean needsTimeoutsBefore(ServiceStep step) {
+        return this == EXECUTION
+                && !(step instanceof ServiceStep.Command
+                        || step instanceof ServiceStep.Read
+                        || step instanceof ServiceStep.Wait);
+    }
+
     Situation restrict(Situation drawn) {
         return switch (this) {
-            case PENDING, OUTCOMES -> drawn.with(KvDimensions.SERVERS, 3);
+            case PROPOSALS, PENDING, EXECUTION, OUTCOMES -> drawn.with(KvDimensions.SERVERS, 3);
             case RESTARTS -> drawn.with(KvDimensions.LOG, KvDimensions.LogSize.UNLIMITED);
             case COMPACTION -> drawn.with(KvDimensions.SERVERS, 1); // so nobody needs a snapshot
             default -> drawn;

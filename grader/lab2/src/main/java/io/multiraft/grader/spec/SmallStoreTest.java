@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** Compares the store with its specification for one of all short sequences of commands on a key. */
 public final class SmallStoreTest extends ModelBasedTest<KvCommand> {
-    private static final KvLimits LIMITS = new KvLimits(/* maxKeyBytes= */ 2, /* maxValueBytes= */ 4);
+    static final KvLimits LIMITS = new KvLimits(/* maxKeyBytes= */ 2, /* maxValueBytes= */ 4);
 
     /** Not valid UTF-8. */
     private static final ByteString BINARY = ByteString.fromHex("ff");
@@ -64,7 +64,7 @@ public final class SmallStoreTest extends ModelBasedTest<KvCommand> {
         return inputs;
     }
 
-    private static List<List<KvCommand>> inEachState(ByteString key, int length) {
+    static List<List<KvCommand>> inEachState(ByteString key, int length) {
         KvCommand get = KvCommands.command(Operation.GET, key, ByteString.EMPTY);
         KvCommand delete = KvCommands.command(Operation.DELETE, key, ByteString.EMPTY);
         List<KvCommand> commands = new ArrayList<>(List.of(get, delete));

@@ -18,6 +18,7 @@ import io.multiraft.grader.spec.ServiceTask;
 import io.multiraft.grader.spec.ServiceTestProfile;
 import io.multiraft.grader.spec.SmallStoreTest;
 import io.multiraft.grader.spec.StoreModelTest;
+import io.multiraft.grader.spec.StoreStateTest;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvStoreFactory;
@@ -118,6 +119,11 @@ public final class KvTrial extends Trial {
     /** Like {@link #runSmallStoreInputs}, for the store's method {@code read}. */
     public void runSmallStoreReads(int runs) {
         executeShare(SmallStoreTest.ofRead(stores()), runs);
+    }
+
+    /** Tests that the replies of the store depend only on the replicated state. */
+    public void runStoreStateInputs() {
+        executeAll(StoreStateTest.all(stores()));
     }
 
     private KvStoreFactory stores() {

@@ -74,15 +74,14 @@ final class HandoverCases {
 
     private static final int MANY_RECORDS = 1_100;
     private static final int MANY_VERSIONS = 300;
-    private static final int MANY_BUCKETS = 130;
+    static final int MANY_BUCKETS = 130;
     private static final int MANY_GROUPS = 12;
 
     private static final Situation SMALL =
             ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 3).with(ShardDimensions.CHUNK_BYTES, 1);
 
     /** Followers would only make the long cases slower. */
-    private static final Situation ONE_SERVER =
-            SMALL.with(ShardDimensions.SERVERS, 1).with(ShardDimensions.BUCKETS, 6);
+    static final Situation ONE_SERVER = SMALL.with(ShardDimensions.SERVERS, 1).with(ShardDimensions.BUCKETS, 6);
 
     private static final ShardStep ALL_LEAVE = new Configure(Change.ALL_LEAVE, Pick.FIRST, Pick.FIRST, 0);
     private static final ShardStep TOGGLE_COMMITS = new ToggleCommitDelay();
@@ -91,6 +90,10 @@ final class HandoverCases {
     private static final ShardStep PULL_ONE_CHUNK = new Pull(GROUP_2, Pick.FIRST, 1);
     private static final ShardStep REPLY_ONCE =
             new ReplyToAll(Optional.empty(), /* rounds= */ 1, new Answer(2, /* refusesDelete= */ true));
+
+    static final ShardStep SEND_MANY_BUCKETS =
+            new ReplyToAll(Optional.empty(), /* rounds= */ MANY_BUCKETS, new Answer(100, /* refusesDelete= */ true));
+    static final List<ShardStep> LONG_SILENCE = longOutage(Unavailable.NEIGHBOURS, SILENT_SECONDS);
 
     private static final Map<ShardTestProfile, List<Case>> CASES =
             Maps.toMap(List.of(ShardTestProfile.values()), HandoverCases::of);
@@ -211,12 +214,12 @@ final class HandoverCases {
     }
 
     private static Case withOutage(List<ShardStep> state, Unavailable what, int seconds, ShardTestProfile profile) {
-        List<ShardStep> outage = List.of(
-                new Outage(what, 5),
-                new Outage(Unavailable.GROUP, PAUSE_SECONDS),
-                new Outage(what, seconds),
-                USE_BUCKETS);
-        return new Case(ONE_SERVER, Cases.concat(state, outage, checks(profile)));
+        return new Case(
+                ONE_SERVER, Cases.concat(state, longOutage(what, seconds), List.of(USE_BUCKETS), checks(profile)));
+    }
+
+    private static List<ShardStep> longOutage(Unavailable what, int seconds) {
+        return List.of(new Outage(what, 5), new Outage(Unavailable.GROUP, PAUSE_SECONDS), new Outage(what, seconds));
     }
 
     private static List<Case> withLargeSizes(ShardTestProfile profile) {
@@ -239,11 +242,18 @@ final class HandoverCases {
 
     /** One version gives the group nearly all buckets, and another takes them away. It restarts after each. */
     private static Case withManyBucketsAndGroups(Situation situation, ShardTestProfile profile) {
-        ShardStep sendChunks = new ReplyToAll(
-                Optional.empty(), /* rounds= */ MANY_BUCKETS, new Answer(100, /* refusesDelete= */ true));
         List<ShardStep> steps = Cases.concat(
                 START,
-                List.of(new KeepOnly(1), ADOPT, sendChunks, RESTART, SETTLE, new KeepOnly(2), ADOPT, RESTART, SETTLE));
+                List.of(
+                        new KeepOnly(1),
+                        ADOPT,
+                        SEND_MANY_BUCKETS,
+                        RESTART,
+                        SETTLE,
+                        new KeepOnly(2),
+                        ADOPT,
+                        RESTART,
+                        SETTLE));
         for (int neighbour = 0; profile.hasDeletion() && neighbour < MANY_GROUPS - 1; neighbour++) {
             steps.add(new AwaitDeletions(new Pick(neighbour)));
         }

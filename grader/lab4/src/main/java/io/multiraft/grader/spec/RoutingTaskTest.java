@@ -7,6 +7,8 @@ import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 
 import io.multiraft.config.Config;
+import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.sim.DiskModel;
@@ -165,6 +167,10 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
         };
         submit(PUT);
         requireResult(0, new KvResult.Done());
+        Efficiency.require(
+                requests.size() == 2,
+                Property.RPC_BUDGET,
+                () -> Text.of("routing-task.hint-ignored", CLIENT, requests.size()));
     }
 
     private void findNewOwner() {

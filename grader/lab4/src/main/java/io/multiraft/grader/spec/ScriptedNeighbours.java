@@ -221,17 +221,19 @@ final class ScriptedNeighbours implements Observer {
         neighbour.state().awaitedHandovers().values().stream()
                 .filter(this::isFromGroupUnderTest)
                 .findFirst()
-                .ifPresent(handover -> {
-                    PullRequest request = PullRequest.newBuilder()
-                            .setGid(neighbour.gid())
-                            .setBucket(handover.bucket())
-                            .setVersion(handover.version())
-                            .setCursor(neighbour.nextCursor(handover))
-                            .build();
-                    send(neighbour, server, request);
-                    sentRequests.add(new SentRequest(neighbour, request));
-                    test.run(MILLI);
-                });
+                .ifPresent(handover -> pull(neighbour, server, handover));
+    }
+
+    void pull(NeighbourGroup neighbour, Server server, Handover handover) {
+        PullRequest request = PullRequest.newBuilder()
+                .setGid(neighbour.gid())
+                .setBucket(handover.bucket())
+                .setVersion(handover.version())
+                .setCursor(neighbour.nextCursor(handover))
+                .build();
+        send(neighbour, server, request);
+        sentRequests.add(new SentRequest(neighbour, request));
+        test.run(MILLI);
     }
 
     private boolean isFromGroupUnderTest(Handover handover) {

@@ -193,6 +193,7 @@ public final class ShardStageInputs {
         for (Kind last : List.of(Kind.READ_OWN_BUCKET, Kind.WRITE_OWN_BUCKET, Kind.READ_UNCONFIRMED)) {
             add(GETS_ONE_BUCKET, ADOPT, last.step());
             add(KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
+            add(new ShardStep.AddVersions(2), KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
         }
     }
 
@@ -244,6 +245,7 @@ public final class ShardStageInputs {
         addAfterStart(command(Operation.DELETE, 0), move(0, 2), move(3, 2), SETTLE);
         addAfterStart(APPEND, move(0, 2), move(1, 1), ADOPT, PULL);
         addAfterStart(APPEND, move(0, 2), move(0, 1), ADOPT, PULL);
+        add(Kind.GROUP_JOINS.step(), ADOPT, Kind.PULL_REPLACED_COPY.step());
         addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL, SETTLE);
         add(
                 USUAL,
@@ -271,6 +273,13 @@ public final class ShardStageInputs {
         addAfterStart(move(1, 1), ADOPT, Kind.ANSWER_GONE.step());
         addAfterStart(move(1, 1), ADOPT, Kind.AWAIT_PROPOSED_CHUNKS.step());
         addAfterStart(move(1, 1), ADOPT, new Outage(Unavailable.CHUNKS, ShardStepGenerator.OUTAGE_SECONDS), requests);
+        add(
+                HandoverCases.ONE_SERVER.with(ShardDimensions.GROUPS, 2),
+                Cases.concat(
+                        ShardCases.START,
+                        List.of(new KeepOnly(1), ADOPT),
+                        HandoverCases.LONG_SILENCE,
+                        List.of(requests)));
     }
 
     /** The chunks are not stored yet, so no client uses a bucket, and only empty buckets leave again. */
@@ -437,5 +446,24 @@ public final class ShardStageInputs {
                 LOSE_REQUESTS,
                 ofGroup2);
         addRandom(6, new KeepOnly(1), SETTLE, ofGroup2, ofGroup3);
+        add(
+                HandoverCases.ONE_SERVER,
+                Cases.concat(
+                        ShardCases.START,
+                        List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY),
+                        HandoverCases.LONG_SILENCE,
+                        List.of(ofGroup2)));
+        add(
+                HandoverCases.ONE_SERVER.with(ShardDimensions.BUCKETS, HandoverCases.MANY_BUCKETS),
+                List.of(
+                        Kind.NEIGHBOUR_JOINS.step(),
+                        ADOPT,
+                        new ShardStep.Rejoin(1, 1),
+                        new KeepOnly(1),
+                        ADOPT,
+                        HandoverCases.SEND_MANY_BUCKETS,
+                        RESTART,
+                        SETTLE,
+                        ofGroup2));
     }
 }

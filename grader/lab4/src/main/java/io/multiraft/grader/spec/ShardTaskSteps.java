@@ -80,6 +80,8 @@ record ShardTaskSteps(
         READ_UNCONFIRMED,
         /** Clients write each key of each served bucket. A scan of a bucket must return only its own records. */
         WRITE_ALL_KEYS,
+        /** The group serves a frozen copy again, and changes it. A Pull for that copy must not get the new data. */
+        PULL_REPLACED_COPY,
         /** Nobody replies, so the group must ask each server of the previous owner for its buckets. */
         AWAIT_REQUESTS,
         /** The same if each reply is NOT_YET, or else GONE. The group must pause after these replies. */
@@ -129,6 +131,7 @@ record ShardTaskSteps(
             case WRITE_OWN_BUCKET -> useOwnBucket(Operation.DELETE);
             case READ_UNCONFIRMED -> readUnconfirmed();
             case WRITE_ALL_KEYS -> writeAllKeys();
+            case PULL_REPLACED_COPY -> pullReplacedCopy();
             case AWAIT_REQUESTS -> neighbours.groups().forEach(this::awaitRequests);
             case ANSWER_NOT_YET -> refusePulls(neighbours.groups().get(0), TransferError.NOT_YET);
             case ANSWER_GONE -> refusePulls(neighbours.groups().get(0), TransferError.GONE);
@@ -312,6 +315,19 @@ record ShardTaskSteps(
     }
 
     // ==== 4B =========================================================================================================
+
+    /** The bucket is empty while it is unassigned, so the group need not keep track of its data yet. */
+    private void pullReplacedCopy() {
+        if (!ShardSpecification.serves(judge.state(), 0)) {
+            return;
+        }
+        administrator.leaveAll();
+        Handover loss = new Handover(0, administrator.latest().version());
+        administrator.join(List.of(GroupUnderTest.GID));
+        handovers.awaitVersion(administrator.latest().version());
+        test.execute(ShardCases.APPEND);
+        neighbours.pull(neighbours.groups().get(0), group.leader(), loss);
+    }
 
     /** The handovers for which the group waits, and for which {@code neighbour} is ready. */
     private List<Handover> awaitedFrom(NeighbourGroup neighbour) {

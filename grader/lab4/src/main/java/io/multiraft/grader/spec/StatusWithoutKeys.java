@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.TodoException;
 import io.multiraft.shard.ShardMember;
 import io.multiraft.shard.rpc.BucketState;
@@ -29,9 +32,17 @@ final class StatusWithoutKeys {
                         : reply.toBuilder().addBuckets(skipped).build();
             } catch (TodoException e) {
                 if (first >= bucketCount) {
-                    throw e;
+                    throw bucketCount > 0 && hasStatusOfNoBucket(member)
+                            ? new Violation(Property.PROTOCOL, Text.of("shard-task.no-such-bucket", bucketCount - 1))
+                            : e;
                 }
             }
         }
+    }
+
+    /** False if the gap is in the status itself. */
+    private static boolean hasStatusOfNoBucket(ShardMember member) {
+        return ModelBasedTest.runUpToGap(() -> member.status(
+                StatusRequest.newBuilder().setFirstBucket(Integer.MAX_VALUE).build()));
     }
 }

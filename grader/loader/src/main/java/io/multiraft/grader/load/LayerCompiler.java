@@ -181,9 +181,11 @@ public final class LayerCompiler {
                 .toList();
     }
 
-    /** The gaps of all steps, whether or not any code calls them. */
-    public List<UnwrittenMethod> markedGaps(ImplementationChoice choice, List<Layer> layers) {
-        return gapsOf(choice, layers).flatMap(gaps -> gaps.marked().stream()).toList();
+    /** The gaps of all steps that are {@linkplain Gaps#inUsedFiles in used files}, whether or not any code calls them. */
+    public List<UnwrittenMethod> gapsInUsedFiles(ImplementationChoice choice, List<Layer> layers) {
+        return gapsOf(choice, layers)
+                .flatMap(gaps -> gaps.inUsedFiles().stream())
+                .toList();
     }
 
     private Stream<Gaps> gapsOf(ImplementationChoice choice, List<Layer> layers) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Says where the cause of a {@code finding} of {@code test} may lie: in which task, or in which code of the book. */
@@ -35,18 +36,16 @@ public record FailureOrigin(LabStep step, String test, Finding finding) {
                 .ifPresent(note -> paragraphs.print(Text.format("tasks.label-book"), note.shown()));
     }
 
-    /** The earlier tasks that state the broken rule. Unless that is exactly one, also those whose code has run. */
+    /** The earlier tasks that implement the broken rule. Unless that is exactly one, also those whose code has run. */
     List<Text> tasks(Optional<CodeSummary> code) {
         if (isExpectedBeforeTask()) {
             return List.of();
         }
         List<Text> lines = new ArrayList<>();
-        List<LabTask> byRule = earlierTasks()
-                .filter(task -> !Collections.disjoint(task.rules(), finding.rules()))
-                .toList();
+        List<LabTask> byRule = tasksByRule();
         for (LabTask task : byRule.size() <= MAX_TASKS_BY_RULE ? byRule : List.<LabTask>of()) {
             List<String> rules =
-                    finding.rules().stream().filter(task.rules()::contains).toList();
+                    finding.rules().stream().filter(task::implementsRule).toList();
             lines.add(Text.of(
                     "tasks.rule-of-task",
                     Text.join("text.join.or", rules),
@@ -61,6 +60,14 @@ public record FailureOrigin(LabStep step, String test, Finding finding) {
             }
         }
         return lines;
+    }
+
+    /** None if the checked task has a part in the rule: the other parts have their own checks, which come first. */
+    private List<LabTask> tasksByRule() {
+        Predicate<LabTask> hasPart = task -> finding.rules().stream().anyMatch(task::implementsRule);
+        return LabTask.checkedBy(test).filter(hasPart).isPresent()
+                ? List.of()
+                : earlierTasks().filter(hasPart).toList();
     }
 
     /** Until a task without gaps is done, its rules are broken even if all earlier tasks are right. */

@@ -8,7 +8,6 @@ import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.Stubs;
-import io.multiraft.grader.load.UsedSources;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.text.Text;
@@ -59,21 +58,22 @@ final class TaskChecks {
             List<UnwrittenMethod> open = compiler.unwrittenMethods(
                     first.choice(), first.test().layers(), first.test().step(), LabStep::isOptional);
             markWrong(ofStep, open);
-            markUnwritten(ofStep, open.isEmpty() ? gapsWithoutCaller(ofStep, compiler) : open);
+            List<UnwrittenMethod> inUsedFiles =
+                    compiler.gapsInUsedFiles(first.choice(), first.test().layers());
+            LabTask task = progressOf(ofStep).firstUnfinished().orElseThrow();
+            markUnwritten(
+                    ofStep,
+                    open.isEmpty() && lacksFirstCall(task, ofStep) ? task.gapsAmong(inUsedFiles) : open,
+                    inUsedFiles);
         }
     }
 
     /** A task may have to add the first call of its own stubs. Until then, no used code has a gap, and its check stalls. */
-    private static List<UnwrittenMethod> gapsWithoutCaller(List<Grading.Tally> ofStep, LayerCompiler compiler) {
-        LabTask task = progressOf(ofStep).firstUnfinished().orElseThrow();
-        PlannedTest first = ofStep.get(0).planned();
-        boolean stalls = ofStep.stream()
-                .anyMatch(tally -> tally.test().name().equals(task.check())
-                        && tally.lastOutcome().property() == Property.LIVENESS);
-        return stalls && !task.withoutGap().isEmpty()
-                ? task.gapsAmong(
-                        compiler.markedGaps(first.choice(), first.test().layers()))
-                : List.of();
+    private static boolean lacksFirstCall(LabTask task, List<Grading.Tally> ofStep) {
+        return !task.withoutGap().isEmpty()
+                && ofStep.stream()
+                        .anyMatch(tally -> tally.test().name().equals(task.check())
+                                && tally.lastOutcome().property() == Property.LIVENESS);
     }
 
     /** A check needs no later task. If a written task reaches the gap of one, it has taken a wrong turn. */
@@ -105,12 +105,12 @@ final class TaskChecks {
      * Some stubs of the skeleton do nothing instead of throwing a {@code TodoException}. This gives the tests that fail
      * because of them the same result as that exception would.
      */
-    private static void markUnwritten(List<Grading.Tally> ofStep, List<UnwrittenMethod> open) {
-        UsedSources used = new UsedSources();
+    private static void markUnwritten(
+            List<Grading.Tally> ofStep, List<UnwrittenMethod> open, List<UnwrittenMethod> inUsedFiles) {
 
         TaskProgress progress = progressOf(ofStep);
         Optional<LabTask> unwritten = progress.firstUnfinished()
-                .filter(task -> task.isStillStub(open, used)
+                .filter(task -> task.isStillStub(open, inUsedFiles)
                         || (progress.statusOf(task) == GradeReport.Status.NOT_STARTED
                                 && !task.gapsAmong(open).isEmpty()));
         List<Grading.Tally> failed = ofStep.stream()
@@ -120,7 +120,7 @@ final class TaskChecks {
         for (Grading.Tally tally : failed) {
             RunOutcome failure = tally.lastOutcome();
             LabTask.checkedBy(tally.test().name())
-                    .filter(task -> task.isStillStub(open, used))
+                    .filter(task -> task.isStillStub(open, inUsedFiles))
                     .or(() -> unwritten)
                     .ifPresent(task -> tally.replaceLast(new RunOutcome.NotStarted(
                             failure.totals(),

@@ -11,7 +11,6 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.SourceTree;
-import io.multiraft.grader.load.UsedSources;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.PrimaryFailure;
@@ -36,21 +35,21 @@ record StepStart(boolean hasTodos, boolean hasGaps, List<String> checksOfWritten
         List<Layer> layers = LabDescription.named(step.lab()).layers().stream()
                 .filter(layer -> step.changes(layer.lab()))
                 .toList();
+        LayerCompiler compiler = new LayerCompiler(home);
+        ImplementationChoice mine = ImplementationChoice.all("mine");
         try {
             boolean hasTodos = layers.stream()
                     .filter(layer -> layer.belongsTo(step.lab()))
                     .map(layer -> SourceTree.of(home, "mine", layer))
                     .distinct()
-                    .anyMatch(tree -> !new LayerCompiler(home)
-                            .gaps(tree)
+                    .anyMatch(tree -> !compiler.gaps(tree)
                             .unfinishedSteps()
                             .headMap(step.name(), true)
                             .isEmpty());
-            List<UnwrittenMethod> open = new LayerCompiler(home)
-                    .unwrittenMethods(ImplementationChoice.all("mine"), layers, step.name(), LabStep::isOptional);
-            UsedSources used = new UsedSources();
+            List<UnwrittenMethod> open = compiler.unwrittenMethods(mine, layers, step.name(), LabStep::isOptional);
+            List<UnwrittenMethod> inUsedFiles = compiler.gapsInUsedFiles(mine, layers);
             List<String> checks = LabTask.of(step.name()).stream()
-                    .filter(task -> !task.isStillStub(open, used))
+                    .filter(task -> !task.isStillStub(open, inUsedFiles))
                     .flatMap(task -> task.tests().stream())
                     .toList();
             return new StepStart(hasTodos, !open.isEmpty(), checks);

@@ -300,6 +300,34 @@ final class Lab2ReadTests {
                 Text.of("kv-tests.deposed-leader-returned", term + 1, waiting.text()));
     }
 
+    /** What a leader does with its reads before it can confirm them. */
+    static void checkWaitingReads(RaftTrial trial) {
+        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
+        n1.receive(peer(N2).inTerm(1).entries(entry(1, "old")));
+        long term = n1.becomeLeader();
+        startRead(n1);
+        startRead(n1);
+        replyToAppendEntries(n1, N2, N5);
+        n1.require(
+                n1.lastApplied() > 0,
+                LIVENESS,
+                Text.sentences(CURRENT_TERM_RULE, Text.of("kv-tests.append-no-op")),
+                Text.of("kv-tests.nothing-committed-for-read"));
+
+        List<PendingResult<ReadIndex>> waiting = List.of(startRead(n1), startRead(n1));
+        expectAtMostOneNoOpPerTerm(n1);
+        n1.receive(peer(N4).inTerm(term + 1).heartbeat());
+        n1.run(Duration.ofMillis(20));
+        for (PendingResult<ReadIndex> read : waiting) {
+            n1.require(
+                    read.result().orElse(null) instanceof ReadIndex.NotLeader rejection
+                            && rejection.leaderHint().stream().allMatch(address(N4)::equals),
+                    LIVENESS,
+                    Text.of("kv-tests.rule-deposed-leader-names-successor"),
+                    Text.of("kv-tests.deposed-leader-returned", term + 1, read.text()));
+        }
+    }
+
     private static void checkSingleServerConfirmsItself(RaftTrial trial) {
         RaftNodeUnderTest single = trial.nodeWithScriptedPeers(1);
         single.run(Duration.ofSeconds(1));

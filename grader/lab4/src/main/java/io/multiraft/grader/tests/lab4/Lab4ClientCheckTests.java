@@ -21,14 +21,14 @@ final class Lab4ClientCheckTests {
         trial.checkClientTask(RoutingTask.SEND);
     }
 
-    @Order(3)
+    @Order(4)
     @Graded(step = "4A", points = 0, rules = "4A.shard-client")
     void aRoutingClientReturnsTheResultOfEachCommand(ShardTrial trial) {
         trial.checkClientTask(RoutingTask.RETURN_RESULTS);
     }
 
     @Order(6)
-    @Graded(step = "4A", points = 0, rules = "4A.shard-client")
+    @Graded(step = "4A", points = 0, rules = "4A.14 4A.shard-client")
     void aRoutingClientFollowsAHintToTheLeader(ShardTrial trial) {
         trial.checkClientTask(RoutingTask.FOLLOW_HINT);
     }
@@ -39,7 +39,7 @@ final class Lab4ClientCheckTests {
         trial.checkClientTask(RoutingTask.FIND_NEW_OWNER);
     }
 
-    @Order(4)
+    @Order(3)
     @Graded(step = "4A", points = 0, rules = "4A.15 4A.shard-client")
     void aRoutingClientWithoutRepliesRetriesAndGivesUp(ShardTrial trial) {
         trial.checkClientTask(RoutingTask.GIVE_UP);

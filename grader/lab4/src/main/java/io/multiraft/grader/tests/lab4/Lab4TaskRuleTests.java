@@ -41,91 +41,79 @@ final class Lab4TaskRuleTests {
     }
 
     @Order(106)
-    @Graded(step = "4A", points = 0, rules = "4A.10 4A.12 4A.16")
+    @Graded(step = "4A", points = 0, rules = "4A.10 4A.12 4A.14 4A.16")
     void aRoutingClientNumbersAndRoutesEachCommand(ShardTrial trial) {
         trial.checkRules(ClientStage.ROUTING_REQUESTS);
     }
 
     @Order(107)
-    @Graded(step = "4A", points = 0, rules = "4A.11 4A.17")
-    void aRoutingClientMatchesEachReplyWithItsCommand(ShardTrial trial) {
-        trial.checkRules(ClientStage.ROUTING_RESULTS);
-    }
-
-    @Order(108)
-    @Graded(step = "4A", points = 0, rules = "4A.10 4A.12 4A.13 4A.14")
-    void aRoutingClientRetriesAfterEachTimeout(ShardTrial trial) {
-        trial.checkRules(ClientStage.ROUTING_TIMEOUTS);
-    }
-
-    @Order(109)
-    @Graded(step = "4A", points = 0, rules = "4A.13 4A.14 4A.shard-client")
+    @Graded(step = "4A", points = 0, rules = "4A.13 4A.14 4A.17 4A.shard-client")
     void aRoutingClientHandlesEachError(ShardTrial trial) {
         trial.checkRules(ClientStage.ROUTING_ERRORS);
     }
 
-    @Order(110)
+    @Order(108)
     @Graded(step = "4A", points = 0, rules = "4A.13 4A.14 4A.shard-client")
     void aRoutingClientFindsTheLeaderDespiteOutdatedHints(ShardTrial trial) {
         trial.checkRules(ClientStage.COMPLETE);
         trial.checkClientInEachPartition();
     }
 
-    @Order(111)
+    @Order(109)
     @Graded(step = "4B", points = 0, rules = "4B.1 4B.2 4B.3 4B.4 4B.status")
     void eachVersionGivesEachBucketTheRightStatus(ShardTrial trial) {
         trial.checkRules(ShardStage.VERSIONS);
     }
 
-    @Order(112)
+    @Order(110)
     @Graded(step = "4B", points = 0, rules = "4B.5 4B.6 4B.7 4B.8")
     void anyFrozenCopyIsSentCompletelyAndNotTooEarly(ShardTrial trial) {
         trial.checkRules(ShardStage.SENDING);
     }
 
-    @Order(113)
+    @Order(111)
     @Graded(step = "4B", points = 0, rules = "4B.13")
     void aNewOwnerAsksEachServerAndProposesTheChunk(ShardTrial trial) {
         trial.checkRules(ShardStage.REQUESTING);
     }
 
-    @Order(114)
+    @Order(112)
     @Graded(step = "4B", points = 0, rules = "4B.9 4B.10 4B.12 4B.13 4B.14")
     void onlyTheNextChunkIsInstalled(ShardTrial trial) {
         trial.checkRules(ShardStage.INSTALLING);
     }
 
-    @Order(115)
+    @Order(113)
     @Graded(step = "4B", points = 0, rules = "4B.8 4B.11 4B.12")
     void aReceivedBucketHasExactlyTheDataOfItsChunks(ShardTrial trial) {
         trial.checkRules(ShardStage.STORING);
     }
 
-    @Order(116)
+    @Order(114)
     @Graded(step = "4B", points = 0, rules = "4B.15 4B.16 4B.17")
     void anUnassignedBucketComesFromItsLastOwner(ShardTrial trial) {
         trial.checkRules(ShardStage.UNASSIGNED);
     }
 
-    @Order(117)
+    @Order(115)
     @Graded(step = "4B", points = 0, rules = "4B.13 4B.18")
     void aLeaderProposesOneNoOpInEachTerm(ShardTrial trial) {
         trial.checkRules(ShardStage.NO_OP);
     }
 
-    @Order(118)
+    @Order(116)
     @Graded(step = "4C", points = 0, rules = "4C.1 4C.2")
     void exactlyTheCompleteBucketsAreServed(ShardTrial trial) {
         trial.checkRules(ShardStage.SERVING);
     }
 
-    @Order(119)
+    @Order(117)
     @Graded(step = "4C", points = 0, rules = "4C.3 4C.5")
     void aHandoverNeedsOnlyItsTwoGroups(ShardTrial trial) {
         trial.checkRules(ShardStage.INDEPENDENT_HANDOVERS);
     }
 
-    @Order(120)
+    @Order(118)
     @Graded(step = "4D", points = 0, rules = "4D.1 4D.2 4D.7 4D.8")
     void aNewOwnerAsksForEachDeletionUntilItGetsOk(ShardTrial trial) {
         trial.checkRules(ShardStage.ASKING_TO_DELETE);
