@@ -121,7 +121,7 @@ final class GradeCommand extends Subcommand {
         }
         // With --schedules, a test may have passed only for lack of runs. The checks of tasks count if they are not
         // random.
-        List<String> fixedChecks = tests.stream()
+        List<String> fixedChecks = work.catalogue().allWithChecks().stream()
                 .filter(test -> !test.hasRandomRuns())
                 .map(TestCase::name)
                 .filter(LabTask::isCheck)

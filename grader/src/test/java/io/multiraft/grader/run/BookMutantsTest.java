@@ -33,6 +33,10 @@ class BookMutantsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "kl-07-request-matched-by-index-only, 2Atask5, index-only",
+        "cl-60-sequence-begins-at-zero, 2Btask2, number-not-sent",
+        "cl-28-sequence-reused, 2Btask2, only-successes",
+        "cl-30-gives-up-on-not-leader, 2Btask3, error-to-caller",
         "cs-31-future-version-is-latest, 3Btask1, future-version",
         "cs-39-join-never-rebalances, 3Btask2, no-rebalancing",
         "sb-52-poll-stops-after-failed-proposal, 4Atask1, poll-ends",
@@ -43,7 +47,7 @@ class BookMutantsTest {
         "sc-10-gives-up-without-owner, 4Atask6, error-to-caller",
         "sc-06-gives-up-on-wrong-group, 4Atask7, error-to-caller",
         "sm-04-skips-configs, 4Btask1, latest",
-        "sm-22-last-owner-forgotten, 4Btask6, last-config"
+        "sm-22-last-owner-forgotten, 4Btask5, last-config"
     })
     void eachFailureOfTheCheckExplainsTheBooksCode(String mutant, String taskName, String note)
             throws BadPatchException {

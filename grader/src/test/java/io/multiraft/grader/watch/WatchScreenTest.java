@@ -162,11 +162,11 @@ class WatchScreenTest {
         halfDone.finished(result(
                 checks.get(1), Status.NOT_STARTED, GradeReport.Failure.ofMessage(Text.verbatim("4B: write it"))));
         assertThat(String.join("\n", halfDone.lines(100)))
-                .contains("task 2 of 7", "write it")
+                .contains("task 2 of 6", "write it")
                 .doesNotContain("FAILED");
 
         halfDone.finished(failed(checks.get(1), "the chunk is wrong"));
-        assertThat(String.join("\n", halfDone.lines(100))).contains("task 2 of 7", "FAILED", "the chunk is wrong");
+        assertThat(String.join("\n", halfDone.lines(100))).contains("task 2 of 6", "FAILED", "the chunk is wrong");
     }
 
     @Test
@@ -181,7 +181,7 @@ class WatchScreenTest {
                 checks.get(1), Status.NOT_STARTED, GradeReport.Failure.ofMessage(Text.verbatim("4B: write it"))));
 
         assertThat(String.join("\n", begun.lines(100)))
-                .contains("task 1 of 7", "FAILED", "a version was skipped")
+                .contains("task 1 of 6", "FAILED", "a version was skipped")
                 .doesNotContain("NOT STARTED");
     }
 

@@ -282,7 +282,7 @@ public final class ShardStageInputs {
                         List.of(requests)));
     }
 
-    /** The chunks are not stored yet, so no client uses a bucket, and only empty buckets leave again. */
+    /** The order of the chunks. {@link #addStoring} looks at their data. */
     private void addInstalling() {
         ShardStep fill = new Fill(1, 3, 0);
         ShardStep outdated = new ShardStep.ElectLaggingServer(true);

@@ -6,6 +6,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Columns;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints a {@link GradeReport} as text. */
 public final class TextReport {
@@ -251,7 +253,7 @@ public final class TextReport {
             paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", hint));
         }
         if (!failure.rules().isEmpty() && !LabHome.isHunt(home)) { // a hunt reveals the rule when it ends
-            paragraphs.print(Text.format("report.label-rule"), describeRules(failure.rules()));
+            paragraphs.print(Text.format("report.label-rule"), describeRules(rulesOfFaultyLayer(failure)));
         }
         Optional.ofNullable(test.step())
                 .flatMap(LabStep::find)
@@ -264,6 +266,21 @@ public final class TextReport {
             String address = home.resolve(failure.picture()).toUri().toString();
             paragraphs.print(Text.format("report.label-picture"), address);
         }
+    }
+
+    /** The clients of labs 2 and 4 share their findings, for example, but each has its own rules. */
+    private static List<String> rulesOfFaultyLayer(GradeReport.Failure failure) {
+        List<String> rules = Stream.of(Layer.values())
+                .filter(layer -> layer.label().equals(failure.layer()))
+                .flatMap(layer -> failure.rules().stream().filter(rule -> isRuleOf(layer, rule)))
+                .toList();
+        return rules.isEmpty() ? failure.rules() : rules;
+    }
+
+    private static boolean isRuleOf(Layer layer, String rule) {
+        return LabStep.find(rule.split("\\.", 2)[0])
+                .filter(step -> step.changes(layer.lab()))
+                .isPresent();
     }
 
     private static String describeRules(List<String> rules) {
