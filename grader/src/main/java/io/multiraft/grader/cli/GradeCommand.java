@@ -97,6 +97,7 @@ final class GradeCommand extends Subcommand {
                 && (!brief || layers.choice().defaultImplementation().equals("mine"))) {
             grading.findTasksIn(stepsWithTasks(work));
         }
+        grading.findFirstMistake();
         ProgressFile savedProgress = new ProgressFile(LabHome.path());
         Supplier<GradeReport> grade = () -> work.grade(
                 grading,

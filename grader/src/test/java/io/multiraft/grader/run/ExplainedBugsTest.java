@@ -93,7 +93,7 @@ class ExplainedBugsTest {
         assertThat(bug.report()).containsPattern("stuck +Group \\d has not received configuration 1. Its last query");
         assertThat(labelsOf(bug.openCalls(bug.markedEvents()).get("ShardKv.pollConfig")))
                 .contains("isPolling = true since event " + setter.path("number"))
-                .anyMatch(label -> label.startsWith("stops here"));
+                .anyMatch(label -> label.startsWith("this condition skips line"));
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("ShardKv.handleConfigResult");
         assertThat(PageClaims.falseLabelsIn(bug.timeline)).isEmpty();
     }

@@ -41,7 +41,7 @@ class FailureReporterTest {
                 Property.CRASH,
                 List.of(),
                 Text.verbatim("n1 threw an exception."),
-                new RunOutcome.LastRun(new RunInput.Seed(seed), 0, 0, true, List.of(), null));
+                new RunOutcome.LastRun(new RunInput.Seed(seed), 0, 0, true, List.of(), null, null));
     }
 
     @Test

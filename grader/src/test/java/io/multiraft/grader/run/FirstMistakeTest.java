@@ -4,27 +4,22 @@ package io.multiraft.grader.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.RunAnalyzer;
+import io.multiraft.grader.check.RunAnalysis;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.sim.Message;
-import io.multiraft.grader.sim.RunRecorder;
-import io.multiraft.grader.sim.SimNode;
-import io.multiraft.grader.sim.TraceRecord;
+import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.grader.text.Text;
-import io.multiraft.node.port.NodeEffect;
-import io.multiraft.node.port.NodeEvent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The report and the page of lab 4 begin with the first wrong action, and correct code has none. */
+/** The report and the page begin with the first wrong action, and correct code has none. */
 @Tag("ci")
 class FirstMistakeTest {
     private static final String CHUNKS = "aBucketIsTransferredCompletelyInSeveralChunks";
@@ -64,6 +59,115 @@ class FirstMistakeTest {
 
         assertThat(reportOf(bug)).containsPattern("mistake g2-\\d removes key \\S+ from bucket 1.* later .*no value");
         assertOpensAt(bug, "Chunks.write", "bucket.clear()");
+
+        GradeReport.Failure full = bug.failure;
+        assertThat(bug.analyseBriefly().failure.mistake()).isEqualTo(full.mistake());
+        assertThat(bug.report())
+                .containsPattern("mistake +g2")
+                .containsPattern("rule .*4B.11")
+                .containsPattern("hint +Which line has changed this key");
+        assertThat(bug.analyseInIsolation().firstMistake()).isEqualTo(full.firstMistake());
+        String json = Json.toSingleLine(full);
+        assertThat(Json.parse(json, JsonNode.class).at("/mistake/kind").asText())
+                .isEqualTo("diagnosis.removes-received-key");
+        assertThat(Json.parse(json, GradeReport.Failure.class).cause()).isEqualTo(full.cause());
+    }
+
+    @Test
+    void aMistakeInTheOmittedMiddleOfARunIsRecordedAfterAll() {
+        PlantedBug bug = new PlantedBug(home, CHUNKS, "Chunks", "getCursor\\(\\).isEmpty", "getNextCursor().isEmpty");
+        ReportBudget tiny = new ReportBudget(20, ReportBudget.PRIMARY.shrinking());
+
+        long event = bug.analyse(tiny).failure.mistake().event();
+
+        assertThat(tiny.omittedIn(bug.outcome).include(event)).isTrue();
+        assertOpensAt(bug, "Chunks.write", "bucket.clear()");
+    }
+
+    @Test
+    void aNewOwnerThatHasNotInstalledAChunkIsRightToAskForItAgain() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aNewOwnerServesItsBucketAfterTheLastChunk",
+                "BucketPuller",
+                "service.proposeInternal\\([^;]*;",
+                "");
+
+        assertThat(reportOf(bug)).contains("The last reply was OK").doesNotContain(" mistake ");
+        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("BucketPuller.handleReply");
+    }
+
+    @Test
+    void aPusherThatKeepsItsCopyIsNotAskedAboutADeleteRequest() {
+        PlantedBug bug = new PlantedBug(home, DELETIONS, Design.named("push").with("Sender", "discardCopy();", ""));
+
+        assertThat(bug.analyseBriefly().failure.hint()).doesNotContain("Delete");
+    }
+
+    @Test
+    void aLateChunkComesBeforeTheReadThatFindsItsOldValue() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aCommandAfterTheLossOfItsBucketInTheLogIsRejected",
+                Design.named("push").with("GroupMachine", "return slot.phase == Slot.Phase.RECEIVING", "return true"));
+
+        assertThat(bug.analyseBriefly().failure.mistake().kind()).isEqualTo("diagnosis.resets-key");
+    }
+
+    @Test
+    void aRequestWithoutAReplyIsShownWhereItArrives() {
+        PlantedBug bug = new PlantedBug(
+                home, "aGroupWithoutBucketsRejectsCommands", "ShardKv", "service.submit\\(forwarded[^;]*;", "");
+
+        assertThat(reportOf(bug)).contains("has not replied");
+        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("ShardKv.doCommand");
+    }
+
+    @Test
+    void aReplyWithoutAChunkIsNotCalledAChunkWithWrongFields() {
+        PlantedBug bug =
+                new PlantedBug(home, "aPreviousOwnerSendsItsFrozenCopy", "ShardKv", "pullReply.setChunk[^;]*;", "");
+
+        assertThat(bug.analyseBriefly().failure.mistake().message()).endsWith("the reply contains no chunk.");
+    }
+
+    @Test
+    void anExceptionOfTheTestsCallbackIsNotSaidToComeFromTheClient() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aClientFindsTheRightGroupInEveryOrderOfEvents",
+                "RoutingClient",
+                "pending.onResult.accept[^;]*;",
+                "$0 $0");
+
+        assertThat(bug.analyseBriefly().report()).containsPattern("details +c1 made a call at RoutingClient.finish");
+    }
+
+    @Test
+    void aVoteThatIsNotSavedComesBeforeTheSecondVote() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aCandidateThatRestartsRemembersTheVoteForItself",
+                "PersistentState",
+                "votedFor.ifPresentOrElse[^;]*;",
+                "");
+
+        assertThat(reportOf(bug))
+                .contains("mistake n1 votes for n1 in term 1, but after a restart it would also vote for n2");
+        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("RaftNode.startElection");
+    }
+
+    @Test
+    void aFollowerThatRemovesConfirmedEntriesIsShownBeforeItRejectsThem() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog",
+                "RaftLog",
+                "return matching;",
+                "return 0;");
+
+        assertThat(reportOf(bug)).containsPattern("mistake The log of n1 shrinks .* later n1 rejects .* 1B.3");
+        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("RaftLog.countMatching");
     }
 
     @Test
@@ -113,33 +217,26 @@ class FirstMistakeTest {
                 .doesNotContain("0");
     }
 
-    private static final class AnalyzingRecorder implements RunRecorder, RunAnalyzer.Recorder {
-        private RunAnalyzer analyzer;
-        private NodeEvent input;
-        private Message message;
+    @Test
+    void aCorrectRaftHasNoWrongAction() {
+        CompiledLayers classes = new LayerCompiler(PatchFixture.home())
+                .compile(ImplementationChoice.all("reference"), Layer.usedBy("lab1"));
+        TestRunner runner = new TestRunner(new Implementations(classes));
+        Text anyServer = Text.of("raft.vote-not-saved", "n1", "n2", 1, "n3", 1);
+        for (TestCase test : RunFixture.CATALOGUE.select(List.of("1C", "1D"))) {
+            RunAnalysis analysis = new RunAnalysis();
+            runner.executeRecorded(
+                    new RunRequest.SingleRun(test.method(), classes, new RunInput.Seed(test.firstSeed())), analysis);
 
-        @Override
-        public void record(TraceRecord line) {}
-
-        @Override
-        public boolean isOmitting() {
-            return true;
-        }
-
-        @Override
-        public void analyzeWith(RunAnalyzer next) {
-            analyzer = next;
-        }
-
-        @Override
-        public void beforeHandler(SimNode node, NodeEvent event, Message received) {
-            input = event;
-            message = received;
-        }
-
-        @Override
-        public void afterHandler(SimNode node, List<NodeEffect> effects) {
-            analyzer.onEvent(new HandledEvent(Optional.empty(), 0, node, input, Optional.ofNullable(message), effects));
+            assertThat(analysis.explain(new Finding(Property.VOTE_ONCE, anyServer)))
+                    .as(test.name())
+                    .isEmpty();
+            for (String server : List.of("n1", "n2", "n3")) {
+                Text facts = Text.of("raft.entries-not-saved", server, server, "", 1);
+                assertThat(analysis.explain(new Finding(Property.DURABILITY, facts)))
+                        .as(test.name())
+                        .isEmpty();
+            }
         }
     }
 
@@ -154,16 +251,18 @@ class FirstMistakeTest {
         List<String> accusations = new ArrayList<>();
         for (TestCase test : RunFixture.CATALOGUE.select(List.of(
                 CHUNKS, ALL_LEAVE, System.getProperty("analyzed", "bucketsMoveCompletelyInEveryOrderOfEvents")))) {
-            AnalyzingRecorder recorder = new AnalyzingRecorder();
+            RunAnalysis recorder = new RunAnalysis();
             assertThat(runner.executeRecorded(
                             new RunRequest.SingleRun(test.method(), classes, new RunInput.Seed(test.firstSeed())),
                             recorder))
                     .as(test.name())
                     .isEmpty();
             Stream.of(Property.HANDOVER, Property.EXACTLY_ONCE, Property.SIZE_BUDGET, Property.RPC_BUDGET)
-                    .filter(property -> recorder.analyzer != null)
                     .flatMap(property ->
-                            recorder.analyzer.explain(new Finding(property, Text.EMPTY)).wrongAction().stream())
+                            recorder
+                                    .explain(new Finding(property, Text.EMPTY))
+                                    .flatMap(Diagnosis::wrongAction)
+                                    .stream())
                     .forEach(wrong -> accusations.add(test.name() + ": " + wrong.facts()));
         }
 

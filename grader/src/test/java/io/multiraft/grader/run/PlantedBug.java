@@ -103,6 +103,20 @@ final class PlantedBug {
         return this;
     }
 
+    /** Sets {@link #failure} as {@code --brief} does. */
+    PlantedBug analyseBriefly() {
+        failure = reporter.describeBriefly(planned, reporter.findMistake(planned, outcome));
+        return this;
+    }
+
+    /** The search for the first wrong action, with the code in another process. */
+    RunOutcome analyseInIsolation() {
+        try (Workers isolated = new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), WorkerPool.FAST_START_OPTIONS)) {
+            return isolated.execute(new RunRequest.AnalyzedRun(
+                    test.method(), classes, outcome.run().input()));
+        }
+    }
+
     List<JsonNode> markedEvents() {
         return timeline.path("keyEvents")
                 .valueStream()

@@ -100,7 +100,7 @@ class ReferenceFallbackTest {
     }
 
     private static RunOutcome failure(Property property, Text facts, Property... consequences) {
-        RunOutcome.LastRun run = new RunOutcome.LastRun(new RunInput.Seed(1), 0, 0, false, List.of(), null);
+        RunOutcome.LastRun run = new RunOutcome.LastRun(new RunInput.Seed(1), 0, 0, false, List.of(), null, null);
         return new RunOutcome.FailedInRun(RunTotals.NONE, property, List.of(consequences), facts, run);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check;
 
+import java.util.Optional;
+
 /**
  * Follows a recorded simulation, to explain its failure afterwards. Unlike an oracle, it never fails a run, and runs
  * without a recording do not have one.
@@ -14,6 +16,6 @@ public interface RunAnalyzer {
 
     void onEvent(HandledEvent event);
 
-    /** Explains the finding that has ended the run. */
-    Diagnosis explain(Finding finding);
+    /** Explains the finding that has ended the run; empty if the analyzer has nothing to add. */
+    Optional<Diagnosis> explain(Finding finding);
 }

@@ -2,10 +2,12 @@
 package io.multiraft.grader.course;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Multimaps;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -101,7 +103,9 @@ public record Hint(String id, JsonNode table) {
     public Text ruleWithReferences() {
         List<Text> places = new ArrayList<>();
         string("paper").ifPresent(paper -> places.add(Text.of("course.in-paper", paper)));
-        cites().stream().map(Hint::placeOf).distinct().forEach(places::add);
+        Multimaps.index(cites(), rule -> rule.split("\\.", 2)[0]).asMap().values().stream()
+                .map(Hint::placeOfAll)
+                .forEach(places::add);
         section().map(Text::page).ifPresent(places::add);
         return Text.sentences(
                 Text.of(id + ".rule"),
@@ -115,6 +119,15 @@ public record Hint(String id, JsonNode table) {
         return stepAndNumber[1].matches("\\d+")
                 ? Text.of("course.in-handout", stepAndNumber[1], step.name(), Text.page(step.handout()))
                 : Text.page(step.handout());
+    }
+
+    /** The same for several rules of one step, with one link. */
+    private static Text placeOfAll(Collection<String> rules) {
+        String first = rules.iterator().next();
+        LabStep step = LabStep.named(first.split("\\.", 2)[0]);
+        return rules.size() == 1
+                ? placeOf(first)
+                : Text.of("course.rules-in-handout", Text.list(rules), Text.page(step.handout()));
     }
 
     /** The third level: what students should check, in the {@link #method} if there is one. */

@@ -6,6 +6,8 @@ import io.multiraft.grader.campaign.OptionalStepsSchedules;
 import io.multiraft.grader.campaign.RaftProfile;
 import io.multiraft.grader.campaign.RaftRun;
 import io.multiraft.grader.campaign.RaftSchedules;
+import io.multiraft.grader.check.RunAnalyzer;
+import io.multiraft.grader.check.raft.RaftAnalyzer;
 import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
@@ -19,6 +21,7 @@ import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** One run of a graded test of lab 1. */
@@ -55,6 +58,11 @@ public final class RaftTrial extends Trial {
     public RaftCluster unreliableCluster(int size, long entriesPerCompaction) {
         return new RaftCluster(
                 newSimulation(NetworkModel.UNRELIABLE), raft, size, entriesPerCompaction, isPersistenceRequired());
+    }
+
+    @Override
+    Optional<RunAnalyzer> newAnalyzer(Simulation simulation) {
+        return Optional.of(new RaftAnalyzer(simulation, isPersistenceRequired()));
     }
 
     /** A node under test, {@code n1}, in a group of {@code groupSize}; its peers are scripted. */

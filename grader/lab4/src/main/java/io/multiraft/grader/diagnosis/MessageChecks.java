@@ -15,6 +15,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteRequest;
+import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.TransferError;
@@ -46,7 +47,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                     Text.of(
                             "diagnosis.wrong-version",
                             sender.server(),
-                            rpc.name(),
+                            requestName(),
                             bucket(),
                             handover.version(),
                             current.get().version(),
@@ -54,7 +55,12 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
         } else {
             suspect(
                     harm,
-                    Text.of("diagnosis.no-such-handover", sender.server(), rpc.name(), bucket(), handover.version()));
+                    Text.of(
+                            "diagnosis.no-such-handover",
+                            sender.server(),
+                            requestName(),
+                            bucket(),
+                            handover.version()));
         }
     }
 
@@ -62,7 +68,13 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
         if (ConfigHistory.gidOf(rpc.callee()) != otherGid) {
             suspect(
                     harm,
-                    Text.of("diagnosis.wrong-receiver", sender.server(), rpc.name(), bucket(), rpc.callee(), otherGid));
+                    Text.of(
+                            "diagnosis.wrong-receiver",
+                            sender.server(),
+                            requestName(),
+                            bucket(),
+                            rpc.callee(),
+                            otherGid));
         } else if (rpc.request() instanceof PullRequest pull) {
             checkCursor(pull.getCursor(), run.receivedChunks);
         } else if (rpc.request() instanceof PushRequest push) {
@@ -83,7 +95,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                     Text.of(
                             "diagnosis.unknown-cursor",
                             sender.server(),
-                            rpc.name(),
+                            requestName(),
                             bucket(),
                             FieldText.ofData(cursor)));
         } else if (run.exchanges.of(rpc.name(), handover).lastReply == TransferError.OK) {
@@ -101,7 +113,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
             Text facts = Text.of(
                     "diagnosis.same-cursor",
                     sender.server(),
-                    rpc.name(),
+                    requestName(),
                     bucket(),
                     FieldText.ofData(chunk.getCursor()),
                     FieldText.ofData(chunk.getNextCursor()));
@@ -155,7 +167,9 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
     }
 
     private void checkSuccess() {
-        if (rpc.request() instanceof PullRequest pull) {
+        if (rpc.reply().orElseThrow() instanceof PullReply reply && !reply.hasChunk()) {
+            suspectReply(Harm.STALL, Text.of("diagnosis.no-chunk"));
+        } else if (rpc.request() instanceof PullRequest pull) {
             Chunk chunk = rpc.chunk().orElseThrow();
             requireField("bucket", chunk.getBucket(), pull.getBucket());
             requireField("version", chunk.getVersion(), pull.getVersion());
@@ -237,10 +251,28 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                 "diagnosis.wrong-reply",
                 sender.server(),
                 rpc.error(),
-                rpc.name(),
+                objection.rules().isEmpty() ? nameForVersionRule() : Text.of("diagnosis.request", rpc.name()),
                 bucket(),
                 handover.version(),
                 objection);
+    }
+
+    /** The name of the request, as a message that has the rules for sending it. */
+    private Text requestName() {
+        return switch (rpc.name()) {
+            case "Pull" -> Text.of("diagnosis.pull-request");
+            case "Delete" -> Text.of("diagnosis.delete-request");
+            default -> Text.of("diagnosis.push-request");
+        };
+    }
+
+    /** The same with the rule that says when the reply is {@code NOT_YET}. */
+    private Text nameForVersionRule() {
+        return switch (rpc.name()) {
+            case "Pull" -> Text.of("diagnosis.version-of-pull");
+            case "Delete" -> Text.of("diagnosis.version-of-delete");
+            default -> requestName();
+        };
     }
 
     private void suspect(Harm harm, Text facts) {

@@ -66,6 +66,10 @@ final class RunFacts {
         this.simulation = simulation;
     }
 
+    boolean isScripted(Address node) {
+        return simulation.isScripted(node);
+    }
+
     Optional<ServerView> viewOf(Address server) {
         return Optional.ofNullable(views.get(server));
     }

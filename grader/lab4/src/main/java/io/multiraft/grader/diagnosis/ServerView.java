@@ -85,11 +85,8 @@ record ServerView(Address server, long gid, long version, Map<Integer, BucketSta
                 .flatMap(ServerView::data)
                 .map(Data::records)
                 .orElse(Map.of());
-        // code that is graded in isolation has no objects here, and its state cannot be read
-        List<Object> objects = node.objectsUnderTest();
-        Optional<Data> data = objects.stream()
-                .filter(object ->
-                        object instanceof ShownState && objects.size() > 1 && run.configs.bucketCount() <= MAX_BUCKETS)
+        Optional<Data> data = node.objectsUnderTest().stream()
+                .filter(object -> object instanceof ShownState && run.configs.bucketCount() <= MAX_BUCKETS)
                 .findFirst()
                 .flatMap(shown -> readData(((ShownState) shown).state().get(), known, run));
         return new ServerView(

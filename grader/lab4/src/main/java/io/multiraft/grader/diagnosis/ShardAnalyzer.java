@@ -27,6 +27,8 @@ import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.ShardRequest;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -47,18 +49,23 @@ public final class ShardAnalyzer implements RunAnalyzer {
     private record RequestId(Address server, long id) {}
 
     /** A request, with the view of its receiver when it arrived. */
-    private record PendingRequest(Message message, ServerView receiver) {}
+    private record PendingRequest(HandledEvent arrival, ServerView receiver) {
+
+        Message message() {
+            return arrival.message().orElseThrow();
+        }
+    }
 
     private enum ChangeKind {
         WRITE,
         ARRIVAL,
-        OTHER_STATUS
+        OTHER
     }
 
     /** An event in which a group has changed a bucket. */
     private record Change(HandledEvent event, ChangeKind kind) {
         boolean canBeOriginOf(Finding finding) {
-            return (kind != ChangeKind.OTHER_STATUS && ABOUT_CONTENT.stream().anyMatch(finding.facts()::has))
+            return (kind != ChangeKind.OTHER && ABOUT_CONTENT.stream().anyMatch(finding.facts()::has))
                     || (kind == ChangeKind.ARRIVAL && ABOUT_SESSIONS.stream().anyMatch(finding.facts()::has));
         }
     }
@@ -69,12 +76,15 @@ public final class ShardAnalyzer implements RunAnalyzer {
     private final Map<RequestId, PendingRequest> pendingRequests = new HashMap<>();
     private final ListMultimap<Integer, Change> changes = ArrayListMultimap.create();
     private final Set<List<Object>> knownStatuses = new HashSet<>();
+    private final WriteChecks writes;
     private HandledEvent lastEvent;
+    private Optional<Integer> lastCommand = Optional.empty();
     private Optional<Integer> lastResultOfClient = Optional.empty();
 
     public ShardAnalyzer(Simulation simulation) {
         this.simulation = simulation;
         this.run = new RunFacts(simulation);
+        this.writes = new WriteChecks(run, suspicions);
     }
 
     @Override
@@ -87,11 +97,13 @@ public final class ShardAnalyzer implements RunAnalyzer {
                         ? Rpc.parse(message.request(), Optional.of(message.payload()))
                         : Rpc.parse(message, Optional.empty()));
         received.ifPresent(run::onReceived);
+        if (event.input() instanceof NodeEvent.Start) {
+            pendingRequests.keySet().removeIf(id -> id.server.equals(node));
+        }
+
+        Optional<ServerView> before = run.viewOf(node);
         if (received.isPresent() && event.input() instanceof NodeEvent.Request request) {
-            run.viewOf(node)
-                    .ifPresent(view -> pendingRequests.put(
-                            new RequestId(node, request.requestId()),
-                            new PendingRequest(event.message().orElseThrow(), view)));
+            onArrival(received.get(), new RequestId(node, request.requestId()));
         }
         if (mayChangeState(event) && ConfigHistory.gidOf(node) != 0) {
             updateView(event);
@@ -107,7 +119,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
                 lastResultOfClient = event.position();
             } else if (effect instanceof NodeEffect.Reply reply) {
                 Optional.ofNullable(pendingRequests.remove(new RequestId(node, reply.requestId())))
-                        .ifPresent(request -> onReply(request, reply, passesOn));
+                        .ifPresent(request -> onReply(request, reply, passesOn, before));
             }
         }
     }
@@ -140,6 +152,14 @@ public final class ShardAnalyzer implements RunAnalyzer {
         for (int bucket = 0; bucket < run.configs.bucketCount() && !isReplaced; bucket++) {
             if (before.data().isPresent() && after.data().isPresent()) {
                 new DataChecks(run, suspicions, before, after, bucket).check();
+                if (after.status(bucket) == PULLING
+                        && !before.data()
+                                .get()
+                                .items()
+                                .get(bucket)
+                                .equals(after.data().get().items().get(bucket))) {
+                    changes.put(bucket, new Change(event, ChangeKind.OTHER));
+                }
             }
             BucketStatus status = after.status(bucket);
             if (before.status(bucket) != status
@@ -148,13 +168,21 @@ public final class ShardAnalyzer implements RunAnalyzer {
                         bucket,
                         new Change(
                                 event,
-                                status == SERVING && after.version() > 1
-                                        ? ChangeKind.ARRIVAL
-                                        : ChangeKind.OTHER_STATUS));
+                                status == SERVING && after.version() > 1 ? ChangeKind.ARRIVAL : ChangeKind.OTHER));
             }
         }
         if (before.version() != after.version() || !before.buckets().equals(after.buckets())) {
             new StatusChecks(run, suspicions).check(after);
+        }
+    }
+
+    private void onArrival(Rpc rpc, RequestId id) {
+        run.viewOf(id.server).ifPresent(view -> pendingRequests.put(id, new PendingRequest(lastEvent, view)));
+        if (rpc.request() instanceof ShardRequest) {
+            lastCommand = lastEvent.position();
+        }
+        if (lastEvent.effects().stream().noneMatch(NodeEffect.Reply.class::isInstance)) {
+            writes.onAccepted(rpc);
         }
     }
 
@@ -164,12 +192,14 @@ public final class ShardAnalyzer implements RunAnalyzer {
     }
 
     /** A reply that a server only {@code passesOn} says nothing about its own state. */
-    private void onReply(PendingRequest request, NodeEffect.Reply reply, boolean passesOn) {
-        Rpc.parse(request.message, Optional.of(reply.payload())).ifPresent(rpc -> {
+    private void onReply(
+            PendingRequest request, NodeEffect.Reply reply, boolean passesOn, Optional<ServerView> before) {
+        Rpc.parse(request.message(), Optional.of(reply.payload())).ifPresent(rpc -> {
             run.onSent(rpc, lastEvent);
             if (!passesOn) {
                 checksOf(rpc, rpc.callee()).ifPresent(checks -> checks.checkReply(request.receiver.version()));
                 run.viewOf(rpc.callee()).ifPresent(view -> checkCommand(rpc, request.receiver, view));
+                before.ifPresent(old -> writes.checkReply(rpc, lastEvent, old));
             }
         });
     }
@@ -213,7 +243,29 @@ public final class ShardAnalyzer implements RunAnalyzer {
     }
 
     @Override
-    public Diagnosis explain(Finding finding) {
+    public Optional<Diagnosis> explain(Finding finding) {
+        // a bug in Raft is about single servers
+        boolean isOfRaft = finding.kind().startsWith("raft.") && finding.property() != Property.LIVENESS;
+        return isOfRaft ? Optional.empty() : Optional.of(diagnose(finding));
+    }
+
+    /** If the finding is that a request has had no reply or no effect: its arrival. */
+    private Optional<Integer> unansweredRequest(Finding finding) {
+        if (finding.facts().has("shard-spec.put-not-submitted")) {
+            return lastCommand;
+        }
+        return pendingRequests.values().stream()
+                .filter(request -> finding.facts().has("shard-spec.no-reply")
+                        && !Collections.disjoint(
+                                finding.events(),
+                                List.of(
+                                        request.arrival.number(),
+                                        request.message().sentEvent())))
+                .flatMap(request -> request.arrival.position().stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    private Diagnosis diagnose(Finding finding) {
         List<Integer> buckets = bucketsIn(finding);
         Optional<Stalls.Stall> stall = new Stalls(simulation, run, finding, buckets).find();
         // no mistake with a bucket explains an exception, or that an idle group adopts no configuration
@@ -232,7 +284,8 @@ public final class ShardAnalyzer implements RunAnalyzer {
                 .filter(change -> change.canBeOriginOf(finding) && change.event.number() < lastEvent.number())
                 .findFirst()
                 .flatMap(change -> change.event.position())
-                .or(() -> lastResultOfClient.filter(last -> finding.facts().has("shard-tests.no-reason-at-deadline")));
+                .or(() -> lastResultOfClient.filter(last -> finding.facts().has("shard-tests.no-reason-at-deadline")))
+                .or(() -> unansweredRequest(finding));
         return new Diagnosis(
                 bucket,
                 first.map(Suspicions.Suspicion::action).or(() -> stall.flatMap(Stalls.Stall::cause)),

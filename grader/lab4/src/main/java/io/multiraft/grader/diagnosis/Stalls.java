@@ -50,7 +50,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
                 .or(() -> groups().filter(this::lacksConfig).findFirst().map(this::ofConfig))
                 .or(() -> transfers()
                         .filter(this::lacksChunks)
-                        .findFirst()
+                        .min(Comparator.comparing(transfer -> !isNamed(transfer.fromGid())))
                         .map(transfer -> ofExchange(transfer, usesPush(transfer) ? "Push" : "Pull")));
     }
 
@@ -97,6 +97,10 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
                                         .isEmpty());
     }
 
+    private boolean isNamed(long gid) {
+        return finding.valuesOf(Argument.Type.GROUP).anyMatch(Long.valueOf(gid)::equals);
+    }
+
     private boolean lacksCommit() {
         return finding.facts().has("shard-spec.needs-own-entry")
                 || finding.facts().has("shard-tests.old-entries-not-committed");
@@ -122,7 +126,10 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
         RunFacts.Query last = run.lastQueries.get(group.gid());
         Text facts = Text.of("diagnosis.no-query", group.gid(), next);
         if (run.receivedVersions.containsEntry(group.gid(), next)) {
-            facts = Text.of("diagnosis.config-not-adopted", group.gid(), next);
+            Action adopts = Action.calling("State.put", "ReplicatedService.proposeInternal");
+            Text notAdopted = Text.of("diagnosis.config-not-adopted", group.gid(), next);
+            return new Stall(
+                    new MissingAction("g" + group.gid(), MissingAction.QUERY, adopts, notAdopted), Optional.empty());
         } else if (last != null) {
             facts = Text.of("diagnosis.config-not-received", group.gid(), next, last.version(), seconds(last.micros()));
         }
@@ -131,8 +138,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
         Optional<WrongAction> cause = Optional.ofNullable(last)
                 .filter(query -> query.version() != next
                         && query.count() >= MIN_REPETITIONS
-                        && query.micros() > simulation.nowMicros() - RECENT_MICROS
-                        && !run.receivedVersions.containsEntry(group.gid(), next))
+                        && query.micros() > simulation.nowMicros() - RECENT_MICROS)
                 .map(query -> new WrongAction(
                         query.event(),
                         queries,

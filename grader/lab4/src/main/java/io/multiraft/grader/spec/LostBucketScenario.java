@@ -12,6 +12,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.GroupUnderTest.Server;
@@ -138,9 +139,18 @@ public final class LostBucketScenario {
         return ModelBasedTest.runUpToGap(command);
     }
 
-    /** Lets a leader accept a Put and a Get, and checks that it executes the Put if its group keeps the bucket. */
+    /** A report shows only {@link #simulation}, so a failure of the separate simulation is repeated there. */
     private AcceptedCommands acceptCommands(List<Config> history) {
-        Simulation earlier = newSimulation();
+        try {
+            return acceptCommands(newSimulation(), history);
+        } catch (Violation | NodeFailure e) {
+            acceptCommands(simulation, history);
+            throw e;
+        }
+    }
+
+    /** Lets a leader accept a Put and a Get, and checks that it executes the Put if its group keeps the bucket. */
+    private AcceptedCommands acceptCommands(Simulation earlier, List<Config> history) {
         GroupUnderTest group = boot(earlier, history);
         Server leader = group.leader();
         group.delayCommits(true);
@@ -203,7 +213,7 @@ public final class LostBucketScenario {
         group.tolerateMissingKeys(storesKey ? 0 : history.get(0).buckets().size());
         boolean adopted = await(world, () -> {
             long version = leader.member() == null ? 0 : leader.status(0).getConfigVersion();
-            if (version > 0 && world.equals(simulation) && story.isEmpty()) {
+            if (version > 0 && latest > 1 && story.isEmpty()) {
                 recordStep(Text.of("shard.story.commands-arrive", KEY, leader));
             }
             return version == latest;

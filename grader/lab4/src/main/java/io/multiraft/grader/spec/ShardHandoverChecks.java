@@ -87,11 +87,7 @@ record ShardHandoverChecks(
                     profile.hasAvailability() ? AVAILABILITY : LIVENESS,
                     () -> Text.sentences(
                             fault,
-                            Text.of(
-                                    key,
-                                    neighbour.gid(),
-                                    timeout / SECOND,
-                                    Text.list(judge.state().awaitedHandovers().keySet()))));
+                            Text.of(key, neighbour.gid(), timeout / SECOND, Text.list(bucketsAwaitedFrom(neighbour)))));
             neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
             neighbours.pushes().pushFrom(neighbour);
             test.run(2 * MILLI);
@@ -99,8 +95,14 @@ record ShardHandoverChecks(
     }
 
     private boolean isWaitingFor(NeighbourGroup neighbour) {
+        return !bucketsAwaitedFrom(neighbour).isEmpty();
+    }
+
+    private List<Integer> bucketsAwaitedFrom(NeighbourGroup neighbour) {
         return judge.state().awaitedHandovers().values().stream()
-                .anyMatch(handover -> ShardSpecification.replyToPull(neighbour.state(), handover) == TransferError.OK);
+                .filter(handover -> ShardSpecification.replyToPull(neighbour.state(), handover) == TransferError.OK)
+                .map(Handover::bucket)
+                .toList();
     }
 
     private boolean isSettled() {

@@ -164,7 +164,9 @@ record ShardTaskScripts(
                             handover.version(),
                             OTHER_GID,
                             SETTLE_TIMEOUT / SECOND,
-                            Text.list(askedServers(handover))));
+                            askedServers(handover).isEmpty()
+                                    ? Text.of("shard-spec.nobody-asked")
+                                    : Text.of("shard-spec.only-one-asked", Text.list(askedServers(handover)))));
             neighbours.pushes().pushFrom(neighbour());
             test.run(20 * MILLI);
         }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.code;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.ProbedMethod;
 import java.util.HashMap;
@@ -8,9 +11,12 @@ import java.util.Map;
 
 /** What the source says about the methods of a run. */
 public final class MethodSources {
+    /** By the text of the file. The pages of a grading show the same files, and parsing them is slow. */
+    private static final LoadingCache<String, SourceOutline> OUTLINES =
+            CacheBuilder.newBuilder().maximumSize(100).build(CacheLoader.from(SourceOutline::new));
+
     private final int lab;
     private final GivenCode given;
-    private final Map<String, SourceOutline> outlines = new HashMap<>();
     private final Map<Integer, Excerpt> excerpts = new HashMap<>();
 
     /** The labs before {@code lab} are lower layers. */
@@ -22,8 +28,7 @@ public final class MethodSources {
     Excerpt excerptOf(ProbedMethod method) {
         return excerpts.computeIfAbsent(
                 method.id(),
-                id -> new Excerpt(
-                        method, outlines.computeIfAbsent(method.source().text(), SourceOutline::new), given));
+                id -> new Excerpt(method, OUTLINES.getUnchecked(method.source().text()), given));
     }
 
     public boolean isOfLowerLayer(MethodCall call) {

@@ -88,11 +88,18 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
         Stream<CallLine> calls = code.calls().stream()
                 .filter(call -> !code.isAside(call, bucket))
                 .flatMap(call -> lineThatCalls(call, action.givenMethods()).stream());
-        return Streams.findLast(code.calls().stream().filter(call -> call.exceptionLine() > 0))
+        // an exception that the student's code has caught again is not what went wrong
+        return Streams.findLast(code.calls().stream().filter(call -> call.exceptionLine() > 0 && !isCaught(call)))
                 .map(call -> new CallLine(call, call.exceptionLine()))
                 .or(() -> Stream.concat(sends, calls)
                         .flatMap(line -> inOwnCode(line).stream())
                         .findFirst());
+    }
+
+    private boolean isCaught(MethodCall call) {
+        return withCallers(call).stream()
+                .takeWhile(caller -> !sources.isOfLowerLayer(caller))
+                .anyMatch(caller -> caller.exceptionLine() == 0);
     }
 
     /** For a line of given code, the student's line that has led to it. */

@@ -61,7 +61,7 @@ final class Conditions {
 
     List<Note> notesOf(MethodCall call) {
         List<Note> notes = new ArrayList<>();
-        turnOf(call).ifPresent(notes::add);
+        earlyReturnOf(call).ifPresent(notes::add);
         for (Reading reading : readingsOf(call)) {
             String name = reading.row.substring(reading.row.indexOf('.') + 1);
             String words = reading.origin
@@ -77,7 +77,7 @@ final class Conditions {
     }
 
     /** In a call without result or effect, the last condition after which a line that acts has not run. */
-    Optional<Note> turnOf(MethodCall call) {
+    Optional<Note> earlyReturnOf(MethodCall call) {
         ProbedMethod method = call.method();
         if (method.hasResult() || code.hasEffect(call)) {
             return Optional.empty();
@@ -98,7 +98,7 @@ final class Conditions {
                 turn = new Note(
                         condition,
                         EventCode.Kind.TURN,
-                        Text.format("code.turns-back", block.line()),
+                        Text.format("code.skips-line", block.line()),
                         null,
                         /* aside= */ false);
                 condition = 0;
@@ -123,7 +123,7 @@ final class Conditions {
                     .limit(MAX_FIELDS_PER_LINE)
                     .forEach(readings::add);
         }
-        turnOf(call)
+        earlyReturnOf(call)
                 .filter(turn -> readings.isEmpty())
                 .ifPresent(turn -> readings.addAll(readingsBefore(call, turn.line())));
         return readings;

@@ -9,6 +9,7 @@ import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.Diagnosis.WrongAction;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.OpenCalls;
@@ -16,7 +17,6 @@ import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.Recording;
-import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -36,7 +36,7 @@ final class DiagnosedRun {
     private static final int LATEST_REQUESTS = 200;
 
     /** The lines that are unfolded in the event at which the page opens, and in each other marked event. */
-    private static final int LINES_OF_FOCUS = 100;
+    static final int LINES_OF_FOCUS = 100;
 
     private static final int LINES_OF_OTHERS = 40;
 
@@ -58,16 +58,25 @@ final class DiagnosedRun {
     }
 
     /** Empty if the run has no event to begin with. */
-    Optional<Explanation> explain() {
+    Optional<Explanation> explain(Optional<Mistake> mistake) {
         Optional<WrongAction> wrong = diagnosis.wrongAction();
         wrong.ifPresent(first -> first.event()
                 .position()
                 .ifPresent(index -> mark(index, callsOf(index).lineOf(first.action()))));
         diagnosis.origin().ifPresent(this::mark);
-        Optional<Duty> duty = Duty.in(run, finding, diagnosis.missingAction()).or(this::busiestSender);
+        Optional<ExpectedAction> expected =
+                ExpectedAction.in(run, finding, diagnosis.missingAction()).or(this::busiestSender);
         if (marked.isEmpty()) {
-            schedulingOfRetry().ifPresent(this::mark);
-            duty.ifPresent(this::markRound);
+            Optional<Integer> timer =
+                    run.violatingEvent().map(run::nearestWithCode).filter(this::isTimerOfClient);
+            Optional<Integer> scheduling = timer.flatMap(this::schedulingOfRetry);
+            scheduling.or(() -> timer).flatMap(this::endOfCommandBefore).ifPresent(this::mark);
+            scheduling.ifPresent(this::mark);
+            expected.flatMap(stuck -> run.latestOf(stuck.lane()).boxed().findFirst())
+                    .filter(this::isTimerOfClient)
+                    .flatMap(this::beginningOfSilence)
+                    .ifPresent(this::mark);
+            expected.ifPresent(this::markRound);
         }
         if (marked.isEmpty() || run.violatingEvent().isPresent() || hasWrongResult()) {
             violation().ifPresent(this::markViolation);
@@ -76,20 +85,19 @@ final class DiagnosedRun {
             return Optional.empty();
         }
         int focus = marked.keySet().iterator().next();
-        markHistory(focus);
-
-        // an oracle that has objected at once has the better words
-        CodeSummary.Mistake mistake = wrong.filter(
-                        first -> first.event().position().isEmpty()
-                                || !first.event().position().equals(run.violatingEvent()))
-                .map(first -> new CodeSummary.Mistake(
-                        first.event().number(),
-                        first.facts().withStrings(UntrustedText::printable).shownSentences()))
+        if (run.isSharded()) {
+            markHistory(focus);
+        } else {
+            Lists.reverse(run.timeline().keyEvents()).forEach(this::mark);
+        }
+        CodeSummary.Mistake shown = mistake.map(first ->
+                        new CodeSummary.Mistake(first.event(), first.facts().shownSentences()))
                 .orElse(null);
-        String question =
-                duty.filter(stuck -> wrong.isEmpty()).map(Duty::shownSentence).orElse(null);
+        String question = expected.filter(stuck -> wrong.isEmpty())
+                .map(ExpectedAction::shownSentence)
+                .orElse(null);
         Timeline.Story story =
-                new Timeline.Story(focus, diagnosis.bucket().orElse(null), question, /* isComplete= */ true, mistake);
+                new Timeline.Story(focus, diagnosis.bucket().orElse(null), question, /* isComplete= */ true, shown);
         return Optional.of(new Explanation(
                 run.timeline().with(marked.keySet().stream().sorted().toList(), story), marked, round));
     }
@@ -119,28 +127,54 @@ final class DiagnosedRun {
         }
     }
 
-    private void markRound(Duty duty) {
-        WhyNot whyNot = new WhyNot(run, duty);
+    private void markRound(ExpectedAction expected) {
+        WhyNot whyNot = new WhyNot(run, expected);
         List<Integer> chances = whyNot.chances(EVENTS_OF_ROUND, bucket);
         round.addAll(chances);
-        whyNot.endOfExchange(bucket).filter(last -> duty.isNeglected()).ifPresent(last -> mark(last, Optional.empty()));
+        whyNot.endOfExchange(bucket)
+                .filter(last -> expected.isMissing())
+                .ifPresent(
+                        last -> mark(last, expected.rpc().isEmpty() ? Optional.empty() : whyNot.closestLineIn(last)));
         for (int index : chances) {
-            mark(index, callsOf(index).lineOf(duty.action()).or(() -> whyNot.closestLineIn(index)));
+            mark(index, callsOf(index).lineOf(expected.action()).or(() -> whyNot.closestLineIn(index)));
         }
         whyNot.originsOf(chances).forEach(this::mark);
         whyNot.lastAction().ifPresent(this::mark);
     }
 
+    private boolean isTimerOfClient(int index) {
+        Timeline.Event event = run.event(index);
+        return event.kind == EventKind.TIMER && event.cause != null && run.isClient(event.lane);
+    }
+
+    /** If a client's timer has outlived its command: the event in which that command has ended. */
+    private Optional<Integer> endOfCommandBefore(int timer) {
+        return run.before(timer)
+                .takeWhile(index -> isTimerOfClient(timer) && index > run.event(timer).cause)
+                .filter(index -> run.isOn(run.event(timer).lane, index)
+                        && run.event(index).hasMark(MarkKind.RESULT))
+                .boxed()
+                .findFirst();
+    }
+
+    /** If a client gives up after it has long been idle: its last event before that. */
+    private Optional<Integer> beginningOfSilence(int timer) {
+        Timeline.Event end = run.event(timer);
+        return run.before(timer)
+                .filter(index -> run.isOn(end.lane, index) && run.hasOwnCode(index))
+                .boxed()
+                .findFirst()
+                .filter(last -> finding.property() == Property.LIVENESS
+                        && end.hasMark(MarkKind.RESULT)
+                        && run.event(last).time + WhyNot.MIN_SILENCE_MICROS < end.time);
+    }
+
     /** If a timer has sent a client's retry at the wrong time or to the wrong server: the event that has set the timer. */
-    private Optional<Integer> schedulingOfRetry() {
+    private Optional<Integer> schedulingOfRetry(int timer) {
         if (finding.property() != Property.LIVENESS && finding.property() != Property.RPC_BUDGET) {
             return Optional.empty();
         }
-        return run.violatingEvent()
-                .map(this::nearestWithCode)
-                .map(run::event)
-                .filter(retry -> retry.kind == EventKind.TIMER && run.isClient(retry.lane))
-                .map(retry -> retry.cause)
+        return Optional.of(run.event(timer).cause)
                 .filter(cause -> run.hasOwnCode(cause)
                         && run.requestsSince(run.event(cause).lane, cause)
                                 .noneMatch(request -> request.sendingEventIndex.equals(cause)
@@ -187,28 +221,28 @@ final class DiagnosedRun {
     }
 
     /** The node that has sent the most of the latest requests, if the finding does not say who has sent too many. */
-    private Optional<Duty> busiestSender() {
+    private Optional<ExpectedAction> busiestSender() {
         if (finding.property() != Property.RPC_BUDGET
                 || (run.violatingEvent()
-                                .map(this::nearestWithCode)
+                                .map(run::nearestWithCode)
                                 .filter(run::hasOwnCode)
                                 .isPresent()
                         && run.laneNamedIn(finding).isPresent())) {
             return Optional.empty();
         }
-        Multiset<Duty> requests = LinkedHashMultiset.create();
+        Multiset<ExpectedAction> requests = LinkedHashMultiset.create();
         Lists.reverse(run.timeline().messages()).stream()
                 .filter(message -> !message.reply
                         && message.label != null
                         && message.sendingEventIndex != null
                         && run.hasOwnCode(message.sendingEventIndex))
                 .limit(LATEST_REQUESTS)
-                .forEach(message -> requests.add(new Duty(
+                .forEach(message -> requests.add(new ExpectedAction(
                         message.from,
-                        Duty.rpcOf(message),
+                        ExpectedAction.rpcOf(message),
                         Action.calling("NodeContext.call"),
                         Text.EMPTY,
-                        /* isNeglected= */ false)));
+                        /* isMissing= */ false)));
         return requests.elementSet().stream().max(Comparator.comparingInt(requests::count));
     }
 
@@ -219,7 +253,7 @@ final class DiagnosedRun {
     private Optional<Integer> violation() {
         if (!run.timeline().keyEvents().isEmpty()
                 && (hasWrongResult() || run.violatingEvent().isPresent())) {
-            return Optional.of(nearestWithCode(LeadingEvents.violationIn(run.timeline())));
+            return Optional.of(run.nearestWithCode(LeadingEvents.violationIn(run.timeline())));
         }
         // the test has inspected a node, so its last action has left what was found
         Optional<Integer> named = run.laneNamedIn(finding);
@@ -237,13 +271,5 @@ final class DiagnosedRun {
                 || run.messageOf(index)
                         .filter(message -> message.label != null && message.topic != Label.Topic.QUERY)
                         .isPresent();
-    }
-
-    /** If the receiver of a message has no code, as when the test plays it, the event that has sent the message. */
-    private int nearestWithCode(int index) {
-        Timeline.Event event = run.event(index);
-        return !event.ranCode && event.messageIndex != null && event.cause != null && !run.isServer(event.lane)
-                ? event.cause
-                : index;
     }
 }

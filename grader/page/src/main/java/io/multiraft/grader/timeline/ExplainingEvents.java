@@ -23,16 +23,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Finds the key events: those that a {@link Finding} is about. These are the events that it names, and those that involve
- * the servers, terms, log entries, buckets and keys among its arguments. If the finding is that something has not
- * happened ({@link Property#LIVENESS}) and names no bucket, or nothing else is found, they are the events in which each
+ * the servers, terms, log entries and keys among its arguments. If the finding is that something has not
+ * happened ({@link Property#LIVENESS}), or nothing else is found, they are the events in which each
  * server last made progress.
  */
 final class ExplainingEvents {
@@ -40,7 +38,6 @@ final class ExplainingEvents {
     private static final int MAX_PER_KIND = 2;
 
     private static final int MAX_EVENTS = 12;
-    private static final Pattern BUCKET_FIELD = Pattern.compile("\\bbucket=(\\d{1,9})");
 
     /** Enough to show how often a node sends. */
     private static final int MAX_REQUESTS = 3;
@@ -73,9 +70,7 @@ final class ExplainingEvents {
                             MarkKind.RESTART,
                             MarkKind.SNAPSHOT)),
             Map.entry(Property.CONFIG_HISTORY, Set.of(MarkKind.APPLY)),
-            Map.entry(Property.EXACTLY_ONCE, Set.of(MarkKind.APPLY, MarkKind.BUCKET, MarkKind.SNAPSHOT)),
-            Map.entry(Property.SINGLE_OWNER, Set.of(MarkKind.BUCKET, MarkKind.CONFIG)),
-            Map.entry(Property.HANDOVER, Set.of(MarkKind.BUCKET, MarkKind.CONFIG))));
+            Map.entry(Property.EXACTLY_ONCE, Set.of(MarkKind.APPLY, MarkKind.SNAPSHOT))));
 
     /** Properties whose violation can be visible in the results that clients get. */
     private static final Set<Property> SEEN_BY_CLIENTS = EnumSet.of(
@@ -88,8 +83,6 @@ final class ExplainingEvents {
             Property.CONFIG_HISTORY,
             Property.PROTOCOL);
 
-    private static final Set<Property> ABOUT_BUCKETS = EnumSet.of(Property.SINGLE_OWNER, Property.HANDOVER);
-
     private final List<Lane> lanes;
     private final List<Event> events;
     private final List<SentMessage> messages;
@@ -97,9 +90,7 @@ final class ExplainingEvents {
     private final Set<Integer> namedLanes = new HashSet<>();
     private final Set<Long> terms;
     private final Set<Long> indices;
-    private final Set<Long> buckets;
-    private final Set<Long> versions;
-    private final boolean hasChangeInNamedVersion;
+
     private final TreeSet<Integer> found = new TreeSet<>();
 
     ExplainingEvents(List<Lane> lanes, List<Event> events, List<SentMessage> messages, Finding finding) {
@@ -109,11 +100,6 @@ final class ExplainingEvents {
         this.finding = finding;
         terms = numbers(Argument.Type.TERM);
         indices = numbers(Argument.Type.INDEX);
-        buckets = numbers(Argument.Type.BUCKET);
-        versions = numbers(Argument.Type.VERSION);
-        hasChangeInNamedVersion = events.stream()
-                .flatMap(event -> event.marks.stream())
-                .anyMatch(mark -> changesNamedBucket(mark) && versions.contains(mark.term()));
         List<Object> names = Stream.concat(
                         finding.valuesOf(Argument.Type.SERVER), finding.valuesOf(Argument.Type.CLIENT))
                 .toList();
@@ -146,22 +132,16 @@ final class ExplainingEvents {
                 ? operations.relatedEvents(finding.facts().arguments())
                 : Set.of();
         found.addAll(ofOperations);
-        if (finding.property() == Property.LIVENESS && buckets.isEmpty()) {
+        if (finding.property() == Property.LIVENESS) {
             addLastProgress();
         } else {
-            addNamedEvents(MARK_KINDS.getOrDefault(finding.property(), Set.of(MarkKind.BUCKET)));
+            addNamedEvents(MARK_KINDS.getOrDefault(finding.property(), Set.of()));
         }
         if (noticed.isEmpty() && ofOperations.isEmpty() && !finding.kind().equals(Finding.OTHER_KIND)) {
             addLastEvent();
             if (found.isEmpty()) {
                 addEventsOfProperty(operations);
             }
-        }
-        if (finding.property() == Property.HANDOVER) {
-            addLastCommandForBucket();
-        }
-        if (found.isEmpty() && finding.property() == Property.LIVENESS) {
-            addLastProgress();
         }
         if (!found.isEmpty()) {
             addRestarts();
@@ -212,23 +192,6 @@ final class ExplainingEvents {
                         senders.descendingSet().stream().limit(MAX_REQUESTS).forEach(found::add));
     }
 
-    /** A late chunk or deletion can damage a bucket without changing its status. */
-    private void addLastCommandForBucket() {
-        Predicate<String> namesBucket = command -> BUCKET_FIELD
-                .matcher(command)
-                .results()
-                .anyMatch(field -> buckets.contains(Long.valueOf(field.group(1))));
-        IntStream.range(0, events.size())
-                .filter(index -> namedLanes.contains(events.get(index).lane)
-                        && events.get(index).applied.stream().anyMatch(namesBucket))
-                .max()
-                .ifPresent(found::add);
-    }
-
-    private boolean changesNamedBucket(Mark mark) {
-        return mark.buckets().stream().anyMatch(bucket -> buckets.contains((long) bucket));
-    }
-
     private boolean isUnderTest(int lane) {
         return !lanes.get(lane).role().equals("test");
     }
@@ -275,18 +238,8 @@ final class ExplainingEvents {
         }
     }
 
-    /**
-     * Whether {@code mark} fits one of the servers, one of the terms and one of the entries that the finding names. For
-     * a change of buckets, buckets and versions matter, or the server if the finding is about a bucket that it does not name.
-     */
+    /** Whether {@code mark} fits one of the servers, one of the terms and one of the entries that the finding names. */
     private boolean isNamed(Integer lane, Mark mark) {
-        if (mark.kind() == MarkKind.BUCKET) {
-            return buckets.isEmpty()
-                    ? namedLanes.contains(lane) && ABOUT_BUCKETS.contains(finding.property())
-                    : changesNamedBucket(mark) && (!hasChangeInNamedVersion || versions.contains(mark.term()));
-        } else if (mark.kind() == MarkKind.CONFIG) {
-            return namedLanes.contains(lane) && versions.contains(mark.term());
-        }
         boolean isAnyServer = namedLanes.isEmpty() && !(terms.isEmpty() && indices.isEmpty());
         return (isAnyServer || namedLanes.contains(lane))
                 && (mark.term() == 0 || terms.isEmpty() || terms.contains(mark.term()))

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.RunAnalyzer;
+import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.ListingBuilder;
 import io.multiraft.grader.code.OpenCalls;
@@ -11,6 +11,7 @@ import io.multiraft.grader.code.RecordedCode;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,29 +33,34 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
     }
 
     /** {@code finding} is empty if the run has passed, or has no simulation. */
-    static Explanation of(RecordedRun run, Optional<Finding> finding, Optional<RunAnalyzer> analyzer) {
-        // a bug in Raft is about single servers
-        return finding.filter(found -> !found.kind().startsWith("raft.") || found.property() == Property.LIVENESS)
-                .flatMap(found -> analyzer.flatMap(each -> new DiagnosedRun(run, found, each.explain(found)).explain()))
-                .or(() -> finding.flatMap(found -> Duty.in(run, found, Optional.empty()))
-                        .flatMap(duty -> ofStuckNode(run, duty)))
+    static Explanation of(
+            RecordedRun run, Optional<Finding> finding, Optional<Diagnosis> diagnosis, Optional<Mistake> mistake) {
+        return diagnosis
+                .flatMap(found -> new DiagnosedRun(run, finding.orElseThrow(), found).explain(mistake))
+                .or(() -> finding.flatMap(found -> ExpectedAction.in(run, found, Optional.empty()))
+                        .flatMap(expected -> ofStuckNode(run, expected)))
                 .orElseGet(() -> ofViolation(run));
     }
 
     /** In each marked event, scrolls to the line that has sent its last message. */
     private static Explanation ofViolation(RecordedRun run) {
         Timeline timeline = LeadingEvents.addTo(run.timeline());
+        return new Explanation(timeline, unfold(run, timeline.keyEvents()), Set.of());
+    }
+
+    private static Map<Integer, OpenCalls.Choice> unfold(RecordedRun run, Collection<Integer> marked) {
         Map<Integer, OpenCalls.Choice> choices = new HashMap<>();
-        for (int index : timeline.keyEvents()) {
+        for (int event : marked) {
+            int index = run.nearestWithCode(event);
             OpenCalls calls = new OpenCalls(run.codeOf(index), run.sources(), MethodCall.NO_BUCKET);
-            choices.put(index, new OpenCalls.Choice(calls.lineOf(run.lastSendingIn(index)), Set.of()));
+            choices.put(index, calls.choose(calls.lineOf(run.lastSendingIn(index)), DiagnosedRun.LINES_OF_FOCUS));
         }
-        return new Explanation(timeline, choices, Set.of());
+        return choices;
     }
 
     /** Adds the answer to "why not?" to the events that the finding is about. */
-    private static Optional<Explanation> ofStuckNode(RecordedRun run, Duty duty) {
-        WhyNot whyNot = new WhyNot(run, duty);
+    private static Optional<Explanation> ofStuckNode(RecordedRun run, ExpectedAction expected) {
+        WhyNot whyNot = new WhyNot(run, expected);
         List<Integer> chances = whyNot.chances(/* limit= */ 2, MethodCall.NO_BUCKET);
         if (chances.isEmpty()
                 || run.timeline().keyEvents().stream()
@@ -65,9 +71,9 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
         marked.addAll(chances);
         marked.addAll(whyNot.originsOf(chances));
         Timeline.Story story =
-                new Timeline.Story(chances.get(0), null, duty.shownSentence(), /* isComplete= */ false, null);
-        return Optional.of(
-                new Explanation(run.timeline().with(List.copyOf(marked), story), Map.of(), Set.copyOf(chances)));
+                new Timeline.Story(chances.get(0), null, expected.shownSentence(), /* isComplete= */ false, null);
+        return Optional.of(new Explanation(
+                run.timeline().with(List.copyOf(marked), story), unfold(run, marked), Set.copyOf(chances)));
     }
 
     int bucket() {

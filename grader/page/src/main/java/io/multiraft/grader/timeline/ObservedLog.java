@@ -103,7 +103,11 @@ final class ObservedLog {
 
     private long lastOfTerm(long from, long term, long lastIndex) {
         long to = from;
-        while (to < lastIndex && terms.getOrDefault(to + 1, 0L) == term) {
+        for (Map.Entry<Long, Long> next :
+                terms.subMap(from, false, lastIndex, true).entrySet()) {
+            if (next.getKey() != to + 1 || next.getValue() != term) {
+                break;
+            }
             to++;
         }
         return to;

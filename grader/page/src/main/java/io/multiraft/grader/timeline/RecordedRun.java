@@ -109,6 +109,14 @@ record RecordedRun(
                 .orElse(Action.UNKNOWN);
     }
 
+    /** If the receiver of a message has no code, as when the test plays it, the event that has sent the message. */
+    int nearestWithCode(int index) {
+        Event event = event(index);
+        return !event.ranCode && event.messageIndex != null && event.cause != null && !isServer(event.lane)
+                ? event.cause
+                : index;
+    }
+
     /** The events before {@code end}, the latest first. */
     IntStream before(int end) {
         return IntStream.iterate(end - 1, index -> index >= 0, index -> index - 1);

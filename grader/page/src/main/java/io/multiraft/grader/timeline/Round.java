@@ -23,18 +23,18 @@ final class Round {
 
     private final RecordedRun run;
     private final int lane;
-    private final Duty duty;
+    private final ExpectedAction expected;
 
     /** The events of each path since the node's last progress. The paths are in the order of their first events. */
     private final Map<Long, List<Integer>> series = new LinkedHashMap<>();
 
-    Round(RecordedRun run, Duty duty) {
+    Round(RecordedRun run, ExpectedAction expected) {
         this.run = run;
-        this.lane = duty.lane();
-        this.duty = duty;
+        this.lane = expected.lane();
+        this.expected = expected;
         // a node can send too many requests and still make progress
         int progress = run.latestOf(lane)
-                .filter(index -> duty.isNeglected())
+                .filter(index -> expected.isMissing())
                 .filter(index -> run.event(index).marks.stream().anyMatch(mark -> PROGRESS.contains(mark.kind())))
                 .findFirst()
                 .orElse(0);
@@ -45,7 +45,7 @@ final class Round {
             }
         }
         int last = series.values().stream().mapToInt(Iterables::getLast).max().orElse(progress);
-        long middle = duty.isNeglected() ? (run.event(progress).time + run.event(last).time) / 2 : 0;
+        long middle = expected.isMissing() ? (run.event(progress).time + run.event(last).time) / 2 : 0;
         series.values()
                 .removeIf(events -> events.size() < MIN_REPEATS || run.event(Iterables.getLast(events)).time < middle);
     }
@@ -68,7 +68,7 @@ final class Round {
 
     /**
      * At most {@code limit} events of one late round, if possible about {@code bucket}. The first one is where the round
-     * gets furthest with the duty, and the others lead up to it.
+     * gets furthest with the expected action, and the others lead up to it.
      */
     List<Integer> events(int limit, int bucket) {
         List<List<Integer>> relevant = series.values().stream()
@@ -81,7 +81,7 @@ final class Round {
                 .filter(events -> sorts.add(sortOf(Iterables.getLast(events))))
                 .limit(limit)
                 .sorted(Comparator.comparing((List<Integer> events) -> !run.isInGroupOf(lane, events.get(0)))
-                        .thenComparing(events -> duty.rpc().isEmpty()
+                        .thenComparing(events -> expected.rpc().isEmpty()
                                 || !run.event(events.get(0)).hasMark(MarkKind.APPLY))
                         .thenComparing(events -> findsNoConfiguration(events.get(0)))
                         .thenComparing(events -> run.event(events.get(0)).kind == EventKind.TIMER)
@@ -120,8 +120,8 @@ final class Round {
                 : run.decisionsIn(index).stream().limit(2).map(MethodCall::path).toList();
     }
 
-    /** In each of its timers, a node could act. Its other events count if they deal with the duty. */
+    /** In each of its timers, a node could act. Its other events count if they deal with the expected action. */
     private boolean isRelevant(int index) {
-        return run.event(index).kind == EventKind.TIMER || duty.includes(run, index);
+        return run.event(index).kind == EventKind.TIMER || expected.includes(run, index);
     }
 }

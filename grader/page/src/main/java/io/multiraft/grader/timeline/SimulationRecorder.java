@@ -323,7 +323,9 @@ final class SimulationRecorder implements RunRecorder {
 
     void beginOmission(Text remark) {
         isOmitting = true;
-        omission = remark.shown();
+        omission = omission == null
+                ? remark.shown()
+                : Text.sentences(Text.verbatim(omission), remark).shown();
         events.add(null, EventKind.EARLIER, Text.format("page.omission-begins"));
         messages.noteOmission();
         operations.forgetPending(lane -> !nodeStates.containsKey(lane));

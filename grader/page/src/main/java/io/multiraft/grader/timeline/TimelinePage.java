@@ -13,9 +13,10 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SizeLimit;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Language;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -125,19 +126,21 @@ public final class TimelinePage {
      */
     public static void writeData(Path file, Timeline timeline) {
         Timeline shown = timeline;
-        while (!fitsPage(shown)) {
+        ByteArrayOutputStream json = new ByteArrayOutputStream();
+        while (!writeIfItFits(shown, json)) {
             if (shown.events().size() <= 1) {
                 return;
             }
             shown = TimelineTail.of(
                     shown, Math.min(TimelineTail.MAX_EVENTS, shown.events().size() / 2));
         }
-        FileAccess.write(file, embeddable(shown));
+        FileAccess.write(file, json.toString(StandardCharsets.UTF_8));
     }
 
-    private static boolean fitsPage(Timeline timeline) {
+    private static boolean writeIfItFits(Timeline timeline, ByteArrayOutputStream json) {
+        json.reset();
         try {
-            JSON.writeValue(new SizeLimit(MAX_DATA_BYTES).apply(OutputStream.nullOutputStream()), timeline);
+            JSON.writeValue(new SizeLimit(MAX_DATA_BYTES).apply(json), timeline);
         } catch (SizeLimit.ExceededException e) {
             return false;
         } catch (IOException e) {

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.check.HandledEvent;
-import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Mistake;
+import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.RunAnalyzer;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.GivenCode;
 import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.grader.probe.ProbeTable;
-import io.multiraft.grader.sim.BudgetExceeded;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
@@ -62,9 +61,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     /** What the finished run has violated; empty if it has passed. */
     private Optional<Finding> finding = Optional.empty();
 
-    private Optional<RunAnalyzer> analyzer = Optional.empty();
-    private NodeEvent eventInProgress;
-    private Message messageInProgress;
+    private final RunAnalysis analysis = new RunAnalysis();
+    private Optional<Diagnosis> diagnosis = Optional.empty();
+    private Optional<Mistake> mistake = Optional.empty();
 
     /** Whether the test has last called the code directly, and not in a simulation. */
     private boolean isDirect = true;
@@ -165,7 +164,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         isOmitting = false;
         omitsHandler = false;
         simulationCount++;
-        analyzer = Optional.empty();
+        analysis.onStart(simulation);
         traceChars = 0;
         discardCode();
         codeOfSimulation = new CodeRecorder(calls, codeEvent, given);
@@ -175,18 +174,12 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     @Override
     public void analyzeWith(RunAnalyzer newAnalyzer) {
-        analyzer = Optional.of(newAnalyzer);
+        analysis.analyzeWith(newAnalyzer);
     }
 
     private void analyze(SimNode node, List<NodeEffect> effects, Optional<Integer> position) {
         isInspecting = true;
-        analyzer.ifPresent(each -> each.onEvent(new HandledEvent(
-                position,
-                simulation.eventCount(),
-                node,
-                eventInProgress,
-                Optional.ofNullable(messageInProgress),
-                effects)));
+        analysis.afterHandler(node, effects, position);
         isInspecting = false;
     }
 
@@ -219,8 +212,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     @Override
     public void beforeHandler(SimNode node, NodeEvent event, Message message) {
         isDirect = false;
-        eventInProgress = event;
-        messageInProgress = message;
+        analysis.beforeHandler(node, event, message);
         boolean isStart = event instanceof NodeEvent.Start;
         if (!isStart && isComplete() && isOmitting != omitted.include(simulation.eventCount())) {
             toggleOmitting();
@@ -234,7 +226,10 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     private void toggleOmitting() {
         isOmitting = !isOmitting;
         if (isOmitting) {
-            Text remark = Text.of("page.middle-omitted", simulation.eventCount(), omitted.until() - 1);
+            long first = simulation.eventCount();
+            long last = omitted.nextRecorded(first) - 1;
+            boolean isSecondGap = omitted.shown() > 0 && first > omitted.shown() && omitted.include(omitted.from());
+            Text remark = Text.of(isSecondGap ? "page.also-omitted" : "page.middle-omitted", first, last);
             trace.record(new TraceRecord(
                     simulation.nowMicros(), simulation.eventCount(), "-", "omitted", remark.toString()));
             lastSimulation.beginOmission(remark);
@@ -314,22 +309,26 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
             int count = Math.min(TimelineTail.MAX_EVENTS, recorded.events().size());
             return count == 0 ? recorded : TimelineTail.of(recorded, count);
         }
-        finding = thrown.map(TimelineRecorder::findingOf);
-        return isDirect ? directCalls.finish() : lastSimulation.finish(thrown, simulationCount - 1);
+        if (isDirect) {
+            return directCalls.finish();
+        }
+        Timeline timeline = lastSimulation.finish(thrown, simulationCount - 1);
+        finding = thrown.map(RunAnalysis::findingOf);
+        diagnosis = finding.flatMap(analysis::explain);
+        mistake = diagnosis.flatMap(found -> analysis.mistakeIn(found, finding.get(), wasThrownByEvent(thrown.get())));
+        return timeline;
     }
 
-    private static Finding findingOf(Throwable thrown) {
-        if (thrown instanceof BudgetExceeded exceeded) {
-            return new Finding(Property.RPC_BUDGET, exceeded.facts());
-        }
-        return thrown instanceof Violation violation ? violation.finding() : new Finding(Property.CRASH, Text.EMPTY);
+    /** The first wrong action of the finished run. */
+    public Optional<Mistake> mistake() {
+        return mistake;
     }
 
     /** Adds the code to the events of the finished {@code timeline}, or else the reason why that is not possible. */
     public Timeline withCode(Timeline timeline) {
         CodeRecorder code = isDirect ? codeOfDirectCalls : codeOfSimulation;
         RecordedRun run = code.join(timeline);
-        return code.finish(run, Explanation.of(run, isDirect ? Optional.empty() : finding, analyzer));
+        return code.finish(run, Explanation.of(run, finding, diagnosis, mistake));
     }
 
     /** The code of the events that were asked for, in the result of {@link #withCode}. */

@@ -12,17 +12,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Answers why a node has not done its {@link Duty}, in the manner of the Whyline (A. Ko and B. Myers, 2004): with late
+ * Answers why a node has not performed its {@link ExpectedAction}, in the manner of the Whyline (A. Ko and B. Myers, 2004): with late
  * events in which it could have, and with the events that have set the fields on which its code has returned early.
  */
-record WhyNot(RecordedRun run, Duty duty, Round round) {
+record WhyNot(RecordedRun run, ExpectedAction expected, Round round) {
     private static final int MAX_ORIGINS = 2;
 
     /** A node that has got a reply more recently may be about to ask again. */
-    private static final long MIN_SILENCE_MICROS = 250_000;
+    static final long MIN_SILENCE_MICROS = 250_000;
 
-    WhyNot(RecordedRun run, Duty duty) {
-        this(run, duty, new Round(run, duty));
+    WhyNot(RecordedRun run, ExpectedAction expected) {
+        this(run, expected, new Round(run, expected));
     }
 
     /** At most {@code limit} events of a round, or else the node's last event. The page opens at the first one. */
@@ -30,7 +30,7 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
         List<Integer> chances = round.events(limit, bucket);
         chances.forEach(index -> run.event(index).repeats = round.repeatsOf(index));
         return chances.isEmpty()
-                ? run.latestOf(duty.lane())
+                ? run.latestOf(expected.lane())
                         .filter(index -> run.lab() == 0 || run.hasOwnCode(index))
                         .filter(index -> !onlyRefreshesRoute(index))
                         .limit(1)
@@ -41,12 +41,12 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
 
     /** Whether a client that has already found a route gets another configuration. */
     private boolean onlyRefreshesRoute(int index) {
-        return run.isClient(duty.lane())
+        return run.isClient(expected.lane())
                 && run.isSharded()
                 && run.triggerOf(index)
                         .filter(reply -> reply.topic == Label.Topic.QUERY)
                         .isPresent()
-                && run.requestsSince(duty.lane(), 0)
+                && run.requestsSince(expected.lane(), 0)
                         .anyMatch(request -> request.topic == Label.Topic.COMMAND && request.sendingEventIndex < index);
     }
 
@@ -68,8 +68,8 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
     List<Recording.CallLine> earlyReturnsIn(int index) {
         Conditions conditions = new Conditions(run, index);
         List<Recording.CallLine> all = run.decisionsIn(index).stream()
-                .flatMap(
-                        call -> conditions.turnOf(call).map(turn -> new Recording.CallLine(call, turn.line())).stream())
+                .flatMap(call ->
+                        conditions.earlyReturnOf(call).map(turn -> new Recording.CallLine(call, turn.line())).stream())
                 .toList();
         List<Recording.CallLine> inMethod = all.stream()
                 .filter(line -> {
@@ -88,7 +88,7 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
 
     /** The line at which an event has come closest to the missing action. */
     Optional<Recording.CallLine> closestLineIn(int index) {
-        boolean isUnknown = duty.action().givenMethods().isEmpty();
+        boolean isUnknown = expected.action().givenMethods().isEmpty();
         Stream<Recording.CallLine> calls = run.decisionsIn(index).stream().map(call -> new Recording.CallLine(call, 0));
         return Stream.concat(earlyReturnsIn(index).stream(), calls)
                 .filter(line -> isUnknown || canAct(line.call().method().blocks()))
@@ -98,15 +98,15 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
     private boolean canAct(List<ProbedMethod.Block> blocks) {
         return blocks.stream()
                 .anyMatch(block -> !Collections.disjoint(
-                        block.content().methods(), duty.action().givenMethods()));
+                        block.content().methods(), expected.action().givenMethods()));
     }
 
     /** If the node has got a reply and has never asked again: the event in which it has drawn that conclusion. */
     Optional<Integer> endOfExchange(int bucket) {
-        String rpc = run.isClient(duty.lane()) ? "DoCommand" : duty.rpc();
+        String rpc = run.isClient(expected.lane()) ? "DoCommand" : expected.rpc();
         Predicate<Timeline.SentMessage> belongs =
-                message -> Duty.rpcOf(message).equals(rpc) && mayBeAbout(message, bucket);
-        return run.latestOf(duty.lane())
+                message -> ExpectedAction.rpcOf(message).equals(rpc) && mayBeAbout(message, bucket);
+        return run.latestOf(expected.lane())
                 .filter(index -> run.hasOwnCode(index)
                         && run.triggerOf(index)
                                 .filter(belongs.and(message -> message.reply))
@@ -116,8 +116,8 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
                 .boxed()
                 .findFirst()
                 .filter(last -> run.event(last).time + MIN_SILENCE_MICROS < run.event(run.size() - 1).time)
-                .filter(last -> run.requestsSince(duty.lane(), last).noneMatch(belongs))
-                .filter(last -> run.latestOf(duty.lane())
+                .filter(last -> run.requestsSince(expected.lane(), last).noneMatch(belongs))
+                .filter(last -> run.latestOf(expected.lane())
                         .takeWhile(index -> index > last)
                         .noneMatch(index -> run.event(index).hasMark(MarkKind.RESTART)
                                 || run.event(index).hasMark(MarkKind.CALL)));
@@ -132,11 +132,11 @@ record WhyNot(RecordedRun run, Duty duty, Round round) {
 
     /** The last event of the exchange before the node began to repeat itself. */
     Optional<Integer> lastAction() {
-        return run.latestOf(duty.lane())
+        return run.latestOf(expected.lane())
                 .filter(index -> run.hasOwnCode(index)
                         && round.repeatsOf(index) == 0
                         && run.event(index).kind != EventKind.TIMER)
-                .filter(index -> duty.includes(run, index) && !round.resembles(index))
+                .filter(index -> expected.includes(run, index) && !round.resembles(index))
                 .boxed()
                 .findFirst();
     }

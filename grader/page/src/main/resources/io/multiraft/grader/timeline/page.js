@@ -116,7 +116,7 @@ function showHeading() {
   byId('heading').replaceChildren(
     html('h1', { class: heading.failed ? 'failed' : 'passed' }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('small', {}, heading.meaning ?? '')),
     html('p', { class: 'facts' }, title),
-    html('dl', {}, ...line('details', sentences(details)), ...line('later', mistake && sentences(facts)), ...line('stuck', run.story?.question), ...line('marked', markedEvents()), ...line('hint', mistake ? say('mistake-hint') : heading.hint), ...line('note', run.omission), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('note', run.listing?.problem), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
+    html('dl', {}, ...line('details', sentences(details)), ...line('later', mistake && sentences(facts)), ...line('stuck', run.story?.question), ...line('marked', markedEvents()), ...line('hint', heading.hint), ...line('note', run.omission), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('note', run.listing?.problem), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
   );
 }
 

@@ -67,9 +67,7 @@ class CodeRecorderTest {
         assertThat(focus.code.calls().stream().flatMap(call -> call.values().stream()))
                 .map(EventCode.Note::text)
                 .contains(
-                        "stops here: line " + lineOf("send(); //") + " does not run",
-                        "count = 8 since event 1",
-                        "returns true");
+                        "this condition skips line " + lineOf("send(); //"), "count = 8 since event 1", "returns true");
     }
 
     @Test

@@ -172,7 +172,7 @@ public final class ProgressFile {
     private static String hintId(GradeReport.Test test) {
         return test.failure() == null || test.failure().property() == null
                 ? null
-                : Hints.forFinding(test.failure().finding(), test.step(), test.name())
+                : Hints.forFinding(test.failure().cause(), test.step(), test.name())
                         .id();
     }
 

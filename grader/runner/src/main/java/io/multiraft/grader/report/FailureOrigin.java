@@ -26,13 +26,18 @@ public record FailureOrigin(LabStep step, String test, Finding finding) {
     /** A finding that may break the rules of more tasks does not narrow the search. */
     private static final int MAX_TASKS_BY_RULE = 2;
 
-    /** Prints nothing in a hunt, in which finding the place is the exercise. {@code code} is that of the failed run. */
-    public void print(Paragraphs paragraphs, Path home, Optional<CodeSummary> code) {
+    /**
+     * Prints nothing in a hunt, in which finding the place is the exercise.
+     *
+     * @param code that of the failed run
+     * @param symptom what the test has noticed, by which the notes about the book are selected
+     */
+    public void print(Paragraphs paragraphs, Path home, Optional<CodeSummary> code, Finding symptom) {
         if (LabHome.isHunt(home) || step.optional() || finding.property() == null) {
             return;
         }
         paragraphs.printAll(Text.format("tasks.label"), Lists.transform(tasks(code), Text::shown));
-        Hints.aboutBook(finding, step, test)
+        Hints.aboutBook(symptom, step, test)
                 .ifPresent(note -> paragraphs.print(Text.format("tasks.label-book"), note.shown()));
     }
 
@@ -80,7 +85,7 @@ public record FailureOrigin(LabStep step, String test, Finding finding) {
     /** For each step, the numbers of the earlier tasks of which a method has run. */
     private List<Text> involvedTasks(CodeSummary code) {
         List<String> methods =
-                code.listing().methods().stream().map(Listing.Method::name).toList();
+                code.suspectedMethods().stream().map(Listing.Method::name).toList();
         Map<String, List<Integer>> numbers = new TreeMap<>(Comparator.reverseOrder());
         earlierTasks()
                 .filter(task -> !Collections.disjoint(task.gaps(), methods))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
+import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Columns;
@@ -18,6 +19,10 @@ public final class FailureText {
 
     /** The lines of {@code facts} in the reader's language. The first one is the headline. */
     public static List<String> lines(Text facts) {
+        Optional<List<Text>> crash = CrashText.lines(facts);
+        if (crash.isPresent()) {
+            return crash.get().stream().map(GradeReport.Failure::shownLine).toList();
+        }
         String whole = GradeReport.Failure.shownLine(facts);
         if (Columns.width(whole) <= MAX_HEADLINE_COLUMNS || facts.has("run.to-do")) {
             return List.of(whole);
@@ -35,13 +40,15 @@ public final class FailureText {
         return lines;
     }
 
-    /** Prints the first wrong action that the recording of the run has found, and then the {@code facts} of the finding. */
-    public static void print(Paragraphs paragraphs, Text facts, Optional<CodeSummary> recording) {
-        Optional<CodeSummary.Mistake> mistake = recording.map(CodeSummary::mistake);
+    /** Prints the first wrong action of the run, and then the {@code facts} of the finding. */
+    public static void print(
+            Paragraphs paragraphs, Text facts, Optional<Mistake> mistake, Optional<CodeSummary> recording) {
         mistake.ifPresent(first -> {
             paragraphs.printAll(
                     Text.format("report.label-mistake"),
-                    first.sentences().stream().map(UntrustedText::printable).toList());
+                    first.facts().shownSentences().stream()
+                            .map(UntrustedText::printable)
+                            .toList());
             paragraphs.print("", Text.format("report.mistake-in-event", first.event()));
         });
         paragraphs.printAll(

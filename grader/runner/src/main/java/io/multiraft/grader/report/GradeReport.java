@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.TodoTexts;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -233,6 +235,7 @@ public record GradeReport(
      * @param rules see {@link Finding#reportedRules}
      * @param arguments the values in the facts
      * @param events numbers of the events that the failure is about
+     * @param mistake the first wrong action, if the violation is only its consequence
      * @param texts the message, the story and the hint as texts, from which they are shown
      * @param facts what has happened; only the words if the report was read from a file
      */
@@ -255,8 +258,24 @@ public record GradeReport(
             List<String> rules,
             List<Argument> arguments,
             List<Long> events,
+            FirstMistake mistake,
             Texts texts,
             @JsonIgnore Text facts) {
+
+        /** A {@link Mistake} as it is stored. The components mean the same as those of the failure. */
+        @JsonIgnoreProperties(ignoreUnknown = true)
+        public record FirstMistake(String message, long event, String kind, List<String> rules, StoredText text) {
+
+            static FirstMistake of(Mistake mistake) {
+                Finding finding = new Finding(null, mistake.facts());
+                return new FirstMistake(
+                        singleLine(mistake.facts()),
+                        mistake.event(),
+                        finding.kind(),
+                        finding.rules(),
+                        stored(mistake.facts()));
+            }
+        }
 
         /** Each component is null if only its words are known. */
         @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -292,6 +311,7 @@ public record GradeReport(
                     0,
                     0,
                     List.of(),
+                    null,
                     null,
                     null,
                     null,
@@ -337,6 +357,7 @@ public record GradeReport(
                                     run.endedByEvent() ? Stream.of(run.events()) : Stream.empty())
                             .distinct()
                             .toList(),
+                    /* mistake= */ null,
                     new Texts(
                             stored(facts),
                             run.story().stream().map(Failure::stored).toList(),
@@ -432,6 +453,34 @@ public record GradeReport(
             return new Finding(property, facts);
         }
 
+        /** The first wrong action, if the violation is only its consequence. */
+        public Optional<Mistake> firstMistake() {
+            return Optional.ofNullable(mistake)
+                    .map(first -> new Mistake(first.event, StoredText.or(first.text, first.message)));
+        }
+
+        /** What the student has to fix: the first wrong action, or else the violation. */
+        public Finding cause() {
+            return new Finding(property, firstMistake().map(Mistake::facts).orElse(facts));
+        }
+
+        /** The rules of the first wrong action, without those of steps after {@code step}; or else those of the violation. */
+        List<String> rulesToFix(String step) {
+            List<String> ofMistake = Stream.ofNullable(mistake)
+                    .flatMap(first -> first.rules.stream())
+                    .filter(rule -> step == null || rule.split("\\.", 2)[0].compareTo(step) <= 0)
+                    .toList();
+            return ofMistake.isEmpty() ? rules : ofMistake;
+        }
+
+        /** This failure with its first wrong action. */
+        public Failure with(Optional<Mistake> first) {
+            FirstMistake found = first.map(FirstMistake::of).orElse(null);
+            return new Failure(
+                    property, layer, message, schedule, trace, picture, replay, atSeconds, atEvent, story, hint,
+                    handout, kind, rules, arguments, events, found, texts, facts);
+        }
+
         /** This failure with one more sentence in its hint. */
         public Failure withHintFollowedBy(Text sentence) {
             Text longer = hint == null ? sentence : Text.sentences(StoredText.or(texts.hint(), hint), sentence);
@@ -439,14 +488,14 @@ public record GradeReport(
             String newHint = longer.toString();
             return new Failure(
                     property, layer, message, schedule, trace, picture, replay, atSeconds, atEvent, story, newHint,
-                    handout, kind, rules, arguments, events, newTexts, facts);
+                    handout, kind, rules, arguments, events, mistake, newTexts, facts);
         }
 
         /** This failure without its files and its replay command, which reveal the seed. */
         public Failure withoutFiles() {
             return new Failure(
                     property, layer, message, null, null, null, null, atSeconds, atEvent, story, hint, handout, kind,
-                    rules, arguments, events, texts, facts);
+                    rules, arguments, events, mistake, texts, facts);
         }
 
         /**

@@ -235,7 +235,7 @@ public final class TextReport {
 
         Optional<CodeSummary> code =
                 Optional.ofNullable(failure.picture()).map(home::resolve).flatMap(CodeSummary::readBeside);
-        FailureText.print(paragraphs, failure.messageText(), code);
+        FailureText.print(paragraphs, failure.messageText(), failure.firstMistake(), code);
         if (failure.replay() != null) {
             paragraphs.print(Text.format("report.label-time"), timeOf(failure, code));
         }
@@ -246,19 +246,16 @@ public final class TextReport {
                 failure.shownStory());
         paragraphs.printAll(Text.format("report.label-printed"), PrintedLines.of(home, failure));
         if (failure.hint() != null) {
-            // the usual cause of the finding would only distract from the one that the run shows
-            String hint = code.map(CodeSummary::mistake).isPresent()
-                    ? Text.format("page.ui.mistake-hint")
-                    : failure.shownHint();
-            paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", hint));
+            paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.shownHint()));
         }
-        if (!failure.rules().isEmpty() && !LabHome.isHunt(home)) { // a hunt reveals the rule when it ends
-            paragraphs.print(Text.format("report.label-rule"), describeRules(rulesOfFaultyLayer(failure)));
+        List<String> rules = failure.rulesToFix(test.step());
+        if (!rules.isEmpty() && !LabHome.isHunt(home)) { // a hunt reveals the rule when it ends
+            paragraphs.print(Text.format("report.label-rule"), describeRules(rulesOfFaultyLayer(failure, rules)));
         }
         Optional.ofNullable(test.step())
                 .flatMap(LabStep::find)
-                .ifPresent(
-                        step -> new FailureOrigin(step, test.name(), failure.finding()).print(paragraphs, home, code));
+                .ifPresent(step -> new FailureOrigin(step, test.name(), failure.cause())
+                        .print(paragraphs, home, code, failure.finding()));
         paragraphs.print(Text.format("report.label-handout"), failure.shownHandout());
         paragraphs.printCommand(Text.format("report.label-replay"), failure.replay());
         paragraphs.print(Text.format("report.label-trace"), failure.trace());
@@ -269,12 +266,12 @@ public final class TextReport {
     }
 
     /** The clients of labs 2 and 4 share their findings, for example, but each has its own rules. */
-    private static List<String> rulesOfFaultyLayer(GradeReport.Failure failure) {
-        List<String> rules = Stream.of(Layer.values())
+    private static List<String> rulesOfFaultyLayer(GradeReport.Failure failure, List<String> rules) {
+        List<String> ofLayer = Stream.of(Layer.values())
                 .filter(layer -> layer.label().equals(failure.layer()))
-                .flatMap(layer -> failure.rules().stream().filter(rule -> isRuleOf(layer, rule)))
+                .flatMap(layer -> rules.stream().filter(rule -> isRuleOf(layer, rule)))
                 .toList();
-        return rules.isEmpty() ? failure.rules() : rules;
+        return ofLayer.isEmpty() ? rules : ofLayer;
     }
 
     private static boolean isRuleOf(Layer layer, String rule) {

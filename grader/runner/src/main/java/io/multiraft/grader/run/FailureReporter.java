@@ -15,6 +15,7 @@ import io.multiraft.grader.sim.ScheduleText;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Evidence;
+import io.multiraft.grader.timeline.OmittedEvents;
 import io.multiraft.grader.timeline.TimelinePage;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,6 +39,9 @@ final class FailureReporter {
 
     /** Reading fields takes longer than simulating, so a grading reads them all only in the last events of a run. */
     private static final long EVENTS_WITH_FIELDS = 600;
+
+    /** The labs that have a search for the first wrong action. */
+    private static final Set<String> ANALYZED_LABS = Set.of("lab1", "lab4");
 
     private final AtomicLong traceBytes = new AtomicLong();
     private final Map<TestCase, ImplementationChoice> changedRequests = new HashMap<>();
@@ -70,6 +75,18 @@ final class FailureReporter {
         Optional<String> replay = failed.lastRun()
                 .map(run -> replayCommand(planned.test(), run.input().seed(), null));
         return describeWithoutFiles(planned, failed, null, replay.orElse(null));
+    }
+
+    /** Adds the first wrong action to a failure. This takes one more run, but writes no files. */
+    RunOutcome findMistake(PlannedTest planned, RunOutcome outcome) {
+        if (!(outcome instanceof RunOutcome.FailedInRun failed)
+                || failed.property() == Property.CRASH
+                || !ANALYZED_LABS.contains(planned.test().lab())) {
+            return outcome;
+        }
+        RunInput input = shortestInput(planned.test(), failed.run());
+        return RecordedRuns.withMistakeOf(
+                workers.execute(new RunRequest.AnalyzedRun(planned.test().method(), planned.classes(), input)), failed);
     }
 
     /**
@@ -132,7 +149,12 @@ final class FailureReporter {
         Path scheduleFile = input instanceof RunInput.WithSchedule ? file : null;
         Path trace = folder.resolve(name + ".trace.txt");
         Path page = folder.resolve(name + ".html");
-        boolean traced = traceBytes.get() < MAX_TRACE_BYTES && writeTrace(planned, shrunk, trace, budget);
+        Optional<RunOutcome> recorded = traceBytes.get() < MAX_TRACE_BYTES
+                ? Optional.of(writeTrace(planned, shrunk, trace, budget))
+                : Optional.empty();
+        // without a completed run, the process has ended and the trace is incomplete
+        boolean traced = recorded.filter(outcome -> outcome.totals().runs() > 0).isPresent();
+        RunOutcome explained = RecordedRuns.withMistakeOf(recorded.orElse(shrunk), shrunk);
         traceBytes.addAndGet(trace.toFile().length());
         boolean hasPage = traced && timelineFileFor(trace).toFile().isFile();
         Text original = Text.of("run.original-schedule", relativePath(originalFile));
@@ -147,7 +169,7 @@ final class FailureReporter {
             List<Text> storyOfPage = story.stream()
                     .map(line -> line.replace(original, Text.EMPTY))
                     .toList();
-            TimelinePage.writeFromData(page, heading(test, shrunk, storyOfPage, replay), timelineFileFor(trace));
+            TimelinePage.writeFromData(page, heading(test, explained, storyOfPage, replay), timelineFileFor(trace));
         }
         Failure.Run run = new Failure.Run(
                 shrunk.run().micros(),
@@ -160,7 +182,7 @@ final class FailureReporter {
                 replay);
         return describe(
                 test,
-                shrunk,
+                explained,
                 faultyLayerFinder.find(planned, shrunk, Optional.of(shortestInput(test, shrunk.run()))),
                 run);
     }
@@ -223,13 +245,14 @@ final class FailureReporter {
     }
 
     private static Failure describe(TestCase test, RunOutcome failed, String layer, Failure.Run run) {
-        return Failure.of(failed.finding(), layer, run, hint(test, failed), test.handoutSection());
+        return Failure.of(failed.finding(), layer, run, hint(test, failed), test.handoutSection())
+                .with(failed.firstMistake());
     }
 
     /** The first level of the hint for a failure of {@code test}; null if no property was violated. */
     private static Text hint(TestCase test, RunOutcome outcome) {
         return outcome instanceof RunOutcome.Failure failure
-                ? Hints.forFinding(failure.finding(), test.step(), test.name()).question()
+                ? Hints.forFinding(failure.cause(), test.step(), test.name()).question()
                 : null;
     }
 
@@ -282,8 +305,22 @@ final class FailureReporter {
                 trace.getFileName().toString().replaceFirst("(\\.trace\\.txt)?$", ".timeline.json"));
     }
 
-    /** Repeats the run and writes its trace. Returns false if the trace is incomplete, because the process ended. */
-    private boolean writeTrace(PlannedTest planned, RunOutcome.FailedInRun failed, Path file, ReportBudget budget) {
+    /** Repeats the run and writes its trace; a second time if the first trace has left out the first wrong action. */
+    private RunOutcome writeTrace(PlannedTest planned, RunOutcome.FailedInRun failed, Path file, ReportBudget budget) {
+        OmittedEvents omitted = budget.omittedIn(failed);
+        RunOutcome outcome = writeTrace(planned, failed, file, omitted);
+        return outcome.firstMistake()
+                .filter(mistake -> omitted.include(mistake.event()))
+                .map(mistake -> writeTrace(
+                        planned,
+                        failed,
+                        file,
+                        ReportBudget.omittedAround(mistake, failed.run().events())))
+                .orElse(outcome);
+    }
+
+    private RunOutcome writeTrace(
+            PlannedTest planned, RunOutcome.FailedInRun failed, Path file, OmittedEvents omitted) {
         RunOutcome.LastRun run = failed.run();
         RunRequest.TracedRun request = new RunRequest.TracedRun(
                 planned.test().method(),
@@ -292,8 +329,8 @@ final class FailureReporter {
                 file.toAbsolutePath().toString(),
                 run.events() - EVENTS_WITH_FIELDS,
                 CodeRequest.of(ShownSource.of(requested), CodeRequest.MARKED_EVENTS),
-                budget.omittedIn(failed));
-        return RecordedRuns.repeat(workers, request, failed).totals().runs() > 0;
+                omitted);
+        return RecordedRuns.repeat(workers, request, failed);
     }
 
     /**

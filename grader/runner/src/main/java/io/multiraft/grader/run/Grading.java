@@ -14,6 +14,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.PrimaryFailure;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.TimelinePage;
 import java.nio.file.Path;
@@ -88,6 +89,7 @@ public final class Grading {
     private RepeatedCrashes repeatedCrashes = new RepeatedCrashes();
 
     private boolean usesFallback;
+    private boolean findsMistake;
     private Set<String> stepsWithChecks = Set.of();
     private volatile boolean cancelled;
     private long runsDone;
@@ -294,11 +296,30 @@ public final class Grading {
         GradeReport briefReport = new GradeReportBuilder(seeds.base(), reporter::describeBriefly, compiler)
                 .build(tallies.values(), notes);
         if (brief) {
-            return briefReport;
+            return findsMistake ? withFirstMistake(briefReport, tallies.values(), notes, reporter) : briefReport;
         }
         tallies.keySet().forEach(reporter::deleteFiles);
         var analyses = FailureAnalyses.of(tallies.values(), briefReport, reporter, isolation.isPresent() ? 1 : jobs);
         return new GradeReportBuilder(seeds.base(), analyses, compiler).build(tallies.values(), notes);
+    }
+
+    private GradeReport withFirstMistake(
+            GradeReport brief, Collection<Tally> tallies, List<Text> notes, FailureReporter reporter) {
+        Optional<String> primary = PrimaryFailure.of(brief).map(GradeReport.Test::name);
+        if (primary.isEmpty()) {
+            return brief;
+        }
+        for (Tally tally : tallies) {
+            if (tally.test().name().equals(primary.get())) {
+                tally.replaceLast(reporter.findMistake(tally.planned(), tally.lastOutcome()));
+            }
+        }
+        return new GradeReportBuilder(seeds.base(), reporter::describeBriefly, compiler).build(tallies, notes);
+    }
+
+    /** Lets even a brief report name the first wrong action of the failure that should be fixed first. */
+    public void findFirstMistake() {
+        findsMistake = true;
     }
 
     /**

@@ -16,10 +16,20 @@ final class RecordedRuns {
 
     private static RunOutcome confirm(
             Workers workers, RunRequest.TracedRun request, RunOutcome outcome, RunOutcome original) {
-        boolean isSame = outcome.status() == original.status()
+        return isSame(outcome, original)
+                ? outcome
+                : workers.execute(request.as(CodeRequest.Attempt.AFTER_FAILED_RECORDING));
+    }
+
+    private static boolean isSame(RunOutcome outcome, RunOutcome original) {
+        return outcome.status() == original.status()
                 && outcome.property() == original.property()
                 && eventsOf(outcome).equals(eventsOf(original));
-        return isSame ? outcome : workers.execute(request.as(CodeRequest.Attempt.AFTER_FAILED_RECORDING));
+    }
+
+    /** {@code original} with the first wrong action of its {@code repetition}, if both have ended alike. */
+    static RunOutcome.FailedInRun withMistakeOf(RunOutcome repetition, RunOutcome.FailedInRun original) {
+        return isSame(repetition, original) ? original.with(repetition.firstMistake()) : original;
     }
 
     /** Executes a run whose outcome is not known yet. An endless loop is stopped in a second execution. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.shrink.Shrinker;
 import io.multiraft.grader.timeline.OmittedEvents;
@@ -25,6 +26,11 @@ record ReportBudget(long recordedEvents, Shrinker.Limits shrinking) {
     /** For each of {@code count} further failures. */
     static ReportBudget sharedBy(int count) {
         return new ReportBudget(Math.max(MIN_RECORDED_EVENTS, SHARED_RECORDED_EVENTS / count), SHORT_SHRINKING);
+    }
+
+    /** Once the event that matters is known, little else of the run is needed. */
+    static OmittedEvents omittedAround(Mistake mistake, long events) {
+        return OmittedEvents.leaving(MIN_RECORDED_EVENTS, events).except(mistake.event());
     }
 
     OmittedEvents omittedIn(RunOutcome.FailedInRun failed) {

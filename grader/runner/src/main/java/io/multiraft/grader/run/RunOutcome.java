@@ -6,6 +6,7 @@ import static io.multiraft.grader.report.GradeReport.Failure.MAX_MESSAGE_LENGTH;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.Schedule;
@@ -55,6 +56,16 @@ public sealed interface RunOutcome {
         return new Finding(property(), facts());
     }
 
+    /** The first wrong action, if the {@link #finding} is only its consequence. */
+    default Optional<Mistake> firstMistake() {
+        return lastRun().map(LastRun::mistake);
+    }
+
+    /** What the student has to fix: the first wrong action, or else the {@link #finding}. */
+    default Finding cause() {
+        return new Finding(property(), firstMistake().map(Mistake::facts).orElse(facts()));
+    }
+
     /** Whether all runs passed. */
     default boolean hasPassed() {
         return status() == GradeReport.Status.PASSED;
@@ -69,6 +80,7 @@ public sealed interface RunOutcome {
      * @param transcript what happened in the run, a sentence for each event; empty if the test does not describe its
      *     runs. The middle of a long transcript is omitted
      * @param shrinkPath how a model-based test has found the input of the transcript; null for other tests
+     * @param mistake the first wrong action; null if the run was not analysed, or none was found
      */
     record LastRun(
             RunInput input,
@@ -76,7 +88,12 @@ public sealed interface RunOutcome {
             long events,
             boolean endedByEvent,
             List<Text> transcript,
-            ShrinkPath shrinkPath) {
+            ShrinkPath shrinkPath,
+            Mistake mistake) {
+
+        LastRun with(Mistake first) {
+            return new LastRun(input, micros, events, endedByEvent, transcript, shrinkPath, first);
+        }
 
         /** The fault schedule of the run; empty if it had none. */
         Optional<Schedule> schedule() {
@@ -118,6 +135,10 @@ public sealed interface RunOutcome {
         /** Limits {@code facts}, parts of which may come from code under test. */
         public FailedInRun {
             facts = facts.limitedTo(MAX_MESSAGE_LENGTH);
+        }
+
+        FailedInRun with(Optional<Mistake> mistake) {
+            return new FailedInRun(totals, property, consequences, facts, run.with(mistake.orElse(null)));
         }
 
         @Override

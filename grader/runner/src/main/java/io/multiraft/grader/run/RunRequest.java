@@ -15,6 +15,7 @@ import java.util.List;
 @JsonSubTypes({
     @JsonSubTypes.Type(RunRequest.Runs.class),
     @JsonSubTypes.Type(RunRequest.SingleRun.class),
+    @JsonSubTypes.Type(RunRequest.AnalyzedRun.class),
     @JsonSubTypes.Type(RunRequest.TracedRun.class),
     @JsonSubTypes.Type(RunRequest.Shrinking.class)
 })
@@ -41,6 +42,9 @@ public sealed interface RunRequest {
 
     /** One run. */
     record SingleRun(TestMethod test, CompiledLayers classes, RunInput input) implements RunRequest {}
+
+    /** One run in which the first wrong action is searched, without a trace. */
+    record AnalyzedRun(TestMethod test, CompiledLayers classes, RunInput input) implements RunRequest {}
 
     /** One run whose trace is written to {@code traceFile}. Fields are read from event {@code fieldsFromEvent} on. */
     record TracedRun(

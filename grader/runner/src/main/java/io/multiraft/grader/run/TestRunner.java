@@ -2,6 +2,7 @@
 package io.multiraft.grader.run;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.files.FileAccess;
@@ -99,6 +100,8 @@ final class TestRunner {
             return runTest(request, new GradingSession(implementations, 0).limitToSeeds(runs.seeds()));
         } else if (request instanceof RunRequest.SingleRun run) {
             return runTest(request, sessionFor(run.input()));
+        } else if (request instanceof RunRequest.AnalyzedRun run) {
+            return executeAnalyzed(run);
         } else if (request instanceof RunRequest.TracedRun run) {
             return executeTraced(run);
         } else {
@@ -194,7 +197,19 @@ final class TestRunner {
         session.recordTo(recorder.without(request.omitted()));
         TestResultListener result = OutputCapture.capture(session.metrics()::printed, () -> launch(request, session));
         onTimeline.accept(recorder.finish(result.thrown));
-        return outcome(request, session, result);
+        RunOutcome outcome = outcome(request, session, result);
+        return outcome instanceof RunOutcome.FailedInRun failed ? failed.with(recorder.mistake()) : outcome;
+    }
+
+    private RunOutcome executeAnalyzed(RunRequest.AnalyzedRun request) {
+        RunAnalysis analysis = new RunAnalysis();
+        RunOutcome outcome = runTest(request, sessionFor(request.input()).recordTo(analysis));
+        if (!(outcome instanceof RunOutcome.FailedInRun failed)) {
+            return outcome;
+        }
+        return failed.with(analysis.explain(failed.finding())
+                .flatMap(found ->
+                        analysis.mistakeIn(found, failed.finding(), failed.run().endedByEvent())));
     }
 
     /** Executes a run, and returns what it has thrown. */
@@ -336,7 +351,8 @@ final class TestRunner {
                 shortened(metrics.sentences()).stream()
                         .map(sentence -> sentence.limitedTo(MAX_SENTENCE_LENGTH))
                         .toList(),
-                metrics.shrinkPath().orElse(null));
+                metrics.shrinkPath().orElse(null),
+                /* mistake= */ null);
     }
 
     /** Replaces the middle of a transcript that is too long by a sentence that says how many events are omitted. */

@@ -2,6 +2,7 @@
 package io.multiraft.grader.watch;
 
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
@@ -50,6 +51,7 @@ final class WatchScreen {
             String test,
             String title,
             Finding finding,
+            Optional<Mistake> mistake,
             List<String> events,
             List<String> printed,
             String layer,
@@ -91,8 +93,8 @@ final class WatchScreen {
     /** A run of {@code test} has failed. The result follows when the failure has been analysed. */
     void failed(TestCase test, Finding finding) {
         if (failure.isEmpty() && !start.checksStubs(test.name())) {
-            failure =
-                    Optional.of(new Failure(test.name(), test.shownTitle(), finding, List.of(), List.of(), null, null));
+            failure = Optional.of(new Failure(
+                    test.name(), test.shownTitle(), finding, Optional.empty(), List.of(), List.of(), null, null));
             shownHintLevels = 1;
         }
     }
@@ -118,6 +120,7 @@ final class WatchScreen {
                 test.name(),
                 test.shownTitle(),
                 test.failure().finding(),
+                test.failure().firstMistake(),
                 test.failure().schedule() == null ? test.failure().shownStory() : List.of(),
                 PrintedLines.of(home, test.failure()),
                 test.failure().layer(),
@@ -306,7 +309,10 @@ final class WatchScreen {
         // the tasks of the warm-up begin as failures, so that students see their diagrams
         paragraphs.print(step.isWarmUp() ? Text.format("watch.to-do") : Text.format("watch.failed"), shown.title());
         FailureText.print(
-                paragraphs, finding.facts(), Optional.ofNullable(shown.page()).flatMap(CodeSummary::readBeside));
+                paragraphs,
+                finding.facts(),
+                shown.mistake(),
+                Optional.ofNullable(shown.page()).flatMap(CodeSummary::readBeside));
         List<String> events = shown.events();
         paragraphs.printAll(
                 Text.format("report.label-events"),
@@ -317,11 +323,13 @@ final class WatchScreen {
         }
         if (finding.property() != null) {
             paragraphs.printViolated(finding.property());
-            new FailureOrigin(step, shown.test(), finding)
-                    .print(paragraphs, home, page().flatMap(CodeSummary::readBeside));
+            Finding cause = new Finding(
+                    finding.property(), shown.mistake().map(Mistake::facts).orElse(finding.facts()));
+            new FailureOrigin(step, shown.test(), cause)
+                    .print(paragraphs, home, page().flatMap(CodeSummary::readBeside), finding);
             HintText hint = HintText.forFailure(
                     home,
-                    Hints.forFinding(finding, step.name(), shown.test()),
+                    Hints.forFinding(cause, step.name(), shown.test()),
                     shown.test(),
                     Text.verbatim(shown.title()),
                     finding.property());

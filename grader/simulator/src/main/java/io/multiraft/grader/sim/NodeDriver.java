@@ -162,6 +162,7 @@ final class NodeDriver {
     }
 
     private Batch handle(SimNode node, SimNode.MailboxEntry entry, Batch batch) {
+        simulation.budget.onHandled(node, entry);
         trace.beforeHandler(node, entry);
         if (entry.message() != null) {
             for (Observer observer : observers.onDeliver) {

@@ -27,16 +27,7 @@ import java.util.function.UnaryOperator;
  */
 public final class Simulation {
 
-    /** A run may have this many events, plus {@link #EVENT_BUDGET_PER_SECOND} per virtual second, rounded up. */
-    private static final long EVENT_BUDGET_BASE = 200_000;
-
-    private static final long EVENT_BUDGET_PER_SECOND = 50_000;
-
-    /**
-     * The nodes of a run may send this many bytes. An endless exchange of large messages reaches this limit long before
-     * the limits of isolated grading, so it fails in the same way with and without isolation.
-     */
-    private static final long MAX_SENT_BYTES = 2_000_000_000;
+    final RunBudget budget = new RunBudget();
 
     private final long seed;
     private final NodeDriver driver;
@@ -56,7 +47,6 @@ public final class Simulation {
     private long nextSequence;
     private long eventCount;
     private long lastEvent = Long.MAX_VALUE;
-    private long sentBytes;
     private long lastMessageId;
 
     /** Creates a run without nodes, at virtual time 0. */
@@ -164,7 +154,7 @@ public final class Simulation {
     void process(long time, Runnable event) {
         now = time;
         eventCount++;
-        checkBudget();
+        budget.check(eventCount, now, nodes.size());
         event.run();
     }
 
@@ -182,14 +172,6 @@ public final class Simulation {
 
     void wrapObservers(UnaryOperator<Observer> wrapper) {
         observers.replaceAll(wrapper);
-    }
-
-    private void checkBudget() {
-        if (eventCount > EVENT_BUDGET_BASE + EVENT_BUDGET_PER_SECOND * (now / 1_000_000 + 1)) {
-            throw new BudgetExceeded(Text.of("sim.too-many-events", eventCount, now / 1_000_000, nodes.size()));
-        } else if (sentBytes > MAX_SENT_BYTES) {
-            throw new BudgetExceeded(Text.of("sim.too-many-bytes", MAX_SENT_BYTES / 1_000_000_000));
-        }
     }
 
     // ---- events of nodes ------------------------------------------------------------------------------------------
@@ -284,7 +266,7 @@ public final class Simulation {
 
     private void send(SimNode node, Message message) {
         node.recordSent(message, message.isReply() && isScripted(message.to()));
-        sentBytes += message.payload().size();
+        budget.onSent(message);
         trace.sent(message);
         for (Observer observer : observers.onSend) {
             observer.onSend(message);

@@ -13,6 +13,16 @@ public final class UntrustedText {
     /** {@code text} as one line of limited length, which can neither forge other lines nor control a terminal. */
     public static String printable(String text) {
         String start = text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + " …";
-        return NOT_PRINTABLE.matcher(start).replaceAll(" ");
+        return isPrintableAscii(start) ? start : NOT_PRINTABLE.matcher(start).replaceAll(" ");
+    }
+
+    /** Nearly all lines of a trace are, and this test is much faster than the pattern. */
+    private static boolean isPrintableAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -265,7 +265,10 @@ class SimulationTest {
     void aRunInWhichTimeStandsStillIsStopped() {
         Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, SYNC_TAKES_A_MILLISECOND);
         simulation.addNode(LEFT, report -> (context, services) -> loop(context));
-        assertThatThrownBy(() -> simulation.runUntil(10_000_000)).isInstanceOf(BudgetExceeded.class);
+        assertThatThrownBy(() -> simulation.runUntil(10_000_000))
+                .isInstanceOf(BudgetExceeded.class)
+                .hasMessageContaining("In the last 1000 events, " + LEFT + " handled timer")
+                .hasMessageEndingWith("1000 times.");
     }
 
     @Test
@@ -280,7 +283,8 @@ class SimulationTest {
         simulation.runUntil(1_990_000_000);
         assertThatThrownBy(() -> simulation.runUntil(2_010_000_000))
                 .isInstanceOf(BudgetExceeded.class)
-                .hasMessageContaining("more than 2 GB");
+                .hasMessageContaining("more than 2 GB")
+                .hasMessageContaining("the AppendEntries requests of " + LEFT);
     }
 
     private static void sendEachSecond(NodeContext context, AppendEntriesRequest request) {

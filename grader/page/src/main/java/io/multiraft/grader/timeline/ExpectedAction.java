@@ -16,13 +16,13 @@ import java.util.Optional;
 /**
  * The node for which a run waits when it is stuck, or which sends too many requests.
  *
- * @param rpc the exchange that does not get on, as {@link #rpcOf} names it; empty if it is not known
+ * @param rpc the exchange that makes no progress, as {@link #rpcOf} names it; empty if it is not known
  * @param sentence what the run shows about it; may be empty
- * @param isNeglected false if the node acts too often
+ * @param isMissing false if the node acts too often
  */
-record Duty(int lane, String rpc, Action action, Text sentence, boolean isNeglected) {
-    Duty(int lane, Text sentence) {
-        this(lane, "", Action.UNKNOWN, sentence, /* isNeglected= */ true);
+record ExpectedAction(int lane, String rpc, Action action, Text sentence, boolean isMissing) {
+    ExpectedAction(int lane, Text sentence) {
+        this(lane, "", Action.UNKNOWN, sentence, /* isMissing= */ true);
     }
 
     static String rpcOf(Timeline.SentMessage message) {
@@ -43,21 +43,21 @@ record Duty(int lane, String rpc, Action action, Text sentence, boolean isNeglec
     }
 
     /** Empty if the finding is about something that has happened, and not about something that is missing. */
-    static Optional<Duty> in(RecordedRun run, Finding finding, Optional<MissingAction> missing) {
+    static Optional<ExpectedAction> in(RecordedRun run, Finding finding, Optional<MissingAction> missing) {
         if (run.violatingEvent()
                 .filter(index -> run.isServer(run.event(index).lane))
                 .isPresent()) {
             return Optional.empty();
         }
-        Optional<Duty> ofGroup = missing.flatMap(action -> run.leaderOf(action.group())
-                .map(leader ->
-                        new Duty(leader, action.rpc(), action.action(), action.facts(), /* isNeglected= */ true)));
+        Optional<ExpectedAction> ofGroup = missing.flatMap(action -> run.leaderOf(action.group())
+                .map(leader -> new ExpectedAction(
+                        leader, action.rpc(), action.action(), action.facts(), /* isMissing= */ true)));
         boolean isStuck = finding.property() == Property.LIVENESS || finding.property() == Property.AVAILABILITY;
         return isStuck ? ofGroup.or(() -> ofCluster(run)).or(() -> ofSingleNode(run, finding)) : ofGroup;
     }
 
     /** For servers that run Raft with each other, and have no faults any more. */
-    private static Optional<Duty> ofCluster(RecordedRun run) {
+    private static Optional<ExpectedAction> ofCluster(RecordedRun run) {
         List<Integer> servers = run.lanes()
                 .filter(lane ->
                         run.isServer(lane) && run.finalState(lane, "log").isPresent())
@@ -72,18 +72,18 @@ record Duty(int lane, String rpc, Action action, Text sentence, boolean isNeglec
         if (leader.isEmpty()) {
             int candidate =
                     Collections.max(servers, Comparator.comparingLong(lane -> run.finalNumber(lane, "currentTerm")));
-            return Optional.of(new Duty(
+            return Optional.of(new ExpectedAction(
                     candidate, Text.of("page.why.elect", run.lane(candidate).name())));
         }
         long committed = run.finalNumber(leader.get(), "commitIndex");
         return servers.stream()
                 .filter(lane -> run.finalNumber(lane, "lastApplied") < committed)
                 .findFirst()
-                .map(lane ->
-                        new Duty(lane, Text.of("page.why.apply", run.lane(lane).name(), committed)));
+                .map(lane -> new ExpectedAction(
+                        lane, Text.of("page.why.apply", run.lane(lane).name(), committed)));
     }
 
-    private static Optional<Duty> ofSingleNode(RecordedRun run, Finding finding) {
+    private static Optional<ExpectedAction> ofSingleNode(RecordedRun run, Finding finding) {
         return run.laneNamedIn(finding)
                 .filter(lane -> run.lab() == 0 || run.latestOf(lane).anyMatch(run::hasOwnCode))
                 .or(() -> Streams.findLast(run.timeline().operations().stream()
@@ -96,7 +96,7 @@ record Duty(int lane, String rpc, Action action, Text sentence, boolean isNeglec
                         .boxed()
                         .findFirst()
                         .filter(client -> run.lanes().noneMatch(run::isServer)))
-                .map(lane -> new Duty(lane, sentenceFor(run, lane)));
+                .map(lane -> new ExpectedAction(lane, sentenceFor(run, lane)));
     }
 
     private static Text sentenceFor(RecordedRun run, int lane) {
