@@ -208,7 +208,7 @@ class IntakeTest {
     @Test
     void aFormatThatCannotBeOpenedIsNamed() {
         files.put("lindaya_1001_2_lab1.rar", bytes("Rar!\u001a\u0007"));
-        assertThat(newest().problem().toString()).contains("lindaya_1001_2_lab1.rar", "but rar");
+        assertThat(newest().problem().toString()).contains("lindaya_1001_2_lab1.rar", "it is rar");
     }
 
     @Test

@@ -71,7 +71,7 @@ class PackingTest {
                         .remarks())
                 .singleElement()
                 .asString()
-                .contains("new.rar", "but rar");
+                .contains("new.rar", "it is rar");
     }
 
     @Test
