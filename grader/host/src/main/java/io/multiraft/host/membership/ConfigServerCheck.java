@@ -176,7 +176,7 @@ final class ConfigServerCheck {
     }
 
     /**
-     * A group may be able to reach only some config servers, which then tell the others. Those of release 1.0.0 store
+     * A group may be able to reach only some config servers, which then tell the others. Those of the 1.0.0 preview store
      * nothing about groups.
      */
     private boolean isRegistered(List<Identity> matching, Map<String, Answer> answers) {
