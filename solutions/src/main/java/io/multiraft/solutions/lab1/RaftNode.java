@@ -116,6 +116,12 @@ final class RaftNode implements Raft {
         // region 1C (empty in the skeleton)
         currentTerm = persistent.loadCurrentTerm();
         votedFor = persistent.loadVotedFor();
+        recoverLog();
+        // endregion
+    }
+
+    // region 1C
+    private void recoverLog() {
         persistent.loadLog(log, currentTerm);
         // Deviation: the state machine is persistent, too; the entries that it has applied are committed
         lastApplied = stateMachine.appliedIndex();
@@ -125,8 +131,8 @@ final class RaftNode implements Raft {
                     + ", but the stored log is compacted up to index " + log.compactedIndex() + " and ends at index "
                     + log.lastIndex());
         }
-        // endregion
     }
+    // endregion
 
     @Override
     public RaftStatus status() {
@@ -153,7 +159,7 @@ final class RaftNode implements Raft {
             return rejectVote(candidate, "already voted for " + votedFor.get());
         }
         // RequestVote 2: ... and only if its log is at least as up-to-date as this server's log (§5.4)
-        if (!isUpToDate(request.getLastLogIndex(), request.getLastLogTerm())) {
+        if (!isUpToDate(request.getLastLogIndex(), request.getLastLogTerm())) { // 1B
             return rejectVote(candidate, "its log is less up-to-date");
         }
         return grantVote(candidate);

@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  * @param methods what a student writes or changes who follows the skeleton, such as {@code Chunks.read}. Only the check
  *     decides whether a task is done, so other designs need not have these methods
  * @param withoutGap those of the {@code methods} for which the skeleton has no gap of this step
+ * @param addsCalls those of the {@code methods} that their class does not call before this task. They have no result
  */
 public record LabTask(
         LabStep step,
@@ -33,7 +34,8 @@ public record LabTask(
         List<String> rules,
         List<String> continues,
         List<String> methods,
-        List<String> withoutGap) {
+        List<String> withoutGap,
+        List<String> addsCalls) {
     private static final Pattern TARGET = Pattern.compile("(?i)(\\d[A-Z])[ ,-]*task[ -]*(\\d+)");
 
     private static final List<LabTask> ALL =
@@ -57,7 +59,8 @@ public record LabTask(
                         strings(task, "rules"),
                         strings(task, "continues"),
                         strings(task, "methods"),
-                        strings(task, "withoutGap")));
+                        strings(task, "withoutGap"),
+                        strings(task, "addsCalls")));
             }
         }
         return tasks;

@@ -62,6 +62,11 @@ record RaftFinalChecks(
         } else if (extras.electionTimer()) {
             test.optionally("timeout", () -> test.waitFor(Wait.LONGEST));
         }
+        examineAsFollower();
+    }
+
+    /** Another leader takes over. The server must have the right log and no open snapshot. */
+    void examineAsFollower() {
         completeLog();
         if (!isLeader()) {
             expectSnapshotsClosed(Text.of("raft-spec.not-the-leader"));

@@ -42,6 +42,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private static final long PROPOSAL_INTERVAL = 20 * MILLI;
 
     private static final int REGULAR_PROPOSALS = 6;
+    private static final int PROPOSALS_AT_ONCE = 3;
 
     /** The heartbeat interval to which the times of the steps refer. */
     private static final int USUAL_HEARTBEAT_MILLIS = 50;
@@ -122,10 +123,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     /** The same, restricted to what a server can handle at {@code stage}. */
     public static RandomSteps<?> random(RaftStage stage, RaftFactory factory, long seed) {
         Situation situation = stage.restrict(stage.profile().dimensions().draw(seed));
-        List<RaftStep> steps = new RaftStepGenerator(stage.profile(), seed).drawSteps(situation);
-        steps.add(RaftStep.Wait.LONGEST);
-        return new RandomSteps<>(steps.stream().filter(stage::permits).toList(), situation, PLAIN_VALUES, plainer -> {
-            RaftModelTest test = new RaftModelTest(stage.profile(), factory, seed, stage.restrict(plainer));
+        return new RandomSteps<>(new RaftStageSteps(stage, seed).draw(situation), situation, PLAIN_VALUES, plainer -> {
+            RaftModelTest test = new RaftModelTest(stage.profile(), factory, seed, plainer);
             test.stage = Optional.of(stage);
             return test;
         });
@@ -183,18 +182,30 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 return;
             }
             steps.forEach(this::execute);
-            new RaftFinalChecks(this, profile, n1, readJudge, peers, leaders, followers).examine(extraChecks);
+            finalChecks().examine(extraChecks);
         } catch (Violation e) {
             followers.correctTranscript();
             throw e;
         }
     }
 
+    private RaftFinalChecks finalChecks() {
+        return new RaftFinalChecks(this, profile, n1, readJudge, peers, leaders, followers);
+    }
+
     private void executeAt(RaftStage reached, List<RaftStep> steps) {
-        Runnable run = () -> steps.stream()
-                .takeWhile(
-                        step -> !reached.endsWith(n1.role(), judge.chunkRules().installedIndex() > 0))
-                .forEach(this::execute);
+        Runnable run = () -> {
+            for (RaftStep step : steps) {
+                if (reached.permits(step, n1.role())) {
+                    execute(step);
+                }
+            }
+            if (reached == RaftStage.TRANSFER) {
+                finalChecks().examine(extraChecks);
+            } else if (reached.receivesEntries()) {
+                finalChecks().examineAsFollower();
+            }
+        };
         if (reached.canReachGap()) {
             runUpToGap(run);
         } else {
@@ -215,6 +226,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             fillOwnLog(fill);
         } else if (step instanceof RaftStep.Propose proposal) {
             propose(proposal.size());
+        } else if (step instanceof RaftStep.ProposeAtOnce proposals) {
+            proposeAtOnce(proposals.each().size());
         } else if (step instanceof RaftStep.ProposeRegularly) {
             proposeRegularly();
         } else if (step instanceof RaftStep.ProposeBeforeElection proposal) {
@@ -331,6 +344,22 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         ByteString command = newCommand(size);
         record(Text.of("raft-spec.proposes", command.size()));
         submit(InspectedServer.PROPOSE, command);
+        run(MILLI);
+    }
+
+    private void proposeAtOnce(CommandSize size) {
+        if (!judge.mustRemainLeaderFor(MILLI)) {
+            propose(size);
+            return;
+        }
+        SimNode node = simulation.node(SERVER);
+        simulation.setPaused(node, true);
+        for (int i = 0; i < PROPOSALS_AT_ONCE; i++) {
+            ByteString command = newCommand(size);
+            record(Text.of("raft-spec.proposes", command.size()));
+            submit(InspectedServer.PROPOSE, command);
+        }
+        simulation.after(1, () -> simulation.setPaused(node, false));
         run(MILLI);
     }
 

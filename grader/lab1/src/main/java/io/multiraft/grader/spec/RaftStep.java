@@ -79,6 +79,9 @@ sealed interface RaftStep {
             @Plain(value = "USUAL", phrase = "spec.short-commands")
             CommandSize size) implements RaftStep {}
 
+    /** The service proposes several commands before any timer can fire, so that a leader may send them together. */
+    record ProposeAtOnce(Propose each) implements RaftStep {}
+
     /** The service proposes commands for longer than a heartbeat interval. */
     record ProposeRegularly() implements RaftStep {}
 

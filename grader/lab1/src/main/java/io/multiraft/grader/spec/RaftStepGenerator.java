@@ -179,7 +179,7 @@ final class RaftStepGenerator {
 
     // ==== From numbers to records ====================================================================================
 
-    private RaftStep drawStep(Kind kind) {
+    RaftStep drawStep(Kind kind) {
         Draw draw = Draw.next(random);
         int choice = draw.choice();
         int amount = draw.amount();

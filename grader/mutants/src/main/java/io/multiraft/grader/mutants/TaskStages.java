@@ -195,6 +195,7 @@ public final class TaskStages {
         Map<String, String> files = new TreeMap<>(filesAfter);
         files.putAll(afterStep(changed));
         files.replaceAll((file, source) -> withoutLaterTasks(file, source, done));
+        files.replaceAll((file, source) -> LaterCalls.remove(file, source, step, done));
         (done == 0 ? filesBefore : files).forEach((file, source) -> FileAccess.write(repository.resolve(file), source));
     }
 

@@ -106,6 +106,12 @@ final class Lab1PaperElectionTests {
     @Graded(step = "1A", points = 1, rules = "1A.9")
     void aServerVotesForAtMostOneCandidateInATerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
+        checkOneVoteAsFollowerAndCandidate(n1);
+        long leaderTerm = n1.becomeLeader();
+        expectVoteDenied(n1, peer(N5).inTerm(leaderTerm), Text.of("raft-tests.must-vote-for-itself"));
+    }
+
+    static void checkOneVoteAsFollowerAndCandidate(RaftNodeUnderTest n1) {
         expectVoteGranted(n1, peer(N2).inTerm(3));
         expectVoteDenied(n1, peer(N3).inTerm(3), ONE_VOTE);
         expectVoteDenied(n1, peer(N4).inTerm(3), ONE_VOTE);
@@ -118,8 +124,6 @@ final class Lab1PaperElectionTests {
         expectVoteDenied(n1, peer(N2).inTerm(candidateTerm), Text.of("raft-tests.must-vote-for-itself"));
         expectHeartbeatAccepted(n1, peer(N3).inTerm(candidateTerm));
         expectVoteDenied(n1, peer(N2).inTerm(candidateTerm), ONE_VOTE);
-        long leaderTerm = n1.becomeLeader();
-        expectVoteDenied(n1, peer(N5).inTerm(leaderTerm), Text.of("raft-tests.must-vote-for-itself"));
     }
 
     // ---- candidates -----------------------------------------------------------------------------------------------
@@ -166,6 +170,11 @@ final class Lab1PaperElectionTests {
             n1.receiveDenial(n1.awaitVoteRequest(N3));
             expectElectionTimeout(n1, timeouts.get(election), term);
         }
+        expectDifferentTimeouts(n1, timeouts);
+        checkLeaderStepsDownForHigherTerm(trial.nodeWithScriptedPeers(3));
+    }
+
+    static void expectDifferentTimeouts(RaftNodeUnderTest n1, List<Duration> timeouts) {
         Duration shortest = Collections.min(timeouts);
         Duration longest = Collections.max(timeouts);
         Text facts = Text.of("raft-tests.similar-timeouts", shortest.toMillis(), longest.toMillis());
@@ -174,7 +183,6 @@ final class Lab1PaperElectionTests {
                 Property.LIVENESS,
                 Text.of("raft-tests.must-draw-timeouts"),
                 facts);
-        checkLeaderStepsDownForHigherTerm(trial.nodeWithScriptedPeers(3));
     }
 
     /** The higher term arrives in a reply; there is no other candidate or leader. */

@@ -52,7 +52,7 @@ final class Lab1PaperSnapshotTests {
     private static final Text SEND_SNAPSHOT = Text.of("raft-tests.must-send-snapshot");
     private static final Text FEW_COPIES = Text.of("raft-tests.must-not-repeat-chunks");
     private static final int MAX_COPIES_AT_ONCE = 4;
-    private static final int LARGE_ENTRY_BYTES = 10_000;
+    static final int LARGE_ENTRY_BYTES = 10_000;
 
     private static final Text LAST_INCLUDED = Text.of("raft-tests.must-remember-compacted");
     private static final Text CHUNKS = Text.of("raft-tests.must-collect-chunks");
@@ -135,7 +135,7 @@ final class Lab1PaperSnapshotTests {
      * n3 stands still for a while, and then answers all heartbeats that have piled up. These replies say nothing about
      * the chunk that the first of them has caused.
      */
-    private static void checkRepliesToHeartbeatsRepeatNoChunk(RaftNodeUnderTest n1) {
+    static void checkRepliesToHeartbeatsRepeatNoChunk(RaftNodeUnderTest n1) {
         n1.becomeLeader();
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         commitLargeCommands(n1, n2);
@@ -159,7 +159,6 @@ final class Lab1PaperSnapshotTests {
                 Property.RPC_BUDGET,
                 FEW_COPIES,
                 Text.of("raft-tests.chunk-repeated", replies, copies));
-        checkRepliesToCopiesRepeatNoChunk(n1);
     }
 
     /**
@@ -254,7 +253,9 @@ final class Lab1PaperSnapshotTests {
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         Lab1PaperLeaderTests.commit(n1, "next", n3);
         expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
-        checkRepliesToHeartbeatsRepeatNoChunk(nodeWithCompaction(trial));
+        RaftNodeUnderTest leader = nodeWithCompaction(trial);
+        checkRepliesToHeartbeatsRepeatNoChunk(leader);
+        checkRepliesToCopiesRepeatNoChunk(leader);
     }
 
     /** Commits more short commands than a compacted log may keep, and ten commands of 200 kB on n1 and n2; returns the last one. */

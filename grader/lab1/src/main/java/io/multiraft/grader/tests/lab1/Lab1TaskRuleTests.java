@@ -1,13 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.spec.Peer.N2;
+import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.LARGE_ENTRY_BYTES;
+
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.RaftStage;
 import io.multiraft.grader.spec.RaftTestProfile;
 import io.multiraft.grader.tests.Graded;
+import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
+import io.multiraft.grader.text.Text;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 
-/** The model-based tests, restricted to what a task knows. They run only in the checks of the tasks, and have no points. */
+/** Tests that need only what a task knows, mostly model-based. They run only in its check, and have no points. */
 final class Lab1TaskRuleTests {
     @Order(101)
     @Graded(step = "1A", points = 0, rules = "1A.1 1A.2 1A.3 1A.role-listener", runs = 32)
@@ -16,98 +31,174 @@ final class Lab1TaskRuleTests {
     }
 
     @Order(102)
-    @Graded(step = "1A", points = 0, rules = "1A.4 1A.5 1A.6", runs = 128)
-    void aCandidateHandlesRepliesInAnyOrder(RaftTrial trial) {
-        trial.runRandomEvents(RaftStage.VOTE_REPLIES);
+    @Graded(step = "1A", points = 0, rules = "1A.1")
+    void eachElectionHasANewRandomTimeout(RaftTrial trial) {
+        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
+        List<Duration> timeouts = new ArrayList<>();
+        for (int election = 0; election < 12; election++) {
+            Duration before = n1.now();
+            n1.awaitElection();
+            timeouts.add(n1.now().minus(before));
+        }
+        Lab1PaperElectionTests.expectDifferentTimeouts(n1, timeouts);
     }
 
     @Order(103)
-    @Graded(step = "1A", points = 0, rules = "1A.7 1A.8 1A.9 1A.11", runs = 128)
+    @Graded(step = "1A", points = 0, rules = "1A.9")
+    void aVoteLastsForTheWholeTerm(RaftTrial trial) {
+        Lab1PaperElectionTests.checkOneVoteAsFollowerAndCandidate(trial.nodeWithScriptedPeers(5));
+    }
+
+    @Order(104)
+    @Graded(step = "1A", points = 0, rules = "1A.6 1A.7 1A.8 1A.9 1A.11", runs = 128)
     void aServerHandlesVoteRequestsInAnyOrder(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.VOTES);
     }
 
-    @Order(104)
+    @Order(105)
     @Graded(step = "1A", points = 0, rules = "1A.10 1A.11", runs = 128)
     void aServerHandlesHeartbeatsInAnyOrder(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.FOLLOWING);
     }
 
-    @Order(105)
-    @Graded(step = "1A", points = 0, rules = "1A.12 1A.13 1A.14 1A.leader-election", runs = 128)
+    @Order(106)
+    @Graded(step = "1A", points = 0, rules = "1A.4 1A.5 1A.6", runs = 128)
+    void aCandidateHandlesRepliesInAnyOrder(RaftTrial trial) {
+        trial.runRandomEvents(RaftStage.VOTE_REPLIES);
+    }
+
+    @Order(107)
+    @Graded(step = "1A", points = 0, rules = "1A.12 1A.13 1A.14 1A.leader-election", runs = 256)
     void aLeaderKeepsTheRulesOfElections(RaftTrial trial) {
         trial.runRandomEvents(RaftTestProfile.ELECTION);
     }
 
-    @Order(106)
-    @Graded(step = "1B", points = 0, rules = "1B.2 1B.4 1B.6 1B.7", runs = 128)
-    void aFollowerAppliesWhatItsLeaderCommits(RaftTrial trial) {
-        trial.runRandomEvents(RaftStage.ONE_LEADER);
-    }
-
-    @Order(107)
-    @Graded(step = "1B", points = 0, rules = "1B.3 1B.5", runs = 128)
-    void aFollowerHandlesEntriesOfSeveralLeaders(RaftTrial trial) {
-        trial.runRandomEvents(RaftStage.CONFLICTS);
-    }
-
     @Order(108)
-    @Graded(step = "1B", points = 0, rules = "1B.7 1B.8 1B.9", runs = 128)
+    @Graded(step = "1B", points = 0, rules = "1B.1 1B.8 1B.12", runs = 128)
     void eachProposalGetsTheRightResult(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.PROPOSALS);
     }
 
     @Order(109)
-    @Graded(step = "1B", points = 0, rules = "1B.9 1B.10 1B.11 1B.12 1B.16 1B.leader-sends", runs = 128)
+    @Graded(step = "1B", points = 0, rules = "1B.16 1B.leader-sends", runs = 128)
+    void eachRequestOfALeaderAgreesWithItsLog(RaftTrial trial) {
+        trial.runRandomEvents(RaftStage.SENDING);
+    }
+
+    @Order(110)
+    @Graded(step = "1B", points = 0, rules = "1B.16")
+    void aSilentFollowerGetsFewEntries(RaftTrial trial) {
+        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
+        n1.becomeLeader();
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
+        for (int i = 0; i < 200; i++) {
+            Lab1PaperLeaderTests.propose(n1, i + "x".repeat(1_000));
+            ScriptedFollower.respondFor(n1, Duration.ofMillis(2), n2);
+        }
+        ScriptedFollower.respondFor(n1, Duration.ofSeconds(5), n2);
+        IntSummaryStatistics sizes = Stream.generate(() -> n1.pollAppendEntries(N3, any -> true))
+                .takeWhile(Optional::isPresent)
+                .mapToInt(sent -> sent.orElseThrow().request().getSerializedSize())
+                .summaryStatistics();
+        Violation.require(
+                sizes.getSum() <= sizes.getCount() * 100 + (64 << 10),
+                Property.SIZE_BUDGET,
+                () -> Text.of("raft-tests.bytes-to-silent-follower", "n3", sizes.getSum(), sizes.getCount()));
+    }
+
+    @Order(111)
+    @Graded(step = "1B", points = 0, rules = "1B.7 1B.9 1B.10 1B.11 1B.15 1B.16", runs = 256)
     void aLeaderHandlesAcknowledgementsInAnyOrder(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.ACKNOWLEDGEMENTS);
     }
 
-    @Order(110)
+    @Order(112)
+    @Graded(step = "1B", points = 0, rules = "1B.2 1B.4 1B.6 1B.7", runs = 64)
+    void aFollowerAppliesWhatItsLeaderCommits(RaftTrial trial) {
+        trial.runRandomEvents(RaftStage.ENTRIES);
+    }
+
+    @Order(113)
+    @Graded(step = "1B", points = 0, rules = "1B.3 1B.5", runs = 128)
+    void aFollowerHandlesEntriesOfSeveralLeaders(RaftTrial trial) {
+        trial.runRandomEvents(RaftStage.CONFLICTS);
+    }
+
+    @Order(114)
     @Graded(step = "1B", points = 0, rules = "1B.13 1B.14 1B.15 1B.16", runs = 128)
     void aLeaderBringsEachFollowerUpToDate(RaftTrial trial) {
         trial.runRandomEvents(RaftTestProfile.REPLICATION);
     }
 
-    @Order(111)
+    @Order(115)
     @Graded(step = "1C", points = 0, rules = "1C.1 1C.2", runs = 128)
     void theTermAndTheVoteSurviveAnyRestart(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.SAVED_VOTES);
     }
 
-    @Order(112)
+    @Order(116)
     @Graded(step = "1C", points = 0, rules = "1C.3 1C.4 1C.5 1C.6 1C.7", runs = 128)
     void theLogSurvivesAnyRestart(RaftTrial trial) {
         trial.runRandomEvents(RaftTestProfile.PERSISTENCE);
     }
 
-    @Order(113)
-    @Graded(step = "1D", points = 0, rules = "1D.1", runs = 64)
+    @Order(117)
+    @Graded(step = "1D", points = 0, rules = "1D.1", runs = 32)
     void aSingleServerCompactsItsLog(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.COMPACTING);
     }
 
-    @Order(114)
+    @Order(118)
     @Graded(step = "1D", points = 0, rules = "1D.1 1D.2", runs = 128)
     void aFollowerContinuesAfterAnyCompaction(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.COMPACTED_LOG);
     }
 
-    @Order(115)
+    @Order(119)
+    @Graded(step = "1D", points = 0, rules = "1D.1")
+    void aLeaderCompactsItsLogWhileAFollowerIsSilent(RaftTrial trial) {
+        RaftNodeUnderTest n1 = Lab1PaperSnapshotTests.nodeWithCompaction(trial);
+        n1.becomeLeader();
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
+        Lab1PaperLeaderTests.commit(n1, SimRandom.of(1).nextLetters(LARGE_ENTRY_BYTES), n2);
+        for (int i = 0; i < 100; i++) {
+            Lab1PaperLeaderTests.commit(n1, "short " + i, n2);
+            ScriptedFollower.respondFor(n1, Duration.ofMillis(200), n2);
+        }
+        n1.require(
+                n1.raftStateBytes() < LARGE_ENTRY_BYTES / 2,
+                Property.SIZE_BUDGET,
+                Text.of("raft-tests.must-compact"),
+                Text.of("raft-tests.leader-keeps-large-entry", n1.now().toSeconds(), n1.raftStateBytes()));
+    }
+
+    @Order(120)
     @Graded(step = "1D", points = 0, rules = "1D.3 1D.4 1D.5 1D.6", runs = 128)
     void aFollowerCollectsChunksInAnyOrder(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.CHUNKS);
     }
 
-    @Order(116)
+    @Order(121)
     @Graded(step = "1D", points = 0, rules = "1D.6 1D.7", runs = 128)
     void aFollowerInstallsAnySnapshot(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.INSTALLING);
     }
 
-    @Order(117)
+    @Order(122)
+    @Graded(step = "1D", points = 0, rules = "1D.8 1D.11 1D.12", runs = 64)
+    void aLeaderOpensAndClosesItsSnapshots(RaftTrial trial) {
+        trial.runRandomEvents(RaftStage.FIRST_CHUNK);
+    }
+
+    @Order(123)
+    @Graded(step = "1D", points = 0, rules = "1D.13")
+    void repliesToHeartbeatsRepeatNoChunk(RaftTrial trial) {
+        Lab1PaperSnapshotTests.checkRepliesToHeartbeatsRepeatNoChunk(Lab1PaperSnapshotTests.nodeWithCompaction(trial));
+    }
+
+    @Order(124)
     @Graded(step = "1D", points = 0, rules = "1D.8 1D.9 1D.10 1D.11 1D.12 1D.13", runs = 128)
     void aLeaderFinishesEachTransferOfASnapshot(RaftTrial trial) {
-        trial.runRandomEvents(RaftTestProfile.COMPACTION);
+        trial.runRandomEvents(RaftStage.TRANSFER);
     }
 }
