@@ -37,6 +37,7 @@ class BookMutantsTest {
         "cl-60-sequence-begins-at-zero, 2Btask2, number-not-sent",
         "cl-28-sequence-reused, 2Btask2, only-successes",
         "cl-30-gives-up-on-not-leader, 2Btask3, error-to-caller",
+        "rp-13-applied-entries-replayed, 1Ctask2, last-applied",
         "cs-31-future-version-is-latest, 3Btask1, future-version",
         "cs-39-join-never-rebalances, 3Btask2, no-rebalancing",
         "sb-52-poll-stops-after-failed-proposal, 4Atask1, poll-ends",

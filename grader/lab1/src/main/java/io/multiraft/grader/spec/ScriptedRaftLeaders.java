@@ -207,7 +207,8 @@ final class ScriptedRaftLeaders {
                     .skip(step.lags() ? 1 : 0)
                     .filter(peer -> peer != leader)
                     .forEach(peer -> replicate(leader, peer, leader.log().lastIndex()));
-            appendEntries(leader, 0, leader.log().lastIndex());
+            long matching = leader.log().commonPrefix(n1.log());
+            appendEntries(leader, matching, leader.log().lastIndex() - matching);
             leader.become(leader.state().withCommitIndex(leader.log().lastIndex()));
             appendEntries(leader, leader.log().lastIndex(), 0);
         });
