@@ -188,6 +188,11 @@ public final class LayerCompiler {
                 .toList();
     }
 
+    /** The gaps of all steps, also in files that no code uses. */
+    public List<UnwrittenMethod> markedGaps(ImplementationChoice choice, List<Layer> layers) {
+        return gapsOf(choice, layers).flatMap(gaps -> gaps.marked().stream()).toList();
+    }
+
     private Stream<Gaps> gapsOf(ImplementationChoice choice, List<Layer> layers) {
         return layers.stream()
                 .filter(layer -> !choice.of(layer).equals(REFERENCE))

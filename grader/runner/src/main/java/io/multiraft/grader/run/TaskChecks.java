@@ -63,17 +63,24 @@ final class TaskChecks {
             LabTask task = progressOf(ofStep).firstUnfinished().orElseThrow();
             markUnwritten(
                     ofStep,
-                    open.isEmpty() && lacksFirstCall(task, ofStep) ? task.gapsAmong(inUsedFiles) : open,
+                    open.isEmpty() && lacksFirstCall(task, ofStep)
+                            ? task.gapsAmong(compiler.markedGaps(
+                                    first.choice(), first.test().layers()))
+                            : open,
                     inUsedFiles);
         }
     }
 
-    /** A task may have to add the first call of its own stubs. Until then, no used code has a gap, and its check stalls. */
+    /**
+     * A task may have to add the first call of its own stubs. Until then, no used code has a gap, and its check stalls
+     * or finds that nothing is saved.
+     */
     private static boolean lacksFirstCall(LabTask task, List<Grading.Tally> ofStep) {
-        return !task.withoutGap().isEmpty()
+        return !(task.withoutGap().isEmpty() && task.addsCalls().isEmpty())
                 && ofStep.stream()
                         .anyMatch(tally -> tally.test().name().equals(task.check())
-                                && tally.lastOutcome().property() == Property.LIVENESS);
+                                && (tally.lastOutcome().property() == Property.LIVENESS
+                                        || tally.lastOutcome().property() == Property.DURABILITY));
     }
 
     /** A check needs no later task. If a written task reaches the gap of one, it has taken a wrong turn. */
