@@ -39,9 +39,12 @@ final class Lab1PaperBasicTests {
 
     @Graded(step = "1B", points = 0, rules = "1B.leader-sends")
     void aLeaderSendsANewEntryToEachFollower(RaftTrial trial) {
-        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
+        checkEntryIsSent(trial.nodeWithScriptedPeers(3), "x");
+    }
+
+    static void checkEntryIsSent(RaftNodeUnderTest n1, String command) {
         n1.becomeLeader();
-        ProposedEntry entry = propose(n1, "x");
+        ProposedEntry entry = propose(n1, command);
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         for (ScriptedFollower follower : List.of(n2, n3)) {
@@ -74,11 +77,15 @@ final class Lab1PaperBasicTests {
         n1.becomeLeader();
         commitLargeCommands(n1, new ScriptedFollower(n1, N2));
         for (int attempt = 0; attempt < 2; attempt++) {
-            InstallSnapshotRequest chunk = awaitChunk(n1, /* offset= */ 0).request();
-            n1.require(
-                    chunk.getRecordsCount() > 0 && !chunk.getDone(),
-                    Text.of("raft-tests.must-send-snapshot"),
-                    Text.of("raft-tests.wrong-first-chunk", chunk.getRecordsCount(), chunk.getDone()));
+            expectFirstChunk(n1);
         }
+    }
+
+    static void expectFirstChunk(RaftNodeUnderTest n1) {
+        InstallSnapshotRequest chunk = awaitChunk(n1, /* offset= */ 0).request();
+        n1.require(
+                chunk.getRecordsCount() > 0 && !chunk.getDone(),
+                Text.of("raft-tests.must-send-snapshot"),
+                Text.of("raft-tests.wrong-first-chunk", chunk.getRecordsCount(), chunk.getDone()));
     }
 }

@@ -14,6 +14,7 @@ import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
+import io.multiraft.raft.RaftOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Order;
 
 /** Tests that need only what a task knows, mostly model-based. They run only in its check, and have no points. */
 final class Lab1TaskRuleTests {
+    private static final int MORE_THAN_PAYLOAD_BYTES = RaftOptions.DEFAULT.maxPayloadBytes() + 1;
+
     @Order(101)
     @Graded(step = "1A", points = 0, rules = "1A.1 1A.2 1A.3 1A.role-listener", runs = 32)
     void eachTimeoutStartsAnElection(RaftTrial trial) {
@@ -86,6 +89,12 @@ final class Lab1TaskRuleTests {
     }
 
     @Order(110)
+    @Graded(step = "1B", points = 0, rules = "1B.leader-sends")
+    void anEntryAboveThePayloadLimitIsSent(RaftTrial trial) {
+        Lab1PaperBasicTests.checkEntryIsSent(trial.nodeWithScriptedPeers(3), "x".repeat(MORE_THAN_PAYLOAD_BYTES));
+    }
+
+    @Order(111)
     @Graded(step = "1B", points = 0, rules = "1B.16")
     void aSilentFollowerGetsFewEntries(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
@@ -106,55 +115,55 @@ final class Lab1TaskRuleTests {
                 () -> Text.of("raft-tests.bytes-to-silent-follower", "n3", sizes.getSum(), sizes.getCount()));
     }
 
-    @Order(111)
+    @Order(112)
     @Graded(step = "1B", points = 0, rules = "1B.7 1B.9 1B.10 1B.11 1B.15 1B.16", runs = 256)
     void aLeaderHandlesAcknowledgementsInAnyOrder(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.ACKNOWLEDGEMENTS);
     }
 
-    @Order(112)
+    @Order(113)
     @Graded(step = "1B", points = 0, rules = "1B.2 1B.4 1B.6 1B.7", runs = 64)
     void aFollowerAppliesWhatItsLeaderCommits(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.ENTRIES);
     }
 
-    @Order(113)
+    @Order(114)
     @Graded(step = "1B", points = 0, rules = "1B.3 1B.5", runs = 128)
     void aFollowerHandlesEntriesOfSeveralLeaders(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.CONFLICTS);
     }
 
-    @Order(114)
+    @Order(115)
     @Graded(step = "1B", points = 0, rules = "1B.13 1B.14 1B.15 1B.16", runs = 128)
     void aLeaderBringsEachFollowerUpToDate(RaftTrial trial) {
         trial.runRandomEvents(RaftTestProfile.REPLICATION);
     }
 
-    @Order(115)
+    @Order(116)
     @Graded(step = "1C", points = 0, rules = "1C.1 1C.2", runs = 128)
     void theTermAndTheVoteSurviveAnyRestart(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.SAVED_VOTES);
     }
 
-    @Order(116)
+    @Order(117)
     @Graded(step = "1C", points = 0, rules = "1C.3 1C.4 1C.5 1C.6 1C.7", runs = 128)
     void theLogSurvivesAnyRestart(RaftTrial trial) {
         trial.runRandomEvents(RaftTestProfile.PERSISTENCE);
     }
 
-    @Order(117)
+    @Order(118)
     @Graded(step = "1D", points = 0, rules = "1D.1", runs = 32)
     void aSingleServerCompactsItsLog(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.COMPACTING);
     }
 
-    @Order(118)
+    @Order(119)
     @Graded(step = "1D", points = 0, rules = "1D.1 1D.2", runs = 128)
     void aFollowerContinuesAfterAnyCompaction(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.COMPACTED_LOG);
     }
 
-    @Order(119)
+    @Order(120)
     @Graded(step = "1D", points = 0, rules = "1D.1")
     void aLeaderCompactsItsLogWhileAFollowerIsSilent(RaftTrial trial) {
         RaftNodeUnderTest n1 = Lab1PaperSnapshotTests.nodeWithCompaction(trial);
@@ -172,31 +181,45 @@ final class Lab1TaskRuleTests {
                 Text.of("raft-tests.leader-keeps-large-entry", n1.now().toSeconds(), n1.raftStateBytes()));
     }
 
-    @Order(120)
+    @Order(121)
     @Graded(step = "1D", points = 0, rules = "1D.3 1D.4 1D.5 1D.6", runs = 128)
     void aFollowerCollectsChunksInAnyOrder(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.CHUNKS);
     }
 
-    @Order(121)
+    @Order(122)
     @Graded(step = "1D", points = 0, rules = "1D.6 1D.7", runs = 128)
     void aFollowerInstallsAnySnapshot(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.INSTALLING);
     }
 
-    @Order(122)
+    @Order(123)
     @Graded(step = "1D", points = 0, rules = "1D.8 1D.11 1D.12", runs = 64)
     void aLeaderOpensAndClosesItsSnapshots(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.FIRST_CHUNK);
     }
 
-    @Order(123)
+    @Order(124)
+    @Graded(step = "1D", points = 0, rules = "1D.8 1D.9")
+    void aLargeRecordIsSentAgainAfterASilence(RaftTrial trial) {
+        RaftNodeUnderTest n1 = Lab1PaperSnapshotTests.nodeWithCompaction(trial);
+        n1.becomeLeader();
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
+        Lab1PaperLeaderTests.commit(n1, "x".repeat(MORE_THAN_PAYLOAD_BYTES), n2);
+        Lab1PaperSnapshotTests.commitLargeCommands(n1, n2);
+        Lab1PaperBasicTests.expectFirstChunk(n1);
+        ScriptedFollower.respondFor(n1, Duration.ofSeconds(1), n2);
+        n1.discardRequests();
+        Lab1PaperBasicTests.expectFirstChunk(n1);
+    }
+
+    @Order(125)
     @Graded(step = "1D", points = 0, rules = "1D.13")
     void repliesToHeartbeatsRepeatNoChunk(RaftTrial trial) {
         Lab1PaperSnapshotTests.checkRepliesToHeartbeatsRepeatNoChunk(Lab1PaperSnapshotTests.nodeWithCompaction(trial));
     }
 
-    @Order(124)
+    @Order(126)
     @Graded(step = "1D", points = 0, rules = "1D.8 1D.9 1D.10 1D.11 1D.12 1D.13", runs = 128)
     void aLeaderFinishesEachTransferOfASnapshot(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.TRANSFER);
