@@ -7,6 +7,7 @@ import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.RaftStepGenerator.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Draws the steps of a {@link RaftModelTest} at a {@link RaftStage}, in rounds that may begin with an election. */
 final class RaftStageSteps {
@@ -81,19 +82,21 @@ final class RaftStageSteps {
                     ? List.of(ALL_REPLY, ALL_REPLY, ALL_REPLY)
                     : List.of(PROPOSE, MAJORITY_REPLIES, MAJORITY_REPLIES, new RaftStep.Compact(), NEXT_HEARTBEAT);
         }
-        return stage == RaftStage.ACKNOWLEDGEMENTS && random.chancePermille(200)
-                ? lostAcknowledgements(followers)
-                : List.of();
+        if (stage != RaftStage.ACKNOWLEDGEMENTS || random.nextBoolean()) {
+            return List.of();
+        }
+        // the followers acknowledge only the first of two entries, or only the heartbeat after an entry
+        List<RaftStep> replies = random.nextBoolean()
+                ? Cases.concat(List.of(PROPOSE), firstReplies(followers, /* areLate= */ false))
+                : Cases.concat(firstReplies(followers, /* areLate= */ true), List.of(NEXT_HEARTBEAT, ALL_REPLY));
+        return Cases.concat(List.of(ALL_REPLY, PROPOSE), replies, List.of(RaftStep.Wait.LONGEST));
     }
 
-    /** Only the replies to the next heartbeat show that the followers have an entry. */
-    private static List<RaftStep> lostAcknowledgements(int followers) {
-        List<RaftStep> steps = new ArrayList<>(List.of(ALL_REPLY, PROPOSE));
-        for (int peer = 0; peer < followers; peer++) {
-            steps.add(new RaftStep.Reply(new Pick(peer), QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ true));
-        }
-        steps.addAll(List.of(NEXT_HEARTBEAT, ALL_REPLY, RaftStep.Wait.LONGEST));
-        return steps;
+    private static List<RaftStep> firstReplies(int followers, boolean areLate) {
+        return IntStream.range(0, followers)
+                .<RaftStep>mapToObj(
+                        peer -> new RaftStep.Reply(new Pick(peer), QueuePosition.OLDEST, RaftStep.ALL, areLate))
+                .toList();
     }
 
     private RaftStep drawStep(Kind kind) {

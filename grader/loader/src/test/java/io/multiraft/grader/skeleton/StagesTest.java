@@ -44,7 +44,6 @@ class StagesTest {
 
     /** Students call these methods before they write them; until then, the skeleton's body stands in. */
     private static final Set<String> CALLED_EARLY = Set.of(
-            "RaftNode.isUpToDate",
             "RaftNode.acceptEntries",
             "RaftNode.handleAppendEntriesReply",
             "Replica.execute",
