@@ -178,6 +178,7 @@ class FirstMistakeTest {
         assertThat(reportOf(bug))
                 .containsPattern("mistake \\S+ sends a Delete request for bucket 0 with version \\d instead of \\d")
                 .doesNotContain(" stuck ");
+        assertThat(bug.failure.mistake().kind()).isEqualTo("diagnosis.wrong-version");
         assertOpensAt(bug, "DeletionRequester.sendDelete", "context.call(");
     }
 

@@ -271,7 +271,7 @@ public record GradeReport(
                 return new FirstMistake(
                         singleLine(mistake.facts()),
                         mistake.event(),
-                        finding.kind(),
+                        mistake.facts().key(),
                         finding.rules(),
                         stored(mistake.facts()));
             }
