@@ -110,15 +110,10 @@ class TaskChecksTest {
     @Test
     @Tag("ci")
     void aTaskThatContinuesARuleDoesNotLeadToTheTaskThatStatesIt() {
-        PlantedBug bug = new PlantedBug(
-                repository,
-                "aRoutingClientFindsTheLeaderDespiteOutdatedHints",
-                "RoutingClient",
-                "startAttempt\\(pending, true\\);",
-                "retryElsewhere(pending, attempt);");
+        write("4A", 8, "RoutingClient", "startAttempt(pending, true);", "context.cancelTimer(ATTEMPT_TIMER);");
 
-        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("rule 4A.14")
+        assertThat(grade(/* brief= */ false, "4Atask8"))
+                .contains("next is task 8", "layer client", "rule 4A.14")
                 .doesNotContain("2B.16", "4Atask6", "4Atask7");
     }
 
@@ -172,6 +167,10 @@ class TaskChecksTest {
     }
 
     private String grade(String... targets) {
+        return grade(/* brief= */ true, targets);
+    }
+
+    private String grade(boolean brief, String... targets) {
         ImplementationChoice choice = ImplementationChoice.all("reference")
                 .with(Layer.SHARD, repository.toString())
                 .with(Layer.SHARD_CLIENT, repository.toString());
@@ -179,7 +178,7 @@ class TaskChecksTest {
         Grading grading = new Grading(HOME, choice, 1, 1, (completed, total, events) -> {});
         grading.findTasksIn(Set.of(tests.get(0).step()));
         StringWriter screen = new StringWriter();
-        new TextReport(new PrintWriter(screen), HOME, false).print(grading.grade(tests, 0, true), 1);
+        new TextReport(new PrintWriter(screen), HOME, false).print(grading.grade(tests, 0, brief), 1);
         return screen.toString().replaceAll("\\s+", " ");
     }
 }

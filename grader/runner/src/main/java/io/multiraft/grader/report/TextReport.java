@@ -4,6 +4,7 @@ package io.multiraft.grader.report;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Prints a {@link GradeReport} as text. */
 public final class TextReport {
@@ -250,7 +250,7 @@ public final class TextReport {
         }
         List<String> rules = failure.rulesToFix(test.step());
         if (!rules.isEmpty() && !LabHome.isHunt(home)) { // a hunt reveals the rule when it ends
-            paragraphs.print(Text.format("report.label-rule"), describeRules(rulesOfFaultyLayer(failure, rules)));
+            paragraphs.print(Text.format("report.label-rule"), describeRules(rulesOfFaultyLayer(test, rules)));
         }
         Optional.ofNullable(test.step())
                 .flatMap(LabStep::find)
@@ -266,9 +266,10 @@ public final class TextReport {
     }
 
     /** The clients of labs 2 and 4 share their findings, for example, but each has its own rules. */
-    private static List<String> rulesOfFaultyLayer(GradeReport.Failure failure, List<String> rules) {
-        List<String> ofLayer = Stream.of(Layer.values())
-                .filter(layer -> layer.label().equals(failure.layer()))
+    private static List<String> rulesOfFaultyLayer(GradeReport.Test test, List<String> rules) {
+        List<String> ofLayer = Optional.ofNullable(test.step()).flatMap(LabStep::find).stream()
+                .flatMap(step -> LabDescription.named(step.lab()).layers().stream())
+                .filter(layer -> layer.label().equals(test.failure().layer()))
                 .flatMap(layer -> rules.stream().filter(rule -> isRuleOf(layer, rule)))
                 .toList();
         return ofLayer.isEmpty() ? rules : ofLayer;
