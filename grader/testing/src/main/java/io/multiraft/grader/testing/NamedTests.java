@@ -18,6 +18,7 @@ import org.apache.maven.surefire.api.testset.TestListResolver;
  * Fails the build if a name in {@code -Dtest} matches no test of the project. Surefire cannot check this, because it sees
  * one module at a time.
  */
+@SuppressWarnings("deprecation") // Surefire 3.5 still matches the names with ResolvedTest
 public final class NamedTests {
     private static final Pattern MODULE = Pattern.compile("(?<=<module>)[^<]+");
     private static final Pattern METHOD = Pattern.compile("\\w+(?=\\()");
