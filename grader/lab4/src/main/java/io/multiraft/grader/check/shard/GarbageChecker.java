@@ -90,17 +90,32 @@ public final class GarbageChecker {
 
     private Optional<Text> findToken(long gid, SimNode server) {
         for (ByteString stored : storedValues.apply(server)) {
-            Matcher tokens = TOKEN.matcher(stored.toString(StandardCharsets.ISO_8859_1));
-            while (tokens.find()) {
-                ByteString key = keysByToken.get(tokens.group());
+            for (String token : tokensIn(stored.toString(StandardCharsets.ISO_8859_1))) {
+                ByteString key = keysByToken.get(token);
                 if (key != null && !owns(gid, key)) {
-                    Text garbage = Text.of(
-                            "shard.value-kept", server, gid, tokens.group(), key.toStringUtf8(), keys.bucketOf(key));
+                    Text garbage =
+                            Text.of("shard.value-kept", server, gid, token, key.toStringUtf8(), keys.bucketOf(key));
                     return Optional.of(describe(garbage, key));
                 }
             }
         }
         return Optional.empty();
+    }
+
+    /** Tries the pattern only just before each semicolon, because a test that waits searches large values many times. */
+    static List<String> tokensIn(String text) {
+        List<String> tokens = new ArrayList<>();
+        Matcher matcher = TOKEN.matcher(text);
+        for (int end = text.indexOf(';'); end >= 0; end = text.indexOf(';', end + 1)) {
+            int start = end;
+            while (start > 0 && "p0123456789.".indexOf(text.charAt(start - 1)) >= 0) {
+                start--;
+            }
+            if (matcher.region(start, end + 1).find()) {
+                tokens.add(matcher.group());
+            }
+        }
+        return tokens;
     }
 
     private Optional<Text> findWrittenRecord(long gid, SimNode server) {
