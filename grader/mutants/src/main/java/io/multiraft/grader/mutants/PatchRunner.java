@@ -105,9 +105,10 @@ public final class PatchRunner implements AutoCloseable {
 
     /** The tests of {@code lab} that give no points, but must not accuse a correct solution either. */
     List<TestCase> testsOnlyInChecks(String lab) {
-        return catalogue.allWithChecks().stream()
+        List<TestCase> checks = catalogue.allWithChecks().stream()
                 .filter(test -> test.isOnlyInCheck() && test.lab().equals(lab))
                 .toList();
+        return TestCase.withRandomRuns(checks, runsPerPatch);
     }
 
     /** The reference without a patch. */
