@@ -68,7 +68,19 @@ public final class OptionalStepsCases {
         return Cases.concat(
                 underTraffic(OptionalStepsCases::threeVoters, deadlines, usualTraffic()),
                 withLastReplies(),
-                OptionalStepsPairs.ofPreVote());
+                OptionalStepsPairs.ofPreVote(),
+                afterStaleHeartbeat());
+    }
+
+    /** A PreVote directly follows the heartbeat of a deposed leader. One case alone could hit a timeout of n1. */
+    private static List<Script> afterStaleHeartbeat() {
+        return IntStream.of(ONE_TIMEOUT, TWO_TIMEOUTS, THREE_TIMEOUTS)
+                .mapToObj(heartbeats -> ELECTION.start()
+                        .apply(threeVoters())
+                        .waitHeartbeats(heartbeats)
+                        .add(new ScriptStep.StaleHeartbeat())
+                        .receive(peer(N2).inNextTerm().preVote()))
+                .toList();
     }
 
     /**

@@ -74,6 +74,7 @@ final class RaftCases {
             cases.addAll(votesAfterDefeat());
         } else if (profile == RaftTestProfile.COMPACTION) {
             cases.addAll(chunkRepliesInEachRole());
+            cases.addAll(longLossOfChunks());
         }
         return cases;
     }
@@ -171,6 +172,18 @@ final class RaftCases {
             }
         }
         return cases;
+    }
+
+    /** Only heartbeats arrive for a long time. If its pauses grow without a limit, the leader then continues too late. */
+    private static List<Case> longLossOfChunks() {
+        return Stream.of(30, 40)
+                .map(seconds -> new Case(
+                        Cases.concat(
+                                List.of(FILL_LOG, new Compact()),
+                                ELECTION,
+                                List.of(ALL_REPLY, new RaftStep.LongWait(seconds, /* answersHeartbeats= */ true))),
+                        Situation.EMPTY))
+                .toList();
     }
 
     /** The service compacts twice. The second index is higher than the first, the same, lower, or 0. */
