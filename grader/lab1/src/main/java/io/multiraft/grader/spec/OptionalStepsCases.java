@@ -68,19 +68,7 @@ public final class OptionalStepsCases {
         return Cases.concat(
                 underTraffic(OptionalStepsCases::threeVoters, deadlines, usualTraffic()),
                 withLastReplies(),
-                OptionalStepsPairs.ofPreVote(),
-                afterStaleHeartbeat());
-    }
-
-    /** A PreVote directly follows the heartbeat of a deposed leader. One case alone could hit a timeout of n1. */
-    private static List<Script> afterStaleHeartbeat() {
-        return IntStream.of(ONE_TIMEOUT, TWO_TIMEOUTS, THREE_TIMEOUTS)
-                .mapToObj(heartbeats -> ELECTION.start()
-                        .apply(threeVoters())
-                        .waitHeartbeats(heartbeats)
-                        .add(new ScriptStep.StaleHeartbeat())
-                        .receive(peer(N2).inNextTerm().preVote()))
-                .toList();
+                OptionalStepsPairs.ofPreVote());
     }
 
     /**
@@ -282,7 +270,7 @@ public final class OptionalStepsCases {
                 .receive(peer(N3).inNextTerm().preVote().withShorterLog())
                 .receive(peer(N3).inSameTerm().voteRequest().withShorterLog())
                 .receive(peer(N3).inNextTerm().voteRequest().withShorterLog())
-                .add(new ScriptStep.StaleHeartbeat())
+                .receiveStaleHeartbeat()
                 .add(new ScriptStep.StaleReplies()));
     }
 

@@ -156,6 +156,11 @@ public final class Script {
         return add(new ScriptStep.TimeoutNow(false));
     }
 
+    /** A leader of an older term sends a heartbeat. */
+    public Script receiveStaleHeartbeat() {
+        return add(new ScriptStep.StaleHeartbeat());
+    }
+
     /** A leader of an older term sends TimeoutNow. */
     public Script receiveStaleTimeoutNow() {
         return add(new ScriptStep.TimeoutNow(true));

@@ -65,6 +65,13 @@ final class Lab1PreVoteTests {
                         script -> script.receive(peer(N2).heartbeat())
                                 .waitHeartbeats(2)
                                 .receive(peer(N3).inNextTerm().preVote())));
+        // the heartbeat of a deposed leader is no sign of life
+        trial.runScript(Script.withVoters(N1, N2, N3)
+                .receive(peer(N2).commands(1).committed())
+                .receive(peer(N3).commands(1).lackingLast(1))
+                .waitHeartbeats(10)
+                .receiveStaleHeartbeat()
+                .receive(peer(N2).inNextTerm().preVote()));
         // a chunk of a snapshot is a sign of life, too
         trial.runScript(Script.withVoters(N1, N2, N3)
                 .awaitPreVote()
