@@ -205,7 +205,8 @@ public final class HintEvaluation {
         GradeReport.Failure failure =
                 report.allTests().findFirst().orElseThrow().failure();
         Finding finding = failure.finding();
-        Hint hint = Hints.forFinding(failure.cause(), patch.step(), failed.test().name());
+        Hint hint =
+                Hints.forFinding(failure.cause(), patch.step(), failed.test().name());
         Optional<String> html =
                 Optional.ofNullable(failure.picture()).map(home::resolve).map(TextFile::read);
         html.ifPresent(content -> pages.ifPresent(
