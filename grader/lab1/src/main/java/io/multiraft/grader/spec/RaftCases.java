@@ -75,6 +75,8 @@ final class RaftCases {
         } else if (profile == RaftTestProfile.COMPACTION) {
             cases.addAll(chunkRepliesInEachRole());
             cases.addAll(longLossOfChunks());
+        } else if (profile == RaftTestProfile.READS) {
+            cases.addAll(readsFromCallbacks());
         }
         return cases;
     }
@@ -124,6 +126,15 @@ final class RaftCases {
             }
         }
         return cases;
+    }
+
+    /** The callback of a read begins the next one. A single server confirms both without any message. */
+    private static List<Case> readsFromCallbacks() {
+        List<RaftStep> steps = Cases.concat(
+                ELECTION, List.of(PROPOSE, ALL_REPLY, new Read(/* hasFollowUp= */ true), ALL_REPLY, ALL_REPLY));
+        return Stream.of(1, 3)
+                .map(servers -> new Case(steps, Situation.EMPTY.with(RaftDimensions.SERVERS, servers)))
+                .toList();
     }
 
     /** A vote arrives when another server has won the same election. This needs five servers. */
