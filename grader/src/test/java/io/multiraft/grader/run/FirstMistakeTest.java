@@ -80,7 +80,7 @@ class FirstMistakeTest {
 
         long event = bug.analyse(tiny).failure.mistake().event();
 
-        assertThat(tiny.omittedIn(bug.outcome).include(event)).isTrue();
+        assertThat(tiny.omittedIn(bug.outcome).contains(event)).isTrue();
         assertOpensAt(bug, "Chunks.write", "bucket.clear()");
     }
 
@@ -129,6 +129,23 @@ class FirstMistakeTest {
                 new PlantedBug(home, "aPreviousOwnerSendsItsFrozenCopy", "ShardKv", "pullReply.setChunk[^;]*;", "");
 
         assertThat(bug.analyseBriefly().failure.mistake().message()).endsWith("the reply contains no chunk.");
+        assertThat(bug.failure.message()).contains("its field chunk was empty").doesNotContain("discarded");
+    }
+
+    @Test
+    void aGroupThatAcceptsPushesIsNotAskedForPullRequests() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aNewOwnerRequestsItsBucket",
+                Design.named("push")
+                        .with(
+                                "GroupMachine",
+                                "return isReceiving(push)",
+                                "return push != null ? true : isReceiving(push)"));
+
+        assertThat(bug.analyseBriefly().failure.message())
+                .contains("has been pushing")
+                .doesNotContain("Pull");
     }
 
     @Test

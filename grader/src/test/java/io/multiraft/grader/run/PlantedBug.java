@@ -43,7 +43,7 @@ final class PlantedBug {
     GradeReport.Failure failure;
     JsonNode timeline;
 
-    /** Replaces the first match of the pattern {@code correct} in the class {@code type}, and runs a test. */
+    /** Replaces the first match of the pattern {@code correct} in the class {@code type}, and runs a test until it fails. */
     PlantedBug(Path home, String testName, String type, String correct, String wrong) {
         this(
                 home,
@@ -76,8 +76,8 @@ final class PlantedBug {
         };
         reporter = new FailureReporter(home, mine, new FaultyLayerFinder(null, workers, RunSeeds.from(1)), workers);
         planned = new PlannedTest(test, reference.with(layer, "mine"), classes, Optional.empty());
-        outcome = (RunOutcome.FailedInRun)
-                runner.execute(new RunRequest.SingleRun(test.method(), classes, new RunInput.Seed(test.firstSeed())));
+        outcome = (RunOutcome.FailedInRun) runner.execute(
+                new RunRequest.Runs(test.method(), classes, RunSeeds.from(1).of(test.method(), 0, test.runs())));
     }
 
     /** Writes the finished {@code lab}, with that replacement, into the student's repository {@code home}. */

@@ -58,6 +58,11 @@ public record Finding(Property property, Text facts) {
         return facts.parts().filter(part -> !part.rules().isEmpty());
     }
 
+    /** What rules, tasks and hints refer to: the {@code mistake} that has led to this finding, or else the finding. */
+    public Finding cause(Optional<Mistake> mistake) {
+        return new Finding(property, mistake.map(Mistake::facts).orElse(facts));
+    }
+
     /** The values of the arguments with this type. */
     public Stream<Object> valuesOf(Argument.Type type) {
         return facts.arguments().stream()

@@ -16,12 +16,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** Passes the events of a run's last simulation to the lab's {@link RunAnalyzer}, and records nothing else. */
+/** Connects a run to the lab's {@link RunAnalyzer} or {@link CallAnalyzer}, and records nothing else. */
 public final class RunAnalysis implements RunRecorder, RunAnalyzer.Recorder {
 
     private final Map<SimNode, Long> lastEventOfNode = new HashMap<>();
     private Optional<RunAnalyzer> analyzer = Optional.empty();
+    private Optional<CallAnalyzer<?>> callAnalyzer = Optional.empty();
+    private long callCount;
     private Simulation simulation;
     private NodeEvent input;
     private Message message;
@@ -47,7 +50,20 @@ public final class RunAnalysis implements RunRecorder, RunAnalyzer.Recorder {
     }
 
     @Override
+    public void beforeDirectCall(Object target, Supplier<Text> call) {
+        callCount++;
+        callAnalyzer = Optional.empty();
+    }
+
+    @Override
+    public long analyzeCallWith(CallAnalyzer<?> next) {
+        callAnalyzer = Optional.of(next);
+        return callCount;
+    }
+
+    @Override
     public void beforeHandler(SimNode node, NodeEvent event, Message received) {
+        callAnalyzer = Optional.empty();
         input = event;
         message = received;
     }
@@ -75,6 +91,11 @@ public final class RunAnalysis implements RunRecorder, RunAnalyzer.Recorder {
 
     public Optional<Diagnosis> explain(Finding finding) {
         return analyzer.flatMap(each -> each.explain(finding));
+    }
+
+    /** Empty unless the run has ended with a direct call that has returned. */
+    public Optional<CallAnalyzer.Cause> explainCalls(Finding finding) {
+        return callAnalyzer.flatMap(each -> each.explain(finding));
     }
 
     /** Empty if an oracle has objected to the wrong action at once, because its finding then says it all. */

@@ -12,6 +12,9 @@ public interface RunAnalyzer {
     interface Recorder {
         /** Passes the events of the simulation that has just started to {@code analyzer}. */
         void analyzeWith(RunAnalyzer analyzer);
+
+        /** Lets {@code analyzer} explain a failure after the latest direct call, and returns the number of that call. */
+        long analyzeCallWith(CallAnalyzer<?> analyzer);
     }
 
     void onEvent(HandledEvent event);

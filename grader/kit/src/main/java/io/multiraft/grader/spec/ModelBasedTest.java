@@ -2,6 +2,7 @@
 package io.multiraft.grader.spec;
 
 import com.google.common.collect.Lists;
+import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
@@ -67,6 +68,11 @@ public abstract class ModelBasedTest<S> {
 
     final List<String> executedParts() {
         return parts.stream().filter(id -> !skippedParts.contains(id)).toList();
+    }
+
+    /** Explains a failure with the help of this test's model; empty to use the analyzer of the lab. */
+    public Optional<RunAnalyzer> newAnalyzer() {
+        return Optional.empty();
     }
 
     /** How the {@link #sentences} become a story if the test fails. */

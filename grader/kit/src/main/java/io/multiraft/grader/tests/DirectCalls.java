@@ -2,12 +2,16 @@
 package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.CallAnalyzer;
+import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.service.Application;
 import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.State;
 import io.multiraft.service.StateReader;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -39,6 +43,15 @@ public final class DirectCalls {
     /** An application that makes its calls to {@code target} in this way. */
     public <C> Application<C> to(
             Application<C> target, Function<C, Text> commandText, Function<ByteString, Text> replyText) {
+        return to(target, commandText, replyText, Optional.empty());
+    }
+
+    /** The same, with an {@code analyzer} that follows the calls while they are recorded. */
+    <C> Application<C> to(
+            Application<C> target,
+            Function<C, Text> commandText,
+            Function<ByteString, Text> replyText,
+            Optional<CallAnalyzer<C>> analyzer) {
         return new Application<>() {
             @Override
             public C decode(ByteString command) {
@@ -51,7 +64,7 @@ public final class DirectCalls {
 
             @Override
             public ExecutionResult execute(C command, State state) {
-                return call(
+                ExecutionResult executed = call(
                         target,
                         () -> describe("execute", command),
                         () -> target.execute(command, state),
@@ -60,12 +73,18 @@ public final class DirectCalls {
                                 result.reply() == null ? "null" : replyText.apply(result.reply()),
                                 ")"),
                         false);
+                if (executed != null) {
+                    analyze(command, state, executed.reply());
+                }
+                return executed;
             }
 
             @Override
             public ByteString read(C command, StateReader state) {
-                return call(
+                ByteString reply = call(
                         target, () -> describe("read", command), () -> target.read(command, state), replyText, false);
+                analyze(command, state, reply);
+                return reply;
             }
 
             @Override
@@ -89,6 +108,20 @@ public final class DirectCalls {
                         },
                         Text::verbatim,
                         false);
+                ifAnalyzed((each, number) -> each.onStateReplaced(target, state));
+            }
+
+            private void analyze(C command, StateReader state, ByteString reply) {
+                if (command != null && reply != null) {
+                    ifAnalyzed((each, number) ->
+                            each.onCall(new CallAnalyzer.Call<>(number, target, command, state, reply)));
+                }
+            }
+
+            private void ifAnalyzed(BiConsumer<CallAnalyzer<C>, Long> action) {
+                if (metrics.recorder().orElse(null) instanceof RunAnalyzer.Recorder recorder) {
+                    analyzer.ifPresent(each -> action.accept(each, recorder.analyzeCallWith(each)));
+                }
             }
 
             private Text describe(String method, C command) {

@@ -122,6 +122,9 @@ public abstract class Trial {
         context.metrics().setRecorder(context.recorder());
         context.metrics().setLastCall(null);
         test.simulation().ifPresent(this::addSimulation);
+        if (context.recorder() instanceof RunAnalyzer.Recorder recorder) {
+            test.newAnalyzer().ifPresent(recorder::analyzeWith);
+        }
         context.metrics().setTranscript(test.sentences());
     }
 

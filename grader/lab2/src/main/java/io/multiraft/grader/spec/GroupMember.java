@@ -89,6 +89,8 @@ final class GroupMember implements Raft {
     /** The last snapshot that the service has returned. It stays open, as during a slow transfer. */
     private Optional<OpenSnapshot> openSnapshot = Optional.empty();
 
+    private Optional<TransferredSnapshot> installedSnapshot = Optional.empty();
+
     GroupMember(
             ScriptedRaftGroup group, Address address, boolean isAlone, int maxCommandBytes, boolean failsReadsFirst) {
         this.group = group;
@@ -111,6 +113,7 @@ final class GroupMember implements Raft {
     void crash() {
         context = null;
         proposals.crash();
+        installedSnapshot = Optional.empty();
         openSnapshot = Optional.empty();
         role = Role.FOLLOWER;
         leader = Optional.empty();
@@ -329,6 +332,14 @@ final class GroupMember implements Raft {
         return content;
     }
 
+    Optional<TransferredSnapshot> takenSnapshot() {
+        return openSnapshot.map(OpenSnapshot::content);
+    }
+
+    Optional<TransferredSnapshot> installedSnapshot() {
+        return installedSnapshot;
+    }
+
     boolean hasOpenSnapshot() {
         return openSnapshot.isPresent();
     }
@@ -364,6 +375,7 @@ final class GroupMember implements Raft {
         lastApplied = snapshot.lastIncludedIndex();
         compactedIndex = lastApplied;
         snapshotIndex = lastApplied;
+        installedSnapshot = Optional.of(snapshot);
         commitIndex = Math.max(commitIndex, lastApplied);
         bytesSinceCompaction = 0;
         stateMachine.install(lastApplied, SNAPSHOT_KEYSPACE);

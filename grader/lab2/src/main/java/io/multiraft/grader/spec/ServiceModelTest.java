@@ -15,6 +15,7 @@ import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.harness.KvHarness;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.load.Implementations;
@@ -82,6 +83,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private final Implementations implementations;
     private final Simulation simulation;
     private final ServiceOptions options;
+    private final ServiceSpecification specification;
     private final ScriptedRaftGroup group;
     private final List<GroupMember> members;
     private final ServiceJudge judge;
@@ -108,7 +110,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         this.simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
         SimRandom random = SimRandom.of(seed, 0x53455256);
         this.options = setup.options(Duration.ofSeconds(random.chancePermille(250) ? 5 : 2));
-        ServiceSpecification specification = new ServiceSpecification(setup.limits(), setup.scopes());
+        this.specification = new ServiceSpecification(setup.limits(), setup.scopes());
         this.group =
                 new ScriptedRaftGroup(specification, RaftHarness.address(3), KvDimensions.numberBeforeFirst(situation));
         boolean isAlone = situation.get(KvDimensions.SERVERS) == 1;
@@ -224,6 +226,15 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     @Override
+    public Optional<RunAnalyzer> newAnalyzer() {
+        Simulation unrecorded = new Simulation(0, NetworkModel.IN_ORDER, DiskModel.FAST);
+        return Optional.of(new ServiceAnalyzer(
+                members,
+                new RestartedCopies(
+                        group, specification, clients.inspections(), member -> newNode(member, unrecorded))));
+    }
+
+    @Override
     public void execute(List<ServiceStep> steps) {
         for (GroupMember member : members) {
             simulation.addNode(member.address(), nodeFactory(member));
@@ -250,23 +261,23 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private NodeRuntime.NodeFactory nodeFactory(GroupMember member) {
+        return report -> {
+            nodes.put(member, newNode(member, simulation));
+            return nodes.get(member);
+        };
+    }
+
+    private ServiceNode newNode(GroupMember member, Simulation host) {
         List<Address> addresses = IntStream.rangeClosed(1, setup.situation().get(KvDimensions.SERVERS))
                 .mapToObj(RaftHarness::address)
                 .toList();
-        return report -> {
-            Application<KvCommand> store =
-                    judge.observe(implementations.kvStore().create(setup.limits()));
-            List<Text> mistakes = new ArrayList<>();
-            Application<KvCommand> application = new CachingStore(
-                    setup.hasScopes() ? new ScopedStore(store, setup.scopes(), mistakes::add) : store, mistakes::add);
-            ReplicatedService service =
-                    implementations.service().create(member.factory(), addresses, application, options);
-            KvHarness.showStore(implementations, () -> service.state());
-            ServiceNode node =
-                    new ServiceNode(member, service, application, mistakes, this::nextCommandOfSameClient, simulation);
-            nodes.put(member, node);
-            return node;
-        };
+        Application<KvCommand> store = judge.observe(implementations.kvStore().create(setup.limits()));
+        List<Text> mistakes = new ArrayList<>();
+        Application<KvCommand> application = new CachingStore(
+                setup.hasScopes() ? new ScopedStore(store, setup.scopes(), mistakes::add) : store, mistakes::add);
+        ReplicatedService service = implementations.service().create(member.factory(), addresses, application, options);
+        KvHarness.showStore(implementations, () -> service.state());
+        return new ServiceNode(member, service, application, mistakes, this::nextCommandOfSameClient, host);
     }
 
     // ==== Steps ======================================================================================================

@@ -4,6 +4,7 @@ package io.multiraft.grader.tests;
 import io.multiraft.grader.campaign.KvProfile;
 import io.multiraft.grader.campaign.KvRun;
 import io.multiraft.grader.campaign.KvSchedules;
+import io.multiraft.grader.check.kv.StoreAnalyzer;
 import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.NetworkModel;
@@ -26,6 +27,7 @@ import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.service.Application;
 import io.multiraft.service.ServiceOptions;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -131,7 +133,8 @@ public final class KvTrial extends Trial {
                 .to(
                         implementations().kvStore().create(limits),
                         FieldText::whole,
-                        reply -> FieldText.whole(reply, KvReply.parser()));
+                        reply -> FieldText.whole(reply, KvReply.parser()),
+                        Optional.of(new StoreAnalyzer()));
     }
 
     /** Like {@link #runRandomEvents}, but tests the client with scripted servers. */

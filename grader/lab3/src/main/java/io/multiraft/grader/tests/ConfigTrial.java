@@ -6,6 +6,7 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.campaign.ConfigRun;
 import io.multiraft.grader.campaign.ConfigSchedules;
 import io.multiraft.grader.campaign.ScheduledRun;
+import io.multiraft.grader.check.config.ConfigAnalyzer;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.RandomSteps;
@@ -13,6 +14,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.service.Application;
 import io.multiraft.service.ServiceOptions;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** One run of a graded test of lab 3. */
@@ -25,8 +27,11 @@ public final class ConfigTrial extends Trial {
 
     private static final Map<Boolean, ConfigSchedules> SCHEDULES = new ConcurrentHashMap<>();
 
+    private final ConfigAnalyzer analyzer;
+
     ConfigTrial(Context context) {
         super(context);
+        analyzer = new ConfigAnalyzer(nBuckets -> implementations().config().create(nBuckets), isPersistenceRequired());
     }
 
     /** The rebalancer under test, without a server. */
@@ -50,7 +55,11 @@ public final class ConfigTrial extends Trial {
     /** The replicated application of a config server, without a server. */
     public Application<ConfigCommand> application(int nBuckets) {
         return directCalls()
-                .to(implementations().config().create(nBuckets), ConfigCallText::command, ConfigCallText::reply);
+                .to(
+                        implementations().config().create(nBuckets),
+                        ConfigCallText::command,
+                        ConfigCallText::reply,
+                        Optional.of(analyzer));
     }
 
     /** A new random number generator for the test, seeded with the seed of the run. */

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 
 /** Follows the keys and the sessions of one bucket through an event in which a server has applied entries. */
 record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, ServerView after, int bucket) {
-    private static final Action REMOVES = Action.calling("State.delete", "State.deleteRange", "State.dropSessions");
+    private static final Action REMOVES = Action.calling("State.delete", "State.deleteRange");
     private static final Action STORES = Action.calling("State.put", "State.mergeSession");
 
     /** Both views must have data. */
@@ -156,7 +156,7 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
             suspicions.add(
                     bucket,
                     Harm.GARBAGE,
-                    REMOVES,
+                    Action.calling("State.delete", "State.deleteRange", "State.dropSessions"),
                     Text.of("diagnosis.leaves-sessions", after.server(), bucket, sessions),
                     finding -> holdsAtEnd(data -> data.sessions().contains(bucket)));
         }

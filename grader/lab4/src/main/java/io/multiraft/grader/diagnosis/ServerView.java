@@ -11,7 +11,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.multiraft.grader.check.Inspection;
 import io.multiraft.grader.diagnosis.ClientData.Item;
 import io.multiraft.grader.harness.ShownState;
 import io.multiraft.grader.sim.SimNode;
@@ -59,7 +59,7 @@ record ServerView(Address server, long gid, long version, Map<Integer, BucketSta
 
     /** Empty if the status has several pages, or if the code throws, as it does while a method is unwritten. */
     static Optional<ServerView> read(SimNode node, long nowMicros, RunFacts run) {
-        try {
+        return Inspection.attempt(() -> {
             for (NodeEffect effect : node.query(STATUS, nowMicros)) {
                 if (effect instanceof NodeEffect.Reply reply) {
                     return Optional.of(StatusReply.parseFrom(reply.payload()))
@@ -68,13 +68,7 @@ record ServerView(Address server, long gid, long version, Map<Integer, BucketSta
                 }
             }
             return Optional.empty();
-        } catch (InvalidProtocolBufferException
-                | RuntimeException
-                | StackOverflowError
-                | AssertionError
-                | LinkageError e) {
-            return Optional.empty();
-        }
+        });
     }
 
     private static ServerView of(SimNode node, StatusReply status, RunFacts run) {

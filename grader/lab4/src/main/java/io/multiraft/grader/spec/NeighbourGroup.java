@@ -246,7 +246,9 @@ final class NeighbourGroup {
     /** Like {@link #receive(Chunk)}, for the reply to {@code request}. */
     Optional<BucketData> receive(Chunk chunk, PullRequest request) {
         Optional<BucketData> bucket = receive(chunk);
-        if (chunk.getBucket() != request.getBucket() && bucket.isEmpty()) {
+        if (chunk.equals(Chunk.getDefaultInstance())) {
+            complaint = Text.of("shard-spec.no-chunk-in-reply", gid());
+        } else if (chunk.getBucket() != request.getBucket() && bucket.isEmpty()) {
             complaint = wrongField("bucket", chunk.getBucket(), request.getBucket());
         }
         return bucket;

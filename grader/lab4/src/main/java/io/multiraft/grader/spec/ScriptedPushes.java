@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -35,6 +36,7 @@ final class ScriptedPushes {
     private final Set<Handover> pushedByGroup = new HashSet<>();
     private final Set<PushRequest> sentRequests = new LinkedHashSet<>();
     private boolean groupPulls;
+    private Optional<TransferError> lastReply = Optional.empty();
 
     ScriptedPushes(ShardModelTest test, GroupUnderTest group, ShardJudge judge) {
         this.test = test;
@@ -53,6 +55,11 @@ final class ScriptedPushes {
      */
     boolean needsDelete(Handover handover) {
         return judge.state().pendingDeletions().contains(handover) ? groupPulls : !pushedByGroup.contains(handover);
+    }
+
+    /** The group's last reply to a Push request; empty if it pulls. */
+    Optional<TransferError> lastReply() {
+        return lastReply.filter(error -> !groupPulls);
     }
 
     /** A neighbour handles a Push request of the group. */
@@ -122,6 +129,7 @@ final class ScriptedPushes {
             groupPulls = true;
             return;
         }
+        lastReply = Optional.of(error);
         Chunk chunk = reply.request().parse(PushRequest.parser()).getChunk();
         test.record(Text.of(
                 "shard-spec.neighbour-pushes",

@@ -165,7 +165,11 @@ record ShardTaskScripts(
                             OTHER_GID,
                             SETTLE_TIMEOUT / SECOND,
                             askedServers(handover).isEmpty()
-                                    ? Text.of("shard-spec.nobody-asked")
+                                    ? neighbours
+                                            .pushes()
+                                            .lastReply()
+                                            .map(error -> Text.of("shard-spec.push-answered", error))
+                                            .orElse(Text.of("shard-spec.nobody-asked"))
                                     : Text.of("shard-spec.only-one-asked", Text.list(askedServers(handover)))));
             neighbours.pushes().pushFrom(neighbour());
             test.run(20 * MILLI);

@@ -261,10 +261,10 @@ public final class HintEvaluation {
                 .distinct()
                 .filter(phrase -> exceptions.stream().noneMatch(exception -> exception.contains(phrase)))
                 .toList();
-        return phrases.isEmpty() ? phrases : wordsOfCode().without(phrases);
+        return phrases.isEmpty() ? phrases : stringLiterals().without(phrases);
     }
 
-    private StringLiterals wordsOfCode() {
+    private StringLiterals stringLiterals() {
         Stream<Path> sources = Stream.concat(
                         Stream.of("solutions"), Stream.of(Layer.values()).map(Layer::module))
                 .distinct()

@@ -90,9 +90,7 @@ final class DiagnosedRun {
         } else {
             Lists.reverse(run.timeline().keyEvents()).forEach(this::mark);
         }
-        CodeSummary.Mistake shown = mistake.map(first ->
-                        new CodeSummary.Mistake(first.event(), first.facts().shownSentences()))
-                .orElse(null);
+        CodeSummary.Mistake shown = mistake.map(Explanation::shown).orElse(null);
         String question = expected.filter(stuck -> wrong.isEmpty())
                 .map(ExpectedAction::shownSentence)
                 .orElse(null);

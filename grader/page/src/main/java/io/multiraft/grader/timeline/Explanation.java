@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
+import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.ListingBuilder;
 import io.multiraft.grader.code.OpenCalls;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What a page shows first of a run.
@@ -40,6 +43,36 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
                 .or(() -> finding.flatMap(found -> ExpectedAction.in(run, found, Optional.empty()))
                         .flatMap(expected -> ofStuckNode(run, expected)))
                 .orElseGet(() -> ofViolation(run));
+    }
+
+    /** Opens the direct call that is the {@code cause}, or the last call if the page does not reach back so far. */
+    static Explanation ofCalls(RecordedRun run, CallAnalyzer.Cause cause) {
+        int last = run.size() - 1;
+        int focus = run.before(last)
+                .filter(index -> run.event(index).number == cause.call())
+                .findFirst()
+                .orElse(last);
+        List<Integer> marked = Stream.of(focus, last).distinct().toList();
+        Timeline.Story story = new Timeline.Story(
+                focus,
+                null,
+                null,
+                /* isComplete= */ true,
+                cause.mistake().map(Explanation::shown).orElse(null));
+        Map<Integer, OpenCalls.Choice> choices = unfold(run, marked);
+        if (cause.facts().isPresent()) {
+            OpenCalls calls = new OpenCalls(run.codeOf(focus), run.sources(), MethodCall.NO_BUCKET);
+            choices.put(
+                    focus,
+                    calls.choose(
+                            calls.lineOf(Diagnosis.Action.calling("State.put", "State.delete")),
+                            DiagnosedRun.LINES_OF_FOCUS));
+        }
+        return new Explanation(run.timeline().with(marked, story), choices, Set.of());
+    }
+
+    static CodeSummary.Mistake shown(Mistake mistake) {
+        return new CodeSummary.Mistake(mistake.event(), mistake.facts().shownSentences());
     }
 
     /** In each marked event, scrolls to the line that has sent its last message. */

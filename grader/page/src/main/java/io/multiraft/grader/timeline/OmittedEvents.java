@@ -23,7 +23,7 @@ public record OmittedEvents(long from, long until, long shown) {
         return new OmittedEvents(from, until, event);
     }
 
-    public boolean include(long event) {
+    public boolean contains(long event) {
         boolean isShown = shown > 0 && shown - EVENTS_BEFORE_SHOWN <= event && event <= shown + EVENTS_AFTER_SHOWN;
         return from <= event && event < until && !isShown;
     }

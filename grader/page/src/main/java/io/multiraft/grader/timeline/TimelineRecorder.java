@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
@@ -63,6 +64,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     private final RunAnalysis analysis = new RunAnalysis();
     private Optional<Diagnosis> diagnosis = Optional.empty();
+    private Optional<CallAnalyzer.Cause> causeAmongCalls = Optional.empty();
     private Optional<Mistake> mistake = Optional.empty();
 
     /** Whether the test has last called the code directly, and not in a simulation. */
@@ -114,6 +116,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     public void beforeDirectCall(Object target, Supplier<Text> call) {
         isDirect = true;
         discardCode();
+        analysis.beforeDirectCall(target, call);
         directCalls.before(target, call);
         calls.start(List.of());
     }
@@ -177,6 +180,11 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         analysis.analyzeWith(newAnalyzer);
     }
 
+    @Override
+    public long analyzeCallWith(CallAnalyzer<?> analyzer) {
+        return analysis.analyzeCallWith(analyzer);
+    }
+
     private void analyze(SimNode node, List<NodeEffect> effects, Optional<Integer> position) {
         isInspecting = true;
         analysis.afterHandler(node, effects, position);
@@ -214,7 +222,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         isDirect = false;
         analysis.beforeHandler(node, event, message);
         boolean isStart = event instanceof NodeEvent.Start;
-        if (!isStart && isComplete() && isOmitting != omitted.include(simulation.eventCount())) {
+        if (!isStart && isComplete() && isOmitting != omitted.contains(simulation.eventCount())) {
             toggleOmitting();
         }
         omitsHandler = isOmitting && !isStart;
@@ -228,7 +236,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         if (isOmitting) {
             long first = simulation.eventCount();
             long last = omitted.nextRecorded(first) - 1;
-            boolean isSecondGap = omitted.shown() > 0 && first > omitted.shown() && omitted.include(omitted.from());
+            boolean isSecondGap = omitted.shown() > 0 && first > omitted.shown() && omitted.contains(omitted.from());
             Text remark = Text.of(isSecondGap ? "page.also-omitted" : "page.middle-omitted", first, last);
             trace.record(new TraceRecord(
                     simulation.nowMicros(), simulation.eventCount(), "-", "omitted", remark.toString()));
@@ -310,7 +318,10 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
             return count == 0 ? recorded : TimelineTail.of(recorded, count);
         }
         if (isDirect) {
-            return directCalls.finish();
+            Timeline ofCalls = directCalls.finish();
+            causeAmongCalls = thrown.map(RunAnalysis::findingOf).flatMap(analysis::explainCalls);
+            mistake = causeAmongCalls.flatMap(CallAnalyzer.Cause::mistake);
+            return ofCalls;
         }
         Timeline timeline = lastSimulation.finish(thrown, simulationCount - 1);
         finding = thrown.map(RunAnalysis::findingOf);
@@ -328,7 +339,11 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     public Timeline withCode(Timeline timeline) {
         CodeRecorder code = isDirect ? codeOfDirectCalls : codeOfSimulation;
         RecordedRun run = code.join(timeline);
-        return code.finish(run, Explanation.of(run, finding, diagnosis, mistake));
+        return code.finish(
+                run,
+                causeAmongCalls
+                        .map(cause -> Explanation.ofCalls(run, cause))
+                        .orElseGet(() -> Explanation.of(run, finding, diagnosis, mistake)));
     }
 
     /** The code of the events that were asked for, in the result of {@link #withCode}. */

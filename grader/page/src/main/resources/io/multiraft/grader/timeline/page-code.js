@@ -65,14 +65,14 @@ export class PageCode {
     showCode(this.panel, run.listing, run.events[index], say('code-of', { event }));
   }
 
-  /** In a test without a network, gives each call a button, and shows the last call. */
+  /** In a test without a network, gives each call a button, and shows the cause or else the last call. */
   connectCalls() {
     if (!this.exists) return;
     document.querySelectorAll('.direct-call').forEach((call, index) => {
       call.classList.toggle('marked', this.run.keyEvents.includes(index));
       call.prepend(html('button', { class: 'code-button', onclick: () => this.showCall(index) }, say('code')));
     });
-    this.showCall(this.run.events.length - 1);
+    this.showCall(this.run.story?.focus ?? this.run.events.length - 1);
   }
 
   /** @param {number} index */
@@ -84,7 +84,8 @@ export class PageCode {
     });
     const others = this.run.keyEvents.filter((/** @type {number} */ marked) => marked !== index);
     const buttons = others.map((/** @type {number} */ marked) => {
-      const key = marked === this.run.events.length - 1 ? 'code-last-call' : 'code-last-change';
+      const earlier = this.run.story ? 'code-cause' : 'code-last-change';
+      const key = marked === this.run.events.length - 1 ? 'code-last-call' : earlier;
       return html('button', { onclick: () => this.showCall(marked) }, say(key, this.run.events[marked]));
     });
     showCode(this.panel, this.run.listing, call, say('code-of-call', { number: call.number }), buttons);

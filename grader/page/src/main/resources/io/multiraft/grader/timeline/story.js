@@ -4,7 +4,7 @@
 import { say } from './messages.js';
 
 /** @typedef {{kind: string, text: string}} StoryMark */
-/** @typedef {{label?: string, method: string, reply?: boolean, to: number}} StoryMessage */
+/** @typedef {{label?: string, method: string, text?: string, reply?: boolean, to: number}} StoryMessage */
 
 /** The first of these marks says best what an event has done. */
 const TELLING_MARKS = ['refusal', 'snapshot', 'config', 'apply', 'result', 'call', 'leader'];
@@ -36,7 +36,8 @@ function statusChange(run, index) {
  *
  * @param {StoryMessage} message
  */
-function titleOf({ label, method }) {
+function titleOf({ label, method, text }) {
+  if (method === 'call' && text) return text; // the test has called a method, so there is no RPC to name
   return (label ?? method).replace(/ \(.*\)$|（.*）$/, '');
 }
 

@@ -49,7 +49,9 @@ public final class FailureText {
                     first.facts().shownSentences().stream()
                             .map(UntrustedText::printable)
                             .toList());
-            paragraphs.print("", Text.format("report.mistake-in-event", first.event()));
+            if (first.event() > 0) { // all steps of a test before its first message or timer have the number 0
+                paragraphs.print("", Text.format("report.mistake-in-event", first.event()));
+            }
         });
         paragraphs.printAll(
                 Text.format(mistake.isPresent() ? "page.ui.label-later" : "report.label-details"), lines(facts));

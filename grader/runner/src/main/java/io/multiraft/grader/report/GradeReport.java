@@ -461,7 +461,7 @@ public record GradeReport(
 
         /** What the student has to fix: the first wrong action, or else the violation. */
         public Finding cause() {
-            return new Finding(property, firstMistake().map(Mistake::facts).orElse(facts));
+            return new Finding(property, facts).cause(firstMistake());
         }
 
         /** The rules of the first wrong action, without those of steps after {@code step}; or else those of the violation. */

@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,9 +38,6 @@ final class FailureReporter {
 
     /** Reading fields takes longer than simulating, so a grading reads them all only in the last events of a run. */
     private static final long EVENTS_WITH_FIELDS = 600;
-
-    /** The labs that have a search for the first wrong action. */
-    private static final Set<String> ANALYZED_LABS = Set.of("lab1", "lab4");
 
     private final AtomicLong traceBytes = new AtomicLong();
     private final Map<TestCase, ImplementationChoice> changedRequests = new HashMap<>();
@@ -79,9 +75,7 @@ final class FailureReporter {
 
     /** Adds the first wrong action to a failure. This takes one more run, but writes no files. */
     RunOutcome findMistake(PlannedTest planned, RunOutcome outcome) {
-        if (!(outcome instanceof RunOutcome.FailedInRun failed)
-                || failed.property() == Property.CRASH
-                || !ANALYZED_LABS.contains(planned.test().lab())) {
+        if (!(outcome instanceof RunOutcome.FailedInRun failed) || failed.property() == Property.CRASH) {
             return outcome;
         }
         RunInput input = shortestInput(planned.test(), failed.run());
@@ -310,7 +304,7 @@ final class FailureReporter {
         OmittedEvents omitted = budget.omittedIn(failed);
         RunOutcome outcome = writeTrace(planned, failed, file, omitted);
         return outcome.firstMistake()
-                .filter(mistake -> omitted.include(mistake.event()))
+                .filter(mistake -> omitted.contains(mistake.event()))
                 .map(mistake -> writeTrace(
                         planned,
                         failed,

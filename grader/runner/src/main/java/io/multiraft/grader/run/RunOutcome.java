@@ -63,7 +63,7 @@ public sealed interface RunOutcome {
 
     /** What the student has to fix: the first wrong action, or else the {@link #finding}. */
     default Finding cause() {
-        return new Finding(property(), firstMistake().map(Mistake::facts).orElse(facts()));
+        return finding().cause(firstMistake());
     }
 
     /** Whether all runs passed. */

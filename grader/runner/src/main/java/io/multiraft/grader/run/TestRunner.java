@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
@@ -209,7 +210,8 @@ final class TestRunner {
         }
         return failed.with(analysis.explain(failed.finding())
                 .flatMap(found ->
-                        analysis.mistakeIn(found, failed.finding(), failed.run().endedByEvent())));
+                        analysis.mistakeIn(found, failed.finding(), failed.run().endedByEvent()))
+                .or(() -> analysis.explainCalls(failed.finding()).flatMap(CallAnalyzer.Cause::mistake)));
     }
 
     /** Executes a run, and returns what it has thrown. */

@@ -323,8 +323,7 @@ final class WatchScreen {
         }
         if (finding.property() != null) {
             paragraphs.printViolated(finding.property());
-            Finding cause = new Finding(
-                    finding.property(), shown.mistake().map(Mistake::facts).orElse(finding.facts()));
+            Finding cause = finding.cause(shown.mistake());
             new FailureOrigin(step, shown.test(), cause)
                     .print(paragraphs, home, page().flatMap(CodeSummary::readBeside), finding);
             HintText hint = HintText.forFailure(

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.Diagnosis.WrongAction;
 import io.multiraft.grader.check.HandledEvent;
+import io.multiraft.grader.check.Inspection;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.RaftStatusTask;
 import io.multiraft.grader.sim.SimNode;
@@ -46,7 +47,7 @@ record Promise(
 
     /** Empty also if the code under test cannot report its status yet. */
     static Optional<Promise> in(HandledEvent event, long nowMicros) {
-        try {
+        return Inspection.attempt(() -> {
             for (NodeEffect effect : event.effects()) {
                 if (effect instanceof NodeEffect.Call call && call.method().equals(REQUEST_VOTE)) {
                     return of(event, call.payload(), event.node().address().text(), 0, nowMicros);
@@ -57,13 +58,7 @@ record Promise(
                 }
             }
             return Optional.empty();
-        } catch (InvalidProtocolBufferException
-                | RuntimeException
-                | StackOverflowError
-                | AssertionError
-                | LinkageError e) {
-            return Optional.empty();
-        }
+        });
     }
 
     private static Optional<Promise> inReply(
@@ -124,20 +119,14 @@ record Promise(
     /** Starts a copy of the server from the {@link #storage}. Empty if the copy keeps the promise, or throws. */
     Optional<WrongAction> checkStorage() {
         SimNode node = event.node();
-        try {
+        return Inspection.attempt(() -> {
             NodeRuntime copy = new NodeRuntime(
                     node.address(), node.nodeFactory(), new MemoryStorage(storage), node.randomForCopy(0));
             copy.deliver(new NodeEvent.Start(), 0);
             StatusReply restarted = statusIn(copy.deliver(STATUS, 0));
             return (isVote() ? checkVote(copy, restarted.getTerm()) : checkLog(restarted.getLastIndex()))
                     .map(this::wrong);
-        } catch (InvalidProtocolBufferException
-                | RuntimeException
-                | StackOverflowError
-                | AssertionError
-                | LinkageError e) {
-            return Optional.empty();
-        }
+        });
     }
 
     private Optional<Text> checkLog(long restoredIndex) {

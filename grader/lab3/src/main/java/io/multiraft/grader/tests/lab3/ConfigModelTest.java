@@ -20,6 +20,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.ConfigReplies;
+import io.multiraft.grader.harness.MeasuredState;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.spec.ModelBasedTest;

@@ -14,6 +14,7 @@ import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.grader.campaign.ConfigCommandGenerator;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.MeasuredState;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.ConfigCluster;
 import io.multiraft.grader.tests.ConfigTrial;

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.tests.lab3;
+package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.harness.MemoryState;
-import io.multiraft.grader.harness.MeteredStorage;
 import io.multiraft.grader.text.Text;
 import io.multiraft.storage.MemoryStorage;
 
@@ -13,13 +11,13 @@ import io.multiraft.storage.MemoryStorage;
  * The state of an application that runs without a replicated service. It counts the bytes that the application reads
  * and writes.
  */
-final class MeasuredState extends MemoryState {
+public final class MeasuredState extends MemoryState {
     private static final int MAX_RECORD_BYTES = 700 << 10;
 
     private final MemoryStorage storage;
     private final MeteredStorage meter;
 
-    MeasuredState() {
+    public MeasuredState() {
         this(new MemoryStorage(MemoryStorage.Image.EMPTY));
     }
 
@@ -34,15 +32,20 @@ final class MeasuredState extends MemoryState {
     }
 
     /** Returns a copy of this state, as another server would receive it in a snapshot. */
-    MeasuredState snapshot() {
+    public MeasuredState snapshot() {
         return new MeasuredState(new MemoryStorage(storage.image()));
     }
 
-    long bytesRead() {
+    /** Whether one state is a copy of the other, and neither has been written since. */
+    public boolean sameAs(MeasuredState other) {
+        return storage.image().sameAs(other.storage.image());
+    }
+
+    public long bytesRead() {
         return meter.bytesRead();
     }
 
-    long bytesWritten() {
+    public long bytesWritten() {
         return meter.bytesWritten();
     }
 

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.report.GradeReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** In labs 2 and 3, the page opens where a wrong state was stored, unless the code that reads it is at fault. */
+@Tag("ci")
+class StoredStateMistakeTest {
+    private static final Map<String, String> TESTS = Map.of(
+            "2A",
+            "aStoreExecutesEachOperation",
+            "2C",
+            "aServerHasTheRightStateAfterEveryOrderOfRestartsAndSnapshots",
+            "restart",
+            "theStateSurvivesAnyRestart",
+            "3B",
+            "eachCommandHasTheRightEffectAndReplyInEveryOrder",
+            "3C",
+            "allVersionsAreRightAfterEveryOrderOfCommandsRestartsAndSnapshots");
+
+    @TempDir
+    private Path home;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2A | Store | state.delete.key.; | '' | Store.delete |
+            restart | AppliedState | storage.write[^;]*progress..; | '' | AppliedState.markApplied | kv-spec.not-saved
+            2C | AppliedState | StateMachine.KEYSPACE, SESSION | "own", SESSION | Sessions.recordReply | kv-spec.other-keyspace
+            3B | ConfigRules | \\w+.set\\([^;]*; | '' | ConfigRules.move |
+            3C | ConfigHistory | state.put.versionKey[^;]*;[^;]*; | '' | ConfigApplication.execute | config.version-not-stored
+            3C | ConfigHistory | state.put.LATEST[^;]*; | $0 state.delete(versionKey(config.version() - 1)); | ConfigHistory.add | config.old-version-damaged
+            """)
+    void theWriteComesBeforeTheRead(
+            String test, String type, String correct, String wrong, String method, String kind) {
+        PlantedBug bug = new PlantedBug(home, TESTS.get(test), type, correct, wrong).analyse(ReportBudget.PRIMARY);
+        GradeReport.Failure full = bug.failure;
+
+        assertThat(bug.openCalls(List.of(bug.focus())).keySet())
+                .as(full.message())
+                .contains(method);
+        assertThat(full.firstMistake().map(mistake -> mistake.facts().key())).isEqualTo(Optional.ofNullable(kind));
+        assertThat(bug.analyseBriefly().failure.mistake()).isEqualTo(full.mistake());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2A | Store | .setValue.value. | ''
+            restart | AppliedState | appliedIndex = progress[^;]*; | ''
+            3C | ConfigHistory | return find.version, state. | return find(0, state)
+            """)
+    void aCorrectWriteIsNotBlamedForAWrongRead(String test, String type, String correct, String wrong) {
+        PlantedBug bug = new PlantedBug(home, TESTS.get(test), type, correct, wrong).analyse(ReportBudget.PRIMARY);
+
+        assertThat(bug.failure.mistake()).isNull();
+        assertThat(bug.timeline.has("story")).isFalse();
+    }
+}
