@@ -53,7 +53,7 @@ public final class Grading {
     private static final long MAX_RUNS_PER_SLICE = 50;
 
     /** With fewer runs than this, the optimising JIT compiler costs more time than it saves. */
-    private static final long SHORT_GRADING_RUNS = 350;
+    private static final long SHORT_GRADING_RUNS = 500;
 
     /** Receives the progress of a grading. Several threads call it, but never at the same time. */
     @FunctionalInterface
@@ -71,7 +71,13 @@ public final class Grading {
         default void failed(TestCase test, Finding finding) {}
     }
 
-    private record Slice(Tally tally, RunSeeds seeds, long firstRun, long endRunExclusive) {}
+    private record Slice(Tally tally, RunSeeds seeds, long firstRun, long endRunExclusive) {
+
+        /** Wrong code mostly fails in the first slice of a test, and then the other slices are not needed. */
+        boolean awaitsFirstSlice() {
+            return firstRun > 0 && !tally.outcomes.containsKey(0L);
+        }
+    }
 
     /** Total number of random runs that decide whether a student's earlier lab is correct enough to build on. */
     private static final long EARLIER_LAB_RUNS = 300;
@@ -446,7 +452,11 @@ public final class Grading {
 
     private synchronized Slice nextSlice(Deque<Slice> slices) {
         while (!slices.isEmpty() && !cancelled) {
-            Slice slice = slices.remove();
+            Slice slice = slices.stream()
+                    .filter(each -> !each.awaitsFirstSlice())
+                    .findFirst()
+                    .orElseGet(slices::element);
+            slices.remove(slice);
             if (slice.tally().isNeeded(slice.firstRun())) {
                 return slice;
             }
