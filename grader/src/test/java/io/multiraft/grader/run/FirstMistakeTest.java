@@ -44,11 +44,7 @@ class FirstMistakeTest {
     /** The page opens with {@code method} unfolded, and scrolls to a line that contains {@code code}. */
     private static void assertOpensAt(PlantedBug bug, String method, String code) {
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains(method);
-        JsonNode main = bug.focus().findParent("mainLine");
-        assertThat(bug.timeline
-                        .at("/listing/methods/" + main.path("method") + "/source/" + main.path("mainLine"))
-                        .asText())
-                .contains(code);
+        assertThat(bug.mainLine()).contains(code);
         assertThat(bug.timeline.at("/story/mistake/sentences/0").asText().split(" "))
                 .hasSizeBetween(10, 30);
     }

@@ -129,6 +129,13 @@ final class PlantedBug {
         return timeline.path("events").get(timeline.at("/story/focus").asInt());
     }
 
+    /** The line of code to which the page scrolls when it opens. */
+    String mainLine() {
+        JsonNode main = focus().findParent("mainLine");
+        return timeline.at("/listing/methods/" + main.path("method") + "/source/" + main.path("mainLine"))
+                .asText();
+    }
+
     /** The unfolded calls of these events, by the names of their methods. */
     ListMultimap<String, JsonNode> openCalls(List<JsonNode> events) {
         ListMultimap<String, JsonNode> open = ArrayListMultimap.create();

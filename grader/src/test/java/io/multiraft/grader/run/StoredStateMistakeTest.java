@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,8 @@ class StoredStateMistakeTest {
             "aServerHasTheRightStateAfterEveryOrderOfRestartsAndSnapshots",
             "restart",
             "theStateSurvivesAnyRestart",
+            "count",
+            "theFirstCommandFixesTheNumberOfBuckets",
             "3B",
             "eachCommandHasTheRightEffectAndReplyInEveryOrder",
             "3C",
@@ -36,6 +39,8 @@ class StoredStateMistakeTest {
             2A | Store | state.delete.key.; | '' | Store.delete |
             restart | AppliedState | storage.write[^;]*progress..; | '' | AppliedState.markApplied | kv-spec.not-saved
             2C | AppliedState | StateMachine.KEYSPACE, SESSION | "own", SESSION | Sessions.recordReply | kv-spec.other-keyspace
+            2C | AppliedState | load..; | $0 try (var all = sessions(0, ByteString.EMPTY)) { if (all.hasNext()) storage.write(Durability.RELAXED, WriteBatch.builder().delete(StateMachine.KEYSPACE, APPLIED_KEY).build()); } | AppliedState.replaceWith | kv-spec.not-installed
+            count | ConfigHistory | (?s)commandBuckets > 0(.*?void add[^{]*.) | commandBuckets != nBuckets $1 state.put(BUCKET_COUNT_KEY, Keys.ofLong(nBuckets)); | ConfigHistory.checkBucketCount | config.count-not-stored
             3B | ConfigRules | \\w+.set\\([^;]*; | '' | ConfigRules.move |
             3C | ConfigHistory | state.put.versionKey[^;]*;[^;]*; | '' | ConfigApplication.execute | config.version-not-stored
             3C | ConfigHistory | state.put.LATEST[^;]*; | $0 state.delete(versionKey(config.version() - 1)); | ConfigHistory.add | config.old-version-damaged
@@ -50,6 +55,37 @@ class StoredStateMistakeTest {
                 .contains(method);
         assertThat(full.firstMistake().map(mistake -> mistake.facts().key())).isEqualTo(Optional.ofNullable(kind));
         assertThat(bug.analyseBriefly().failure.mistake()).isEqualTo(full.mistake());
+    }
+
+    @Test
+    void aSnapshotThatLacksRecordsIsShownWhereItIsTaken() {
+        String withoutSessions = """
+                var copy = new io.multiraft.storage.MemoryStorage(io.multiraft.storage.MemoryStorage.Image.EMPTY);
+                try (var records = context.storage().scan(KEYSPACE, ByteString.EMPTY, ByteString.copyFromUtf8("s"))) {
+                    records.forEachRemaining(each -> copy.write(
+                            io.multiraft.storage.Durability.RELAXED,
+                            io.multiraft.storage.WriteBatch.put(KEYSPACE, each.key(), each.value())));
+                }
+                return new Snapshot(state.appliedIndex(), copy.view());
+                """;
+        PlantedBug bug = new PlantedBug(home, TESTS.get("2C"), "Replica", "return new Snapshot[^;]*;", withoutSessions)
+                .analyse(ReportBudget.PRIMARY);
+
+        assertThat(bug.failure.mistake().kind()).isEqualTo("kv-spec.incomplete-snapshot");
+        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("Replica.snapshot");
+    }
+
+    @Test
+    void thePageScrollsToAWriteOfTheWrongCall() {
+        PlantedBug bug = new PlantedBug(
+                        home,
+                        TESTS.get("3C"),
+                        "ConfigHistory",
+                        "state.put.LATEST[^;]*;",
+                        "$0 state.delete(versionKey(config.version() - 1));")
+                .analyse(ReportBudget.PRIMARY);
+
+        assertThat(bug.mainLine()).containsPattern("state.(put|delete)");
     }
 
     @ParameterizedTest

@@ -22,6 +22,11 @@ public record Diagnosis(
         Optional<MissingAction> missingAction,
         Optional<Integer> origin,
         List<Integer> history) {
+
+    /** A diagnosis that consists only of the first wrong action. */
+    public static Diagnosis of(WrongAction first) {
+        return new Diagnosis(Optional.empty(), Optional.of(first), Optional.empty(), Optional.empty(), List.of());
+    }
     /**
      * How to find the line that performs an action, whatever names the student has chosen.
      *
@@ -30,6 +35,7 @@ public record Diagnosis(
      */
     public record Action(Optional<ByteString> payload, Set<String> givenMethods) {
         public static final Action UNKNOWN = calling();
+        public static final Action WRITING = calling("State.put", "State.delete");
 
         public static Action sending(ByteString payload) {
             return new Action(Optional.of(payload), Set.of());

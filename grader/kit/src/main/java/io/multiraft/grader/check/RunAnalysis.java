@@ -98,6 +98,13 @@ public final class RunAnalysis implements RunRecorder, RunAnalyzer.Recorder {
         return callAnalyzer.flatMap(each -> each.explain(finding));
     }
 
+    /** For a report without a page, which needs no other part of the explanation. */
+    public Optional<Mistake> firstMistake(Finding finding, boolean endedByEvent) {
+        return explain(finding)
+                .flatMap(diagnosis -> mistakeIn(diagnosis, finding, endedByEvent))
+                .or(() -> explainCalls(finding).flatMap(CallAnalyzer.Cause::mistake));
+    }
+
     /** Empty if an oracle has objected to the wrong action at once, because its finding then says it all. */
     public Optional<Mistake> mistakeIn(Diagnosis diagnosis, Finding finding, boolean endedByEvent) {
         return diagnosis

@@ -29,10 +29,10 @@ record RestartedCopies(
         Function<GroupMember, ServiceNode> newNode) {
 
     /** Notes whether a server has looked for a record that does not exist. */
-    private static final class SearchedStorage extends MemoryStorage {
+    private static final class MissDetectingStorage extends MemoryStorage {
         boolean hasMissedRecord;
 
-        SearchedStorage(Image image) {
+        MissDetectingStorage(Image image) {
             super(image);
         }
 
@@ -50,7 +50,7 @@ record RestartedCopies(
             GroupMember member = new GroupMember(
                     group, server.address(), /* isAlone= */ false, Integer.MAX_VALUE, /* failsReadsFirst= */ false);
             ServiceNode copy = newNode.apply(member);
-            SearchedStorage storage = new SearchedStorage(image);
+            MissDetectingStorage storage = new MissDetectingStorage(image);
             new NodeRuntime(server.address(), report -> copy, storage, server.randomForCopy(0))
                     .deliver(new NodeEvent.Start(), 0);
             long index = member.appliedIndex();

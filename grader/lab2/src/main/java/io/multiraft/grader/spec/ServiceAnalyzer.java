@@ -38,24 +38,24 @@ final class ServiceAnalyzer implements RunAnalyzer {
             "kv-spec.applied-index-lost");
 
     /** A server after an event, with the latest snapshots that it has taken and installed. */
-    private record Moment(
+    private record ServerState(
             HandledEvent event,
             Image storage,
             long appliedIndex,
             Optional<TransferredSnapshot> taken,
             Optional<TransferredSnapshot> installed,
-            Optional<Moment> previous) {
+            Optional<ServerState> previous) {
         boolean isStart() {
             return event.input() instanceof NodeEvent.Start;
         }
 
         boolean isInstallation() {
-            return installed.isPresent() && !installed.equals(previous.flatMap(Moment::installed));
+            return installed.isPresent() && !installed.equals(previous.flatMap(ServerState::installed));
         }
 
-        /** This moment and the earlier ones, the latest first. */
-        Stream<Moment> backwards() {
-            return Stream.iterate(this, Objects::nonNull, moment -> moment.previous.orElse(null));
+        /** This state and the earlier ones, the latest first. */
+        Stream<ServerState> backwards() {
+            return Stream.iterate(this, Objects::nonNull, state -> state.previous.orElse(null));
         }
 
         int recordCount() {
@@ -75,7 +75,7 @@ final class ServiceAnalyzer implements RunAnalyzer {
 
     private final Map<Address, GroupMember> members;
     private final RestartedCopies copies;
-    private final Map<String, Moment> latest = new TreeMap<>();
+    private final Map<String, ServerState> latest = new TreeMap<>();
 
     ServiceAnalyzer(List<GroupMember> members, RestartedCopies copies) {
         this.members = Maps.uniqueIndex(members, GroupMember::address);
@@ -87,7 +87,7 @@ final class ServiceAnalyzer implements RunAnalyzer {
         GroupMember member = members.get(event.node().address());
         latest.compute(
                 member.address().text(),
-                (server, previous) -> new Moment(
+                (server, previous) -> new ServerState(
                         event,
                         event.node().currentImage(),
                         member.appliedIndex(),
@@ -105,53 +105,52 @@ final class ServiceAnalyzer implements RunAnalyzer {
                 .findFirst()
                 .map(server -> latest.get(server.toString()))
                 .flatMap(end -> end.backwards()
-                        .filter(moment -> moment.isStart() || moment.isInstallation())
+                        .filter(state -> state.isStart() || state.isInstallation())
                         .findFirst()
                         .flatMap(this::firstMistakeUpTo)
                         .filter(wrong -> !wrong.event().equals(end.event)))
-                .map(first -> new Diagnosis(
-                        Optional.empty(), Optional.of(first), Optional.empty(), Optional.empty(), List.of()));
+                .map(Diagnosis::of);
     }
 
     /** The action since which the stored state has been wrong; empty if it is right at {@code end}. */
-    private Optional<WrongAction> firstMistakeUpTo(Moment end) {
+    private Optional<WrongAction> firstMistakeUpTo(ServerState end) {
         Optional<WrongAction> first = Optional.empty();
-        Optional<Moment> next = Optional.of(end);
+        Optional<ServerState> next = Optional.of(end);
         while (next.isPresent()) {
-            Moment moment = next.get();
-            SimNode server = moment.event.node();
-            Optional<Text> difference = copies.differenceAfterRestart(server, moment.storage);
+            ServerState state = next.get();
+            SimNode server = state.event.node();
+            Optional<Text> difference = copies.differenceAfterRestart(server, state.storage);
             if (difference.isEmpty()) {
                 break;
-            } else if (moment.isInstallation()) {
-                return Optional.of(mistakeOfSender(moment)
-                        .orElseGet(() -> moment.wrong(Text.of("kv-spec.not-installed", server, difference.get()))));
-            } else if (moment.isStart()) {
+            } else if (state.isInstallation()) {
+                return Optional.of(mistakeOfSender(state)
+                        .orElseGet(() -> state.wrong(Text.of("kv-spec.not-installed", server, difference.get()))));
+            } else if (state.isStart()) {
                 // the crash may have discarded the last writes
-                next = moment.backwards()
+                next = state.backwards()
                         .skip(1)
-                        .filter(earlier -> earlier.storage.sameAs(moment.storage))
+                        .filter(earlier -> earlier.storage.sameAs(state.storage))
                         .findFirst();
             } else {
-                next = moment.previous;
-                first = next.filter(before -> before.appliedIndex < moment.appliedIndex)
-                        .map(before -> moment.wrong(
-                                Text.of("kv-spec.not-saved", server, moment.appliedIndex, difference.get())));
+                next = state.previous;
+                first = next.filter(before -> before.appliedIndex < state.appliedIndex)
+                        .map(before -> state.wrong(
+                                Text.of("kv-spec.not-saved", server, state.appliedIndex, difference.get())));
             }
         }
         return first;
     }
 
-    private Optional<WrongAction> mistakeOfSender(Moment installation) {
+    private Optional<WrongAction> mistakeOfSender(ServerState installation) {
         return Streams.findLast(latest.values().stream()
                         .filter(end -> !end.event.node().equals(installation.event.node()))
-                        .flatMap(Moment::backwards)
-                        .filter(moment -> moment.taken.equals(installation.installed)))
+                        .flatMap(ServerState::backwards)
+                        .filter(state -> state.taken.equals(installation.installed)))
                 .flatMap(taking -> firstMistakeUpTo(taking).or(() -> omissionIn(taking, installation)));
     }
 
     /** A snapshot may leave out local records, so it is suspected only if the receiver has stored what it got. */
-    private static Optional<WrongAction> omissionIn(Moment taking, Moment installation) {
+    private static Optional<WrongAction> omissionIn(ServerState taking, ServerState installation) {
         TransferredSnapshot snapshot = taking.taken.orElseThrow();
         int sent = snapshot.records().size();
         SimNode sender = taking.event.node();
@@ -162,7 +161,7 @@ final class ServiceAnalyzer implements RunAnalyzer {
                     Text.of("kv-spec.incomplete-snapshot", sender, taking.appliedIndex, sent, taking.recordCount())));
         }
         return Streams.findLast(taking.backwards()
-                        .takeWhile(moment -> moment.localKeyspace().isPresent()))
+                        .takeWhile(state -> state.localKeyspace().isPresent()))
                 .map(first -> first.wrong(Text.of(
                         "kv-spec.other-keyspace", sender, first.localKeyspace().orElseThrow())));
     }

@@ -15,7 +15,6 @@ import java.util.Optional;
 
 /** Compares the status of each bucket with what the configurations and the chunks demand. */
 record StatusChecks(RunFacts run, Suspicions suspicions) {
-    private static final Action STORES = Action.calling("State.put", "State.delete");
 
     /** Checks a server whose status has changed. */
     void check(ServerView view) {
@@ -64,7 +63,7 @@ record StatusChecks(RunFacts run, Suspicions suspicions) {
             suspicions.add(
                     bucket,
                     Harm.ANY,
-                    STORES,
+                    Action.WRITING,
                     Text.of("diagnosis.not-owned", view.server(), bucket, status, view.version()));
         } else if (status != FROZEN && copy.isPresent()) {
             suspect(
@@ -79,7 +78,7 @@ record StatusChecks(RunFacts run, Suspicions suspicions) {
         suspicions.add(
                 bucket,
                 Harm.ANY,
-                STORES,
+                Action.WRITING,
                 Text.of(
                         "diagnosis.wrong-status",
                         view.server(),

@@ -115,7 +115,7 @@ final class DiagnosedRun {
                 index,
                 calls.lineOf(
                         run.event(index).hasMark(MarkKind.APPLY) && !isSendingWrong
-                                ? Action.calling("State.put", "State.delete")
+                                ? Action.WRITING
                                 : run.lastSendingIn(index)));
     }
 

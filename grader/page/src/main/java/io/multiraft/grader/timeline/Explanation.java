@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -59,15 +60,12 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
                 null,
                 /* isComplete= */ true,
                 cause.mistake().map(Explanation::shown).orElse(null));
-        Map<Integer, OpenCalls.Choice> choices = unfold(run, marked);
-        if (cause.facts().isPresent()) {
-            OpenCalls calls = new OpenCalls(run.codeOf(focus), run.sources(), MethodCall.NO_BUCKET);
-            choices.put(
-                    focus,
-                    calls.choose(
-                            calls.lineOf(Diagnosis.Action.calling("State.put", "State.delete")),
-                            DiagnosedRun.LINES_OF_FOCUS));
-        }
+        Map<Integer, OpenCalls.Choice> choices = unfold(
+                run,
+                marked,
+                index -> index == focus && cause.facts().isPresent()
+                        ? Diagnosis.Action.WRITING
+                        : run.lastSendingIn(index));
         return new Explanation(run.timeline().with(marked, story), choices, Set.of());
     }
 
@@ -78,15 +76,16 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
     /** In each marked event, scrolls to the line that has sent its last message. */
     private static Explanation ofViolation(RecordedRun run) {
         Timeline timeline = LeadingEvents.addTo(run.timeline());
-        return new Explanation(timeline, unfold(run, timeline.keyEvents()), Set.of());
+        return new Explanation(timeline, unfold(run, timeline.keyEvents(), run::lastSendingIn), Set.of());
     }
 
-    private static Map<Integer, OpenCalls.Choice> unfold(RecordedRun run, Collection<Integer> marked) {
+    private static Map<Integer, OpenCalls.Choice> unfold(
+            RecordedRun run, Collection<Integer> marked, IntFunction<Diagnosis.Action> actionIn) {
         Map<Integer, OpenCalls.Choice> choices = new HashMap<>();
         for (int event : marked) {
             int index = run.nearestWithCode(event);
             OpenCalls calls = new OpenCalls(run.codeOf(index), run.sources(), MethodCall.NO_BUCKET);
-            choices.put(index, calls.choose(calls.lineOf(run.lastSendingIn(index)), DiagnosedRun.LINES_OF_FOCUS));
+            choices.put(index, calls.choose(calls.lineOf(actionIn.apply(index)), DiagnosedRun.LINES_OF_FOCUS));
         }
         return choices;
     }
@@ -106,7 +105,9 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
         Timeline.Story story =
                 new Timeline.Story(chances.get(0), null, expected.shownSentence(), /* isComplete= */ false, null);
         return Optional.of(new Explanation(
-                run.timeline().with(List.copyOf(marked), story), unfold(run, marked), Set.copyOf(chances)));
+                run.timeline().with(List.copyOf(marked), story),
+                unfold(run, marked, run::lastSendingIn),
+                Set.copyOf(chances)));
     }
 
     int bucket() {

@@ -2,6 +2,7 @@
 // The short labels of the events that tell the story of a failure.
 
 import { say } from './messages.js';
+import { Run } from './run.js';
 
 /** @typedef {{kind: string, text: string}} StoryMark */
 /** @typedef {{label?: string, method: string, text?: string, reply?: boolean, to: number}} StoryMessage */
@@ -12,7 +13,7 @@ const TELLING_MARKS = ['refusal', 'snapshot', 'config', 'apply', 'result', 'call
 /**
  * What an event has done to the status of the story's bucket; undefined if nothing.
  *
- * @param {import('./run.js').Run} run
+ * @param {Run} run
  * @param {number} index
  */
 function statusChange(run, index) {
@@ -36,15 +37,15 @@ function statusChange(run, index) {
  *
  * @param {StoryMessage} message
  */
-function titleOf({ label, method, text }) {
-  if (method === 'call' && text) return text; // the test has called a method, so there is no RPC to name
-  return (label ?? method).replace(/ \(.*\)$|（.*）$/, '');
+function titleOf(message) {
+  if (Run.isCall(message) && message.text) return message.text; // there is no RPC to name
+  return (message.label ?? message.method).replace(/ \(.*\)$|（.*）$/, '');
 }
 
 /**
  * The last message that an event has sent and that belongs to the story.
  *
- * @param {import('./run.js').Run} run
+ * @param {Run} run
  * @param {number} index
  */
 function sentMessage(run, index) {
@@ -61,7 +62,7 @@ function sentMessage(run, index) {
 }
 
 /**
- * @param {import('./run.js').Run} run
+ * @param {Run} run
  * @param {number} index an event that has sent no message of the story
  */
 function wordsForSilence(run, index) {
@@ -72,7 +73,7 @@ function wordsForSilence(run, index) {
 /**
  * What a marked event means for the failure: what has happened, one consequence, and how often.
  *
- * @param {import('./run.js').Run} run
+ * @param {Run} run
  * @param {number} index
  * @returns {string}
  */

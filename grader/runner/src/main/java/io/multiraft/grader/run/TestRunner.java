@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
@@ -208,10 +207,7 @@ final class TestRunner {
         if (!(outcome instanceof RunOutcome.FailedInRun failed)) {
             return outcome;
         }
-        return failed.with(analysis.explain(failed.finding())
-                .flatMap(found ->
-                        analysis.mistakeIn(found, failed.finding(), failed.run().endedByEvent()))
-                .or(() -> analysis.explainCalls(failed.finding()).flatMap(CallAnalyzer.Cause::mistake)));
+        return failed.with(analysis.firstMistake(failed.finding(), failed.run().endedByEvent()));
     }
 
     /** Executes a run, and returns what it has thrown. */

@@ -104,8 +104,7 @@ public final class RaftAnalyzer implements RunAnalyzer {
         }
         return found.stream()
                 .min(Comparator.comparingLong(wrong -> wrong.event().number()))
-                .map(first -> new Diagnosis(
-                        Optional.empty(), Optional.of(first), Optional.empty(), Optional.empty(), List.of()));
+                .map(Diagnosis::of);
     }
 
     /** The promise since which the storage has been wrong without interruption. */
