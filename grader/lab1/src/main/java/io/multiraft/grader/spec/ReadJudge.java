@@ -93,7 +93,10 @@ final class ReadJudge implements Observer {
 
     /** Records that a read has arrived. */
     Read recordArrival() {
-        Read read = new Read(++readCount, n1.state(), sendOrder.size());
+        // A leader may commit later than it could. Until then, no client has got a reply for these entries.
+        long reported = n1.server().status().map(RaftStatus::commitIndex).orElse(0L);
+        ServerState state = n1.state().withCommitIndex(Math.min(n1.commitIndex(), reported));
+        Read read = new Read(++readCount, state, sendOrder.size());
         pending.add(read);
         return read;
     }

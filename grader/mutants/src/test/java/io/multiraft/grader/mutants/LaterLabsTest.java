@@ -51,6 +51,17 @@ class LaterLabsTest {
     }
 
     @Test
+    void aReadIndexNeedNotCoverEntriesThatTheLeaderCouldHaveCommitted() throws BadPatchException {
+        PatchRepository.Entry design =
+                VARIANTS.select(List.of("commits-at-heartbeats")).get(0);
+        CompiledLayers classes = RUNNER.compile(design, PatchFile.read(design.file(), PatchFile.Kind.VARIANT));
+
+        assertThat(new TestCatalogue().select(List.of("aReadIndexIsRightInEveryOrderOfReadsRepliesAndElections")))
+                .singleElement()
+                .matches(test -> RUNNER.run(test, 0, test.runs(), classes).hasPassed());
+    }
+
+    @Test
     @Tag("release")
     void onlyTheDesignThatFailsALaterLabIsBlamed() {
         PatchRepository.Entry faulty = PatchRepository.mutants(PatchFixture.home())
