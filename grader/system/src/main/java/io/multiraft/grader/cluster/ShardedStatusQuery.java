@@ -25,12 +25,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Queries the status of the config servers and of all groups in the latest configuration. */
 public final class ShardedStatusQuery {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private ShardedStatusQuery() {}
 
@@ -139,14 +141,40 @@ public final class ShardedStatusQuery {
 
     /** Queries all servers; servers that do not reply within a few seconds count as unreachable. */
     public static ClusterStatus query(List<Address> configServers) {
+        return query(configServers, group -> true);
+    }
+
+    /** Returns the status as soon as the cluster {@linkplain ClusterStatus#isSettled is settled}, or after {@code limit}. */
+    public static ClusterStatus awaitSettled(List<Address> configServers, Duration limit) throws InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (System.nanoTime() - deadline < 0) {
+            ClusterStatus cluster = poll(configServers);
+            if (cluster.isSettled()) {
+                return cluster;
+            }
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+        return query(configServers);
+    }
+
+    /**
+     * Leaves out the buckets of each group that is not healthy. On a slow machine, counting their keys can take so long
+     * that the group elects another leader. If that happened at each poll, no follower could finish a snapshot.
+     */
+    static ClusterStatus poll(List<Address> configServers) {
+        return query(configServers, StatusQuery.GroupStatus::isHealthy);
+    }
+
+    private static ClusterStatus query(List<Address> configServers, Predicate<StatusQuery.GroupStatus> needsBuckets) {
         Config config = queryConfig(configServers);
         Map<Long, ShardGroupStatus> groups = new TreeMap<>();
         if (config != null) {
             CurrentMembers members = CurrentMembers.knownTo(configServers);
             members.in(config)
                     .groups()
-                    .forEach((gid, servers) ->
-                            groups.put(gid, withStuckTransfers(gid, queryGroup(gid, servers), configServers, members)));
+                    .forEach((gid, servers) -> groups.put(
+                            gid,
+                            withStuckTransfers(gid, queryGroup(gid, servers, needsBuckets), configServers, members)));
         }
         return new ClusterStatus(StatusQuery.examine(StatusQuery.allMembers(configServers)), config, groups);
     }
@@ -201,6 +229,11 @@ public final class ShardedStatusQuery {
 
     /** Queries the servers of one group. */
     public static ShardGroupStatus queryGroup(long gid, List<Address> servers) {
+        return queryGroup(gid, servers, group -> true);
+    }
+
+    private static ShardGroupStatus queryGroup(
+            long gid, List<Address> servers, Predicate<StatusQuery.GroupStatus> needsBuckets) {
         StatusQuery.GroupStatus examined = StatusQuery.examine(servers);
         Optional<String> wrongAddresses = examined.servers().stream().anyMatch(StatusQuery.ServerStatus::reachable)
                 ? ChangeCheck.findOtherServer(gid, examined.servers())
@@ -217,6 +250,7 @@ public final class ShardedStatusQuery {
                         .map(StatusQuery.ServerStatus::address)
                         .findFirst());
         return serverToQuery
+                .filter(server -> needsBuckets.test(status))
                 .flatMap(server -> StatusQuery.channelTo(new Address(server)))
                 .map(channel -> queryBuckets(status, channel))
                 .orElseGet(() -> new ShardGroupStatus(status, null, List.of()));

@@ -14,6 +14,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.node.Address;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -36,7 +36,6 @@ final class LiveSystem implements AutoCloseable {
     static final String CONFIG = "config";
     private static final int SERVERS_PER_GROUP = 3;
     private static final int SHARD_GROUPS = 3;
-    private static final long POLL_INTERVAL_MILLIS = 200;
 
     private final Implementations code;
     private final EventLog eventLog;
@@ -166,18 +165,14 @@ final class LiveSystem implements AutoCloseable {
     }
 
     private void awaitSettled(List<Address> configServers) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        ShardedStatusQuery.ClusterStatus cluster = ShardedStatusQuery.query(configServers);
-        while (!cluster.isSettled()) {
-            if (System.nanoTime() > deadlineNanos) {
-                throw new Violation(
-                        Property.LIVENESS,
-                        "All servers have been running and all links have been working for " + TIMEOUT_SECONDS
-                                + " s, and the configuration has not changed, but a group has not reached the latest"
-                                + " version, or a transfer or deletion has not finished: " + describe(cluster) + ".");
-            }
-            Thread.sleep(POLL_INTERVAL_MILLIS);
-            cluster = ShardedStatusQuery.query(configServers);
+        ShardedStatusQuery.ClusterStatus cluster =
+                ShardedStatusQuery.awaitSettled(configServers, Duration.ofSeconds(TIMEOUT_SECONDS));
+        if (!cluster.isSettled()) {
+            throw new Violation(
+                    Property.LIVENESS,
+                    "All servers have been running and all links have been working for " + TIMEOUT_SECONDS
+                            + " s, and the configuration has not changed, but a server has not caught up,"
+                            + " or a transfer or deletion has not finished: " + describe(cluster) + ".");
         }
         eventLog.append("every group serves the buckets that it owns in version "
                 + cluster.config().version() + ", and stores no others");
@@ -190,6 +185,7 @@ final class LiveSystem implements AutoCloseable {
         Config config = cluster.config();
         List<String> descriptions = new ArrayList<>();
         cluster.groups().forEach((gid, group) -> descriptions.add(describe(gid, group, config)));
+        descriptions.addAll(cluster.problems());
         return String.join("; ", descriptions);
     }
 

@@ -16,13 +16,12 @@ import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,7 +47,7 @@ public final class ClusterStatusCommand extends Subcommand {
     private final List<String> agreements = new ArrayList<>();
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         if (waitSeconds < 0) {
             throw new IllegalArgumentException(Text.format("cluster.negative-wait"));
         }
@@ -58,16 +57,14 @@ public final class ClusterStatusCommand extends Subcommand {
         }
         boolean isSuccessful;
         if (target instanceof Destination.Sharded sharded) {
-            ShardedStatusQuery.ClusterStatus found = poll(
-                            () -> ShardedStatusQuery.query(sharded.configServers()),
-                            ShardedStatusQuery.ClusterStatus::isSettled)
+            ShardedStatusQuery.ClusterStatus found = ShardedStatusQuery.awaitSettled(
+                            sharded.configServers(), Duration.ofSeconds(waitSeconds))
                     .withEachGroup(this::withDataCheck);
             show(found);
             isSuccessful = waitSeconds > 0 ? found.isSettled() : found.isHealthy();
         } else {
             List<Address> servers = ((Destination.SingleGroup) target).servers();
-            StatusQuery.GroupStatus found =
-                    withDataCheck(poll(() -> StatusQuery.examine(servers), StatusQuery.GroupStatus::isHealthy));
+            StatusQuery.GroupStatus found = withDataCheck(awaitHealthy(servers));
             show(found);
             isSuccessful = found.isHealthy();
         }
@@ -94,16 +91,13 @@ public final class ClusterStatusCommand extends Subcommand {
                 comparison.problems().stream().map(Text::shown).toList());
     }
 
-    /**
-     * Repeats {@code query} until {@code isDone} accepts its result or the time of {@code --wait} is over; returns the
-     * last result.
-     */
-    private <T> T poll(Supplier<T> query, Predicate<T> isDone) {
+    /** Returns the status as soon as the group is healthy, or when the time of {@code --wait} is over. */
+    private StatusQuery.GroupStatus awaitHealthy(List<Address> servers) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
-        T result = query.get();
-        while (!isDone.test(result) && System.nanoTime() - deadline < 0) {
+        StatusQuery.GroupStatus result = StatusQuery.examine(servers);
+        while (!result.isHealthy() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MILLIS));
-            result = query.get();
+            result = StatusQuery.examine(servers);
         }
         return result;
     }

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.config.ConfigCommands;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("ci")
+class ShardedStatusQueryTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    @Test
+    void aGroupThatIsNotHealthyCountsItsKeysOnlyForTheFinalStatus(@TempDir Path data) throws Exception {
+        try (ReferenceGroup config = new ReferenceGroup(data, 1, ReferenceGroup::config);
+                ReferenceGroup group =
+                        new ReferenceGroup(data, 3, position -> ReferenceGroup.shard(1, position, config.addresses))) {
+            ReferenceGroup.start(List.of(config, group));
+            try (BlockingConfigClient admin = BlockingConfigClient.open(config.addresses, LONG)) {
+                admin.execute(ConfigCommands.join(Map.of(1L, group.addresses)));
+            }
+            assertThat(ShardedStatusQuery.awaitSettled(config.addresses, LONG).isSettled())
+                    .isTrue();
+
+            group.servers.get(2).halt();
+
+            assertThat(ShardedStatusQuery.poll(config.addresses)
+                            .groups()
+                            .get(1L)
+                            .buckets())
+                    .isEmpty();
+            var last = ShardedStatusQuery.awaitSettled(config.addresses, Duration.ofMillis(1));
+            assertThat(last.isSettled()).isFalse();
+            assertThat(last.groups().get(1L).buckets()).hasSize(10);
+        }
+    }
+}
