@@ -48,6 +48,7 @@ final class Lab1CampaignTests {
     @Graded(
             step = "1D",
             points = 7,
+            rules = "1D.1",
             runs = 512,
             hasRandomRuns = true,
             requiredCoverage = {
