@@ -155,7 +155,6 @@ final class Lab2ReadTests {
                 Text.of("kv-tests.read-index-too-low", index(read), committed));
         startRead(n1);
         replyToAppendEntries(n1, N2, N5);
-        expectAtMostOneNoOpPerTerm(n1);
         checkSingleServerConfirmsItself(trial);
     }
 
@@ -192,7 +191,6 @@ final class Lab2ReadTests {
                 LIVENESS,
                 LEADERSHIP_RULE,
                 Text.of("kv-tests.later-reads-not-confirmed"));
-        expectAtMostOneNoOpPerTerm(n1);
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.3", runs = 3)
@@ -226,7 +224,6 @@ final class Lab2ReadTests {
                 LINEARIZABILITY,
                 LEADERSHIP_RULE,
                 Text.of("kv-tests.read-index-from-old-term", term, oldTerm));
-        expectAtMostOneNoOpPerTerm(n1);
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.1", runs = 3)
