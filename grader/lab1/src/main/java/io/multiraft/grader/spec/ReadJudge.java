@@ -93,7 +93,7 @@ final class ReadJudge implements Observer {
 
     /** Records that a read has arrived. */
     Read recordArrival() {
-        // A leader may commit later than it could. Until then, no client has got a reply for these entries.
+        // A leader may commit an entry later than it could. Until then, no client has got a reply for it.
         long reported = n1.server().status().map(RaftStatus::commitIndex).orElse(0L);
         ServerState state = n1.state().withCommitIndex(Math.min(n1.commitIndex(), reported));
         Read read = new Read(++readCount, state, sendOrder.size());

@@ -38,23 +38,23 @@ final class ServiceAnalyzer implements RunAnalyzer {
             "kv-spec.applied-index-lost");
 
     /** A server after an event, with the latest snapshots that it has taken and installed. */
-    private record ServerState(
+    private record StoredState(
             HandledEvent event,
             Image storage,
             long appliedIndex,
             Optional<TransferredSnapshot> taken,
             Optional<TransferredSnapshot> installed,
-            Optional<ServerState> previous) {
+            Optional<StoredState> previous) {
         boolean isStart() {
             return event.input() instanceof NodeEvent.Start;
         }
 
         boolean isInstallation() {
-            return installed.isPresent() && !installed.equals(previous.flatMap(ServerState::installed));
+            return installed.isPresent() && !installed.equals(previous.flatMap(StoredState::installed));
         }
 
         /** This state and the earlier ones, the latest first. */
-        Stream<ServerState> backwards() {
+        Stream<StoredState> backwards() {
             return Stream.iterate(this, Objects::nonNull, state -> state.previous.orElse(null));
         }
 
@@ -75,7 +75,7 @@ final class ServiceAnalyzer implements RunAnalyzer {
 
     private final Map<Address, GroupMember> members;
     private final RestartedCopies copies;
-    private final Map<String, ServerState> latest = new TreeMap<>();
+    private final Map<String, StoredState> latest = new TreeMap<>();
 
     ServiceAnalyzer(List<GroupMember> members, RestartedCopies copies) {
         this.members = Maps.uniqueIndex(members, GroupMember::address);
@@ -87,7 +87,7 @@ final class ServiceAnalyzer implements RunAnalyzer {
         GroupMember member = members.get(event.node().address());
         latest.compute(
                 member.address().text(),
-                (server, previous) -> new ServerState(
+                (server, previous) -> new StoredState(
                         event,
                         event.node().currentImage(),
                         member.appliedIndex(),
@@ -113,11 +113,11 @@ final class ServiceAnalyzer implements RunAnalyzer {
     }
 
     /** The action since which the stored state has been wrong; empty if it is right at {@code end}. */
-    private Optional<WrongAction> firstMistakeUpTo(ServerState end) {
+    private Optional<WrongAction> firstMistakeUpTo(StoredState end) {
         Optional<WrongAction> first = Optional.empty();
-        Optional<ServerState> next = Optional.of(end);
+        Optional<StoredState> next = Optional.of(end);
         while (next.isPresent()) {
-            ServerState state = next.get();
+            StoredState state = next.get();
             SimNode server = state.event.node();
             Optional<Text> difference = copies.differenceAfterRestart(server, state.storage);
             if (difference.isEmpty()) {
@@ -141,16 +141,16 @@ final class ServiceAnalyzer implements RunAnalyzer {
         return first;
     }
 
-    private Optional<WrongAction> mistakeOfSender(ServerState installation) {
+    private Optional<WrongAction> mistakeOfSender(StoredState installation) {
         return Streams.findLast(latest.values().stream()
                         .filter(end -> !end.event.node().equals(installation.event.node()))
-                        .flatMap(ServerState::backwards)
+                        .flatMap(StoredState::backwards)
                         .filter(state -> state.taken.equals(installation.installed)))
                 .flatMap(taking -> firstMistakeUpTo(taking).or(() -> omissionIn(taking, installation)));
     }
 
     /** A snapshot may leave out local records, so it is suspected only if the receiver has stored what it got. */
-    private static Optional<WrongAction> omissionIn(ServerState taking, ServerState installation) {
+    private static Optional<WrongAction> omissionIn(StoredState taking, StoredState installation) {
         TransferredSnapshot snapshot = taking.taken.orElseThrow();
         int sent = snapshot.records().size();
         SimNode sender = taking.event.node();

@@ -42,9 +42,7 @@ class LaterLabsTest {
 
     @Test
     void aServiceThatKeepsItsStateInMemoryMayHaveDeletedBucketsOnItsDisk() throws BadPatchException {
-        PatchRepository.Entry design =
-                VARIANTS.select(List.of("state-stored-at-compaction")).get(0);
-        CompiledLayers classes = RUNNER.compile(design, PatchFile.read(design.file(), PatchFile.Kind.VARIANT));
+        CompiledLayers classes = compileVariant("state-stored-at-compaction");
 
         assertThat(new TestCatalogue().select(List.of("4D")))
                 .allMatch(test -> RUNNER.run(test, 0, 1, classes).hasPassed());
@@ -52,9 +50,7 @@ class LaterLabsTest {
 
     @Test
     void aReadIndexNeedNotCoverEntriesThatTheLeaderCouldHaveCommitted() throws BadPatchException {
-        PatchRepository.Entry design =
-                VARIANTS.select(List.of("commits-at-heartbeats")).get(0);
-        CompiledLayers classes = RUNNER.compile(design, PatchFile.read(design.file(), PatchFile.Kind.VARIANT));
+        CompiledLayers classes = compileVariant("commits-at-heartbeats");
 
         assertThat(new TestCatalogue().select(List.of("aReadIndexIsRightInEveryOrderOfReadsRepliesAndElections")))
                 .singleElement()
@@ -72,5 +68,10 @@ class LaterLabsTest {
         assertThat(LaterLabs.evaluate(RUNNER, List.of(correct, faulty), line -> {})
                         .keySet())
                 .containsExactly(faulty);
+    }
+
+    private static CompiledLayers compileVariant(String id) throws BadPatchException {
+        PatchRepository.Entry design = VARIANTS.select(List.of(id)).get(0);
+        return RUNNER.compile(design, PatchFile.read(design.file(), PatchFile.Kind.VARIANT));
     }
 }

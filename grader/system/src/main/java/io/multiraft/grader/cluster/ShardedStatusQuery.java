@@ -139,11 +139,6 @@ public final class ShardedStatusQuery {
         }
     }
 
-    /** Queries all servers; servers that do not reply within a few seconds count as unreachable. */
-    public static ClusterStatus query(List<Address> configServers) {
-        return query(configServers, group -> true);
-    }
-
     /** Returns the status as soon as the cluster {@linkplain ClusterStatus#isSettled is settled}, or after {@code limit}. */
     public static ClusterStatus awaitSettled(List<Address> configServers, Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
@@ -154,7 +149,7 @@ public final class ShardedStatusQuery {
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
-        return query(configServers);
+        return query(configServers, group -> true);
     }
 
     /**
@@ -165,6 +160,7 @@ public final class ShardedStatusQuery {
         return query(configServers, StatusQuery.GroupStatus::isHealthy);
     }
 
+    /** Queries all servers; servers that do not reply within a few seconds count as unreachable. */
     private static ClusterStatus query(List<Address> configServers, Predicate<StatusQuery.GroupStatus> needsBuckets) {
         Config config = queryConfig(configServers);
         Map<Long, ShardGroupStatus> groups = new TreeMap<>();
