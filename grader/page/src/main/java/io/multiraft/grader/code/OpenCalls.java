@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>the call that has performed the action, or has thrown;
  *   <li>its callers;
- *   <li>the methods that have returned a value or decided something for these, directly or through others;
+ *   <li>the methods that have returned a value or decided something for that call, directly or through others;
+ *   <li>those that have done so for its callers;
  *   <li>the callbacks and the calls that have had an effect, and then the rest, again with the methods that they use.
  * </ol>
  *
@@ -44,7 +45,13 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
     /** Unfolds at most {@code maxLines} lines, unless the first call alone has more. */
     public Choice choose(Optional<CallLine> action, int maxLines) {
         Set<MethodCall> ordered = new LinkedHashSet<>();
-        action.ifPresent(line -> addWithInputs(withCallers(line.call()), ordered));
+        action.ifPresent(line -> {
+            List<MethodCall> chain = withCallers(line.call());
+            ordered.addAll(chain);
+            addWithInputs(inputsOf(line.call()), ordered);
+            addWithInputs(
+                    chain.stream().flatMap(caller -> inputsOf(caller).stream()).toList(), ordered);
+        });
         List<MethodCall> others = code.calls().stream()
                 .filter(call -> sources.isDecision(call) && !code.isAside(call, bucket))
                 .toList();
@@ -136,13 +143,16 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
         Deque<MethodCall> queue = new ArrayDeque<>(calls);
         while (!queue.isEmpty()) {
             MethodCall user = queue.remove();
-            if (ordered.add(user) && !sources.isOfLowerLayer(user)) {
+            if (ordered.add(user)) {
                 queue.addAll(inputsOf(user));
             }
         }
     }
 
     private List<MethodCall> inputsOf(MethodCall user) {
+        if (sources.isOfLowerLayer(user)) {
+            return List.of();
+        }
         // equal calls are recorded only once, so a callee may be listed below another caller
         Set<String> named = new HashSet<>();
         user.blocks().forEach(block -> named.addAll(block.content().methods()));

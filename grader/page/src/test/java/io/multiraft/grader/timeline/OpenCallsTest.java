@@ -54,6 +54,11 @@ class OpenCallsTest {
     }
 
     @Test
+    void allInputsOfTheActionComeBeforeThoseOfItsCallers() {
+        assertThat(unfolded(Action.calling("Counter.d"), 100)).containsSubsequence("c", "idle", "e", "f", "a");
+    }
+
+    @Test
     void theLimitDropsTheLastCallsButNeverTheAction() {
         assertThat(unfolded(SETS_TIMER, 3)).containsExactly("d", "c", "idle");
         assertThat(unfolded(SETS_TIMER, 0)).containsExactly("d");
