@@ -13,7 +13,8 @@ import java.util.Set;
  * @param bucket the bucket that the failure is about
  * @param wrongAction the first wrong action that can lead to the finding
  * @param missingAction what a run that is stuck waits for
- * @param origin the event that has left the data to which the finding objects
+ * @param origin the event that has left the data to which the finding objects, or has decided on a late or repeated
+ *     action
  * @param history the events that have changed the bucket, the latest first
  */
 public record Diagnosis(

@@ -75,6 +75,9 @@ final class ClientJudge implements Observer {
     /** The number of attempts since the last result, also of commands that the client has given up. */
     private int attemptsWithoutResult;
 
+    /** The number of the event in which the client could begin with the pending command. */
+    private long beginEvent;
+
     private SimNode node;
 
     private long lastActivity;
@@ -109,6 +112,7 @@ final class ClientJudge implements Observer {
     void submitted(ClientCommand command) {
         if (pendingCommand().isEmpty()) {
             lastActivity = simulation.nowMicros();
+            beginEvent = simulation.eventCount();
         }
         command.start(simulation.nowMicros());
         commands.add(command);
@@ -423,6 +427,7 @@ final class ClientJudge implements Observer {
         attemptsWithoutResult = result instanceof KvResult.GaveUp ? attemptsWithoutResult : 0;
         expectedServer = Optional.empty();
         lastActivity = simulation.nowMicros();
+        beginEvent = simulation.eventCount();
         pendingCommand().ifPresent(next -> next.start(simulation.nowMicros()));
         command.attempts()
                 .forEach(attempt ->
@@ -500,7 +505,7 @@ final class ClientJudge implements Observer {
         require(
                 age <= deadline + DEADLINE_TOLERANCE,
                 LIVENESS,
-                () -> Text.of("kv-spec.client-misses-deadline", name, deadline / MILLI, age / MILLI));
+                () -> Text.of("kv-spec.client-misses-deadline", name, deadline / MILLI, age / MILLI, beginEvent));
         long idle = now - lastActivity;
         Attempt last = command.lastAttempt().orElse(null);
         if (last == null) {

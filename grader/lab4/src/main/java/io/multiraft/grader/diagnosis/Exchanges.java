@@ -22,6 +22,7 @@ final class Exchanges {
 
         TransferError lastReply;
         int successes;
+        int needlessRefusals;
 
         void addRequest(long nowMicros) {
             requests++;

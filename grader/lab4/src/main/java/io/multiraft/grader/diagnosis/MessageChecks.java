@@ -154,16 +154,19 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
         }
     }
 
-    /** A refusal only delays a handover, so it counts if no later request has succeeded. */
+    /** A refusal only delays a handover, so it counts if no later request succeeds, or if many delays add up. */
     private void checkRefusal() {
         Exchange exchange = run.exchanges.of(rpc.name(), handover);
         int successes = exchange.successes;
+        exchange.needlessRefusals++;
         suspicions.add(
                 bucket(),
                 rpc.request() instanceof DeleteRequest ? Harm.GARBAGE : Harm.STALL,
                 rpc.action(),
                 describeReply(Text.of("diagnosis.adopted", sender.version())),
-                finding -> exchange.successes == successes);
+                finding -> exchange.successes == successes
+                        || (exchange.needlessRefusals >= MIN_REPETITIONS
+                                && finding.facts().has("shard-tests.chunks-too-slow")));
     }
 
     private void checkSuccess() {

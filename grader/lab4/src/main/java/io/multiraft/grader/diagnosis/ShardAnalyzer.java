@@ -14,7 +14,6 @@ import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.diagnosis.Suspicions.Harm;
-import io.multiraft.grader.harness.ClientEvent;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Argument;
@@ -68,18 +67,22 @@ public final class ShardAnalyzer implements RunAnalyzer {
             return (kind != ChangeKind.OTHER && ABOUT_CONTENT.stream().anyMatch(finding.facts()::has))
                     || (kind == ChangeKind.ARRIVAL && ABOUT_SESSIONS.stream().anyMatch(finding.facts()::has));
         }
+
+        /** If this is the latest change, a read returns what has arrived. After a write, it may just be stale. */
+        boolean hasBroughtValueOf(Finding finding) {
+            return kind == ChangeKind.ARRIVAL && finding.facts().has("shard-spec.wrong-read");
+        }
     }
 
     private final Simulation simulation;
     private final RunFacts run;
     private final Suspicions suspicions = new Suspicions();
+    private final Origins origins = new Origins();
     private final Map<RequestId, PendingRequest> pendingRequests = new HashMap<>();
     private final ListMultimap<Integer, Change> changes = ArrayListMultimap.create();
     private final Set<List<Object>> knownStatuses = new HashSet<>();
     private final WriteChecks writes;
     private HandledEvent lastEvent;
-    private Optional<Integer> lastCommand = Optional.empty();
-    private Optional<Integer> lastResultOfClient = Optional.empty();
 
     public ShardAnalyzer(Simulation simulation) {
         this.simulation = simulation;
@@ -91,12 +94,14 @@ public final class ShardAnalyzer implements RunAnalyzer {
     public void onEvent(HandledEvent event) {
         lastEvent = event;
         suspicions.begin(event);
+        origins.begin(event, simulation.nowMicros());
         Address node = event.node().address();
         Optional<Rpc> received = event.message()
                 .flatMap(message -> message.isReply()
                         ? Rpc.parse(message.request(), Optional.of(message.payload()))
                         : Rpc.parse(message, Optional.empty()));
         received.ifPresent(run::onReceived);
+        received.ifPresent(origins::onReceived);
         if (event.input() instanceof NodeEvent.Start) {
             pendingRequests.keySet().removeIf(id -> id.server.equals(node));
         }
@@ -115,8 +120,6 @@ public final class ShardAnalyzer implements RunAnalyzer {
             if (effect instanceof NodeEffect.Call call) {
                 Rpc.parse(node, call.to(), call.method(), call.payload(), Optional.empty())
                         .ifPresent(this::onRequest);
-            } else if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent.Returned) {
-                lastResultOfClient = event.position();
             } else if (effect instanceof NodeEffect.Reply reply) {
                 Optional.ofNullable(pendingRequests.remove(new RequestId(node, reply.requestId())))
                         .ifPresent(request -> onReply(request, reply, passesOn, before));
@@ -159,6 +162,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
                                 .get(bucket)
                                 .equals(after.data().get().items().get(bucket))) {
                     changes.put(bucket, new Change(event, ChangeKind.OTHER));
+                    origins.onChunkInstalled(server);
                 }
             }
             BucketStatus status = after.status(bucket);
@@ -178,9 +182,6 @@ public final class ShardAnalyzer implements RunAnalyzer {
 
     private void onArrival(Rpc rpc, RequestId id) {
         run.viewOf(id.server).ifPresent(view -> pendingRequests.put(id, new PendingRequest(lastEvent, view)));
-        if (rpc.request() instanceof ShardRequest) {
-            lastCommand = lastEvent.position();
-        }
         if (lastEvent.effects().stream().noneMatch(NodeEffect.Reply.class::isInstance)) {
             writes.onAccepted(rpc);
         }
@@ -188,6 +189,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
 
     private void onRequest(Rpc rpc) {
         run.onSent(rpc, lastEvent);
+        origins.onSent(rpc);
         checksOf(rpc, rpc.caller()).filter(checks -> !rpc.isForwarded()).ifPresent(MessageChecks::checkRequest);
     }
 
@@ -196,6 +198,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
             PendingRequest request, NodeEffect.Reply reply, boolean passesOn, Optional<ServerView> before) {
         Rpc.parse(request.message(), Optional.of(reply.payload())).ifPresent(rpc -> {
             run.onSent(rpc, lastEvent);
+            origins.onSent(rpc);
             if (!passesOn) {
                 checksOf(rpc, rpc.callee()).ifPresent(checks -> checks.checkReply(request.receiver.version()));
                 run.viewOf(rpc.callee()).ifPresent(view -> checkCommand(rpc, request.receiver, view));
@@ -249,11 +252,8 @@ public final class ShardAnalyzer implements RunAnalyzer {
         return isOfRaft ? Optional.empty() : Optional.of(diagnose(finding));
     }
 
-    /** If the finding is that a request has had no reply or no effect: its arrival. */
+    /** If the finding is that a request has had no reply: its arrival. */
     private Optional<Integer> unansweredRequest(Finding finding) {
-        if (finding.facts().has("shard-spec.put-not-submitted")) {
-            return lastCommand;
-        }
         return pendingRequests.values().stream()
                 .filter(request -> finding.facts().has("shard-spec.no-reply")
                         && !Collections.disjoint(
@@ -283,8 +283,9 @@ public final class ShardAnalyzer implements RunAnalyzer {
         Optional<Integer> origin = history.stream()
                 .filter(change -> change.canBeOriginOf(finding) && change.event.number() < lastEvent.number())
                 .findFirst()
+                .or(() -> history.stream().findFirst().filter(latest -> latest.hasBroughtValueOf(finding)))
                 .flatMap(change -> change.event.position())
-                .or(() -> lastResultOfClient.filter(last -> finding.facts().has("shard-tests.no-reason-at-deadline")))
+                .or(() -> origins.of(finding))
                 .or(() -> unansweredRequest(finding));
         return new Diagnosis(
                 bucket,

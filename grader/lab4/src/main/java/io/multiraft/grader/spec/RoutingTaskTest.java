@@ -188,11 +188,17 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
     private void giveUp() {
         record(Text.of("routing-task.none-replies"));
         submit(PUT);
+        long beginEvent = simulation.eventCount();
         long limitMillis = DEADLINE.toMillis() + WAIT_MILLIS;
         require(
                 simulation.runUntil(simulation.nowMicros() + limitMillis * MILLI, () -> !results.isEmpty()),
                 LIVENESS,
-                () -> Text.of("kv-spec.client-misses-deadline", PUT.getOperation(), DEADLINE.toMillis(), limitMillis));
+                () -> Text.of(
+                        "kv-spec.client-misses-deadline",
+                        PUT.getOperation(),
+                        DEADLINE.toMillis(),
+                        limitMillis,
+                        beginEvent));
         require(
                 results.get(0) instanceof KvResult.GaveUp,
                 PROTOCOL,

@@ -45,7 +45,7 @@ public record ProbedMethod(
         return name.equals("<clinit>");
     }
 
-    boolean contains(ProbedMethod lambda) {
+    public boolean contains(ProbedMethod lambda) {
         return lambdas.contains(lambda.name) && className.equals(lambda.className);
     }
 

@@ -28,7 +28,7 @@ import java.util.Set;
 
 /**
  * Chooses the few events that explain a failure with a {@link Diagnosis}. The page opens at the first of these that
- * exists: the first wrong action, the origin of wrong data, a round of the node that is stuck, and the violation.
+ * exists: the first wrong action, the finding's origin, a round of the node that is stuck, and the violation.
  */
 final class DiagnosedRun {
     private static final int MAX_EVENTS = 6;

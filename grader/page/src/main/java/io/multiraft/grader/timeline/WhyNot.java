@@ -3,12 +3,14 @@ package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.ProbedMethod;
 import io.multiraft.grader.probe.Recording;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -120,7 +122,27 @@ record WhyNot(RecordedRun run, ExpectedAction expected, Round round) {
                 .filter(last -> run.latestOf(expected.lane())
                         .takeWhile(index -> index > last)
                         .noneMatch(index -> run.event(index).hasMark(MarkKind.RESTART)
-                                || run.event(index).hasMark(MarkKind.CALL)));
+                                || run.event(index).hasMark(MarkKind.CALL)))
+                .map(last -> outcomeOfProposalIn(last).orElse(last));
+    }
+
+    /** A proposal that fails applies no entry, so only its callback shows in which event it has ended. */
+    private Optional<Integer> outcomeOfProposalIn(int proposal) {
+        if (!run.event(proposal).hasMark(MarkKind.APPEND) || run.event(proposal).hasMark(MarkKind.APPLY)) {
+            return Optional.empty();
+        }
+        List<ProbedMethod> proposers = methodsIn(proposal).toList();
+        return IntStream.range(proposal + 1, run.size())
+                .filter(index -> run.isOn(expected.lane(), index))
+                .filter(index -> methodsIn(index)
+                        .limit(1)
+                        .anyMatch(callback -> proposers.stream().anyMatch(method -> method.contains(callback))))
+                .boxed()
+                .findFirst();
+    }
+
+    private Stream<ProbedMethod> methodsIn(int index) {
+        return run.decisionsIn(index).stream().map(MethodCall::method);
     }
 
     private boolean mayBeAbout(Timeline.SentMessage message, int bucket) {

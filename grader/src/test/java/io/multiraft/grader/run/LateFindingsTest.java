@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** If a node acts too late, too often or not at all, the page opens where it has decided so. */
+@Tag("ci")
+class LateFindingsTest {
+    private static final String CHUNKS = "aBucketIsTransferredCompletelyInSeveralChunks";
+    private static final String DEADLINE = "aRoutingClientKeepsQueryingUntilTheDeadline";
+
+    @TempDir
+    private Path home;
+
+    private static void assertOpens(PlantedBug bug, String kind, String method) {
+        assertThat(bug.analyse(ReportBudget.PRIMARY).failure.kind()).isEqualTo(kind);
+        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains(method);
+    }
+
+    private PlantedBug inPusher(String test, String type, String correct, String wrong) {
+        return new PlantedBug(home, test, Design.named("push").with(type, correct, wrong));
+    }
+
+    @Test
+    void aWithheldResultIsShownWhereItsReplyArrives() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aRoutingClientHandlesEachError",
+                "RoutingClient",
+                "pending.currentAttempt.equals\\(.*?\\)\\)",
+                "false");
+        assertOpens(bug, "kv-spec.client-withholds-result", "RoutingClient.handleReply");
+    }
+
+    @Test
+    void aCommandThatNeverBeginsIsShownWhereThePreviousOneEnds() {
+        PlantedBug bug = inPusher(DEADLINE, "QueueClient", "!jobs.isEmpty()", "false");
+        assertOpens(bug, "kv-spec.client-misses-deadline", "QueueClient.complete");
+    }
+
+    @Test
+    void anIgnoredDeadlineIsShownWhereItsTimerExpires() {
+        PlantedBug bug = new PlantedBug(
+                home, DEADLINE, "RoutingClient", "void giveUp\\(.*\\{", "$0 if (current.isPresent()) return;");
+        assertOpens(bug, "kv-spec.client-misses-deadline", "RoutingClient.giveUp");
+    }
+
+    @Test
+    void aLeaderThatStopsPollingIsShownWhereItsProposalFails() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aLeaderKeepsPollingAfterEachFailure",
+                "ShardKv",
+                "(Outcome outcome\\) \\{\\s*)isPolling = false;",
+                "$1");
+        assertOpens(bug, "shard-spec.config-not-proposed", "ShardKv.handleConfigOutcome");
+    }
+
+    @Test
+    void repeatedChunksAreShownAtTheFirstRepetition() {
+        PlantedBug bug = inPusher(CHUNKS, "Sender", "running == null || running.version != slot.frozenIn", "true");
+        assertOpens(bug, "shard-tests.records-sent-again", "Sender.startTransfers");
+    }
+
+    @Test
+    void aMigrationThatRefusalsSlowDownIsShownAtTheFirstOne() {
+        PlantedBug bug = inPusher(CHUNKS, "PushServer", "isDone.get() ?", "false ?");
+        assertOpens(bug, "shard-tests.chunks-too-slow", "PushServer.ensure");
+        assertThat(bug.failure.mistake().message()).contains("replies NOT_YET");
+    }
+
+    @Test
+    void aPauseBetweenChunksIsShownWhereTheLeaderHasInstalledOne() {
+        PlantedBug bug = new PlantedBug(
+                home, CHUNKS, "BucketPuller", "(traceIfComplete\\(bucket\\);)\\s*sendRequests\\(\\);", "$1");
+        assertOpens(bug, "shard-tests.chunks-too-slow", "BucketPuller.handleOutcome");
+    }
+
+    @Test
+    void aWrongReadRightAfterAnArrivalIsShownAtTheArrival() {
+        Design design = Design.named("outbox").with("Outbox", "put(key.substring(1)", "put(key");
+        PlantedBug bug = new PlantedBug(home, "bucketsMoveCompletelyInEveryOrderOfEvents", design);
+        assertOpens(bug, "shard-spec.wrong-read", "Ledger.advance");
+    }
+}
