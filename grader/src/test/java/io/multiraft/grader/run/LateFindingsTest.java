@@ -8,6 +8,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** If a node acts too late, too often or not at all, the page opens where it has decided so. */
 @Tag("ci")
@@ -45,6 +47,13 @@ class LateFindingsTest {
     }
 
     @Test
+    void aQueuedCommandThatIsNotSentIsShownWhereThePreviousOneEnds() {
+        PlantedBug bug =
+                inPusher("aClientFindsTheRightGroupInEveryOrderOfEvents", "QueueClient", "!jobs.isEmpty()", "false");
+        assertOpens(bug, "kv-spec.client-does-not-begin", "QueueClient.complete");
+    }
+
+    @Test
     void anIgnoredDeadlineIsShownWhereItsTimerExpires() {
         PlantedBug bug = new PlantedBug(
                 home, DEADLINE, "RoutingClient", "void giveUp\\(.*\\{", "$0 if (current.isPresent()) return;");
@@ -75,11 +84,12 @@ class LateFindingsTest {
         assertThat(bug.failure.mistake().message()).contains("replies NOT_YET");
     }
 
-    @Test
-    void aPauseBetweenChunksIsShownWhereTheLeaderHasInstalledOne() {
+    @ParameterizedTest
+    @CsvSource({CHUNKS + ", shard-tests.chunks-too-slow", "onlyTheNextChunkIsInstalled, shard-task.chunks-too-slow"})
+    void aPauseBetweenChunksIsShownWhereTheLeaderHasInstalledOne(String test, String kind) {
         PlantedBug bug = new PlantedBug(
-                home, CHUNKS, "BucketPuller", "(traceIfComplete\\(bucket\\);)\\s*sendRequests\\(\\);", "$1");
-        assertOpens(bug, "shard-tests.chunks-too-slow", "BucketPuller.handleOutcome");
+                home, test, "BucketPuller", "(traceIfComplete\\(bucket\\);)\\s*sendRequests\\(\\);", "$1");
+        assertOpens(bug, kind, "BucketPuller.handleOutcome");
     }
 
     @Test

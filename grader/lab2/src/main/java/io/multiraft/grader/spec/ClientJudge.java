@@ -512,7 +512,10 @@ final class ClientJudge implements Observer {
             // 4A 14: a client that has waited for a configuration may first finish its pause
             boolean hasWaited = groupKnownSince > command.startMicros() + backoff;
             long limit = hasWaited ? cluster.maxPauseMicros() + IMMEDIATELY : cluster.startDelayMicros();
-            require(idle <= limit, LIVENESS, () -> Text.of("kv-spec.client-does-not-begin", name, idle / MILLI));
+            require(
+                    idle <= limit,
+                    LIVENESS,
+                    () -> Text.of("kv-spec.client-does-not-begin", name, idle / MILLI, beginEvent));
             return;
         }
         Optional<ErrorCode> error = last.reply().map(KvReply::getError);

@@ -13,12 +13,12 @@ import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /**
  * A test notices only later that a node has acted too late, too often or not at all. For such a finding, this class
@@ -40,8 +40,11 @@ final class Origins {
     private Optional<Integer> firstRepeatedRequest = Optional.empty();
     private Optional<Integer> lastSentChunk = Optional.empty();
 
-    /** The last event in which a leader could ask for, or push, a further chunk. */
-    private Optional<Integer> lastCompletedChunk = Optional.empty();
+    /** A leader that pulls can ask for a further chunk once it has installed one. */
+    private Optional<Integer> lastInstalledChunk = Optional.empty();
+
+    /** A leader that pushes can send a further chunk once it has the reply for one. */
+    private Optional<Integer> lastReplyForChunk = Optional.empty();
 
     /** The following calls are about this event. */
     void begin(HandledEvent event, long micros) {
@@ -63,7 +66,7 @@ final class Origins {
             if (rpc.error() != TransferError.OK) {
                 chunkRequests.remove(rpc.request());
             } else if (!rpc.chunk().orElseThrow().getDone()) {
-                lastCompletedChunk = current;
+                lastReplyForChunk = current;
             }
         }
     }
@@ -83,7 +86,7 @@ final class Origins {
     /** {@code server} has stored a chunk, and waits for more. */
     void onChunkInstalled(Address server) {
         if (lastRequester.equals(Optional.of(server))) {
-            lastCompletedChunk = current;
+            lastInstalledChunk = current;
         }
     }
 
@@ -91,21 +94,25 @@ final class Origins {
         return !rpc.isForwarded() && (rpc.request() instanceof PullRequest || rpc.request() instanceof PushRequest);
     }
 
-    Optional<Integer> of(Finding finding) {
+    /** {@code unanswered} has the arrivals of the requests that still wait for a reply. */
+    Optional<Integer> of(Finding finding, List<HandledEvent> unanswered) {
         return finding.facts()
                 .parts()
-                .flatMap(part -> of(part.key(), finding).stream())
+                .flatMap(part -> of(part.key(), finding, unanswered).stream())
                 .findFirst();
     }
 
-    private Optional<Integer> of(String kind, Finding finding) {
+    private Optional<Integer> of(String kind, Finding finding, List<HandledEvent> unanswered) {
         return switch (kind) {
             case "shard-spec.put-not-submitted" -> lastCommand;
+            case "shard-spec.no-reply" -> ofMissingReply(finding, unanswered);
             case "shard-tests.no-reason-at-deadline" -> lastResultOfClient;
             case "kv-spec.client-withholds-result", "kv-spec.client-ignores-hint" -> lastReplyToClient;
+            case "kv-spec.client-does-not-begin" -> lastNamedIn(finding).map(Event::position);
             case "kv-spec.client-misses-deadline" -> ofMissedDeadline(finding).map(Event::position);
             case "shard-tests.records-sent-again" -> firstRepeatedRequest.or(() -> lastSentChunk);
-            case "shard-tests.chunks-too-slow" -> lastCompletedChunk;
+            case "shard-tests.chunks-too-slow", "shard-task.chunks-too-slow" ->
+                lastInstalledChunk.or(() -> lastReplyForChunk);
             default -> Optional.empty();
         };
     }
@@ -117,15 +124,27 @@ final class Origins {
                 .mapToLong(argument -> TimeUnit.MILLISECONDS.toMicros((Long) argument.value()))
                 .findFirst()
                 .orElseThrow();
-        List<Long> named = finding.events();
-        return lastEvent(event -> named.contains(event.number))
+        return lastNamedIn(finding)
                 .map(begin -> events.stream()
                         .filter(event -> event.micros == begin.micros + deadline)
                         .findFirst()
                         .orElse(begin));
     }
 
-    private Optional<Event> lastEvent(Predicate<Event> condition) {
-        return Lists.reverse(events).stream().filter(condition).findFirst();
+    private Optional<Event> lastNamedIn(Finding finding) {
+        List<Long> named = finding.events();
+        return Lists.reverse(events).stream()
+                .filter(event -> named.contains(event.number))
+                .findFirst();
+    }
+
+    /** The first arrival of the request that the finding names, either by its arrival or by the event that sent it. */
+    private static Optional<Integer> ofMissingReply(Finding finding, List<HandledEvent> unanswered) {
+        List<Long> named = finding.events();
+        return unanswered.stream()
+                .filter(arrival -> named.contains(arrival.number())
+                        || named.contains(arrival.message().orElseThrow().sentEvent()))
+                .flatMap(arrival -> arrival.position().stream())
+                .min(Comparator.naturalOrder());
     }
 }

@@ -26,8 +26,6 @@ import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.ShardRequest;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -69,7 +67,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
         }
 
         /** If this is the latest change, a read returns what has arrived. After a write, it may just be stale. */
-        boolean hasBroughtValueOf(Finding finding) {
+        boolean explainsWrongRead(Finding finding) {
             return kind == ChangeKind.ARRIVAL && finding.facts().has("shard-spec.wrong-read");
         }
     }
@@ -252,19 +250,6 @@ public final class ShardAnalyzer implements RunAnalyzer {
         return isOfRaft ? Optional.empty() : Optional.of(diagnose(finding));
     }
 
-    /** If the finding is that a request has had no reply: its arrival. */
-    private Optional<Integer> unansweredRequest(Finding finding) {
-        return pendingRequests.values().stream()
-                .filter(request -> finding.facts().has("shard-spec.no-reply")
-                        && !Collections.disjoint(
-                                finding.events(),
-                                List.of(
-                                        request.arrival.number(),
-                                        request.message().sentEvent())))
-                .flatMap(request -> request.arrival.position().stream())
-                .min(Comparator.naturalOrder());
-    }
-
     private Diagnosis diagnose(Finding finding) {
         List<Integer> buckets = bucketsIn(finding);
         Optional<Stalls.Stall> stall = new Stalls(simulation, run, finding, buckets).find();
@@ -283,10 +268,13 @@ public final class ShardAnalyzer implements RunAnalyzer {
         Optional<Integer> origin = history.stream()
                 .filter(change -> change.canBeOriginOf(finding) && change.event.number() < lastEvent.number())
                 .findFirst()
-                .or(() -> history.stream().findFirst().filter(latest -> latest.hasBroughtValueOf(finding)))
+                .or(() -> history.stream().findFirst().filter(latest -> latest.explainsWrongRead(finding)))
                 .flatMap(change -> change.event.position())
-                .or(() -> origins.of(finding))
-                .or(() -> unansweredRequest(finding));
+                .or(() -> origins.of(
+                        finding,
+                        pendingRequests.values().stream()
+                                .map(PendingRequest::arrival)
+                                .toList()));
         return new Diagnosis(
                 bucket,
                 first.map(Suspicions.Suspicion::action).or(() -> stall.flatMap(Stalls.Stall::cause)),
