@@ -50,7 +50,11 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
             ordered.addAll(chain);
             addWithInputs(inputsOf(line.call()), ordered);
             addWithInputs(
-                    chain.stream().flatMap(caller -> inputsOf(caller).stream()).toList(), ordered);
+                    chain.stream()
+                            .skip(1)
+                            .flatMap(caller -> inputsOf(caller).stream())
+                            .toList(),
+                    ordered);
         });
         List<MethodCall> others = code.calls().stream()
                 .filter(call -> sources.isDecision(call) && !code.isAside(call, bucket))
