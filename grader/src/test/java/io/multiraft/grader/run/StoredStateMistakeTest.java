@@ -76,7 +76,7 @@ class StoredStateMistakeTest {
     }
 
     @Test
-    void thePageScrollsToAWriteOfTheWrongCall() {
+    void thePageAndTheReportShowTheWrongCall() {
         PlantedBug bug = new PlantedBug(
                         home,
                         TESTS.get("3C"),
@@ -86,6 +86,8 @@ class StoredStateMistakeTest {
                 .analyse(ReportBudget.PRIMARY);
 
         assertThat(bug.mainLine()).containsPattern("state.(put|delete)");
+        assertThat(bug.report())
+                .contains("This happens in call " + bug.failure.mistake().event() + " of the test.");
     }
 
     @ParameterizedTest

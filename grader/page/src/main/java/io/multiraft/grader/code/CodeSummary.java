@@ -39,6 +39,11 @@ public record CodeSummary(List<Event> events, Listing listing, long lastEvent, S
         }
     }
 
+    /** Whether the test has no network, so that its steps are called "calls" instead of "events". */
+    public boolean countsCalls() {
+        return events.stream().anyMatch(event -> event.node().isEmpty());
+    }
+
     /** The methods that have run in the first wrong action, or else all. */
     public List<Listing.Method> suspectedMethods() {
         return mistake == null || events.isEmpty()

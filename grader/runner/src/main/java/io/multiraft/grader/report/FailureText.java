@@ -50,7 +50,11 @@ public final class FailureText {
                             .map(UntrustedText::printable)
                             .toList());
             if (first.event() > 0) { // all steps of a test before its first message or timer have the number 0
-                paragraphs.print("", Text.format("report.mistake-in-event", first.event()));
+                paragraphs.print(
+                        "",
+                        recording.filter(CodeSummary::countsCalls).isPresent()
+                                ? Text.format("report.mistake-in-call", first.event())
+                                : Text.format("report.mistake-in-event", first.event()));
             }
         });
         paragraphs.printAll(

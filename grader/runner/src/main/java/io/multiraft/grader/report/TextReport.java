@@ -290,9 +290,7 @@ public final class TextReport {
 
     /** A test without a network has calls instead of events, which only its recording counts. Null if there is neither. */
     private static String timeOf(GradeReport.Failure failure, Optional<CodeSummary> code) {
-        if (code.filter(summary ->
-                        summary.events().stream().anyMatch(event -> event.node().isEmpty()))
-                .isPresent()) {
+        if (code.filter(CodeSummary::countsCalls).isPresent()) {
             return Text.format("report.at-call", code.get().lastEvent());
         }
         boolean hasEvent = failure.atEvent() > 0
