@@ -35,6 +35,17 @@ public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
         return servers.size() == 1 ? Optional.of(servers.get(0)) : monitor.leader();
     }
 
+    /**
+     * The {@link #leader}, if neither it nor half of the group has moved on to a higher term. Elections in a minority
+     * that is cut off do not depose it.
+     */
+    public Optional<Address> leaderOfMajority() {
+        List<Address> inTerm = servers.stream()
+                .filter(server -> monitor.highestTermOf(server) <= monitor.leaderTerm())
+                .toList();
+        return leader().filter(leader -> inTerm.contains(leader) && inTerm.size() > servers.size() / 2);
+    }
+
     /** All servers except the leader; none if the leader is not known. */
     List<Address> followers() {
         return servers.stream()

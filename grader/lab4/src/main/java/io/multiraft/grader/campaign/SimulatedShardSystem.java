@@ -544,9 +544,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         if (group.servers().stream().noneMatch(server -> simulation.node(server).isUp())) {
             return Text.of("shard.group-stopped", gid);
         }
-        Text leadership = group.leader()
-                .filter(leader ->
-                        group.monitor().highestTerm() <= group.monitor().leaderTerm())
+        Text leadership = group.leaderOfMajority()
                 .map(leader -> Text.of("shard.leader", leader))
                 .orElse(Text.of("shard.no-leader"));
         Text state = status(gid).map(status -> describe(gid, status)).orElse(Text.of("shard.no-status"));

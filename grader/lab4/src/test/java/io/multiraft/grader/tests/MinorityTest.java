@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.multiraft.grader.campaign.SimulatedShardSystem;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
@@ -9,6 +11,7 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.PairTable;
 import io.multiraft.service.ServiceOptions;
 import io.multiraft.shard.ShardOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,6 +73,25 @@ class MinorityTest {
         cluster.group(1).crashAll();
         cluster.group(1).restartAll();
         cluster.expectAllWrites(client, "group 2 serves the bucket");
+    }
+
+    @Test
+    void aReportNamesTheLeaderUntilAMajorityHasLeftItsTerm() {
+        var topology = new SimulatedShardSystem.Topology(List.of(1L), 3, BUCKETS);
+        ShardCluster cluster = new ShardCluster(newSimulation(), CODE, topology, ShardOptions.DEFAULT);
+        cluster.join(1);
+        ServerGroup group = cluster.group(1);
+        int leader = group.awaitLeader();
+        int[] followers = group.others(leader);
+
+        group.isolate(followers[0]);
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(group.highestTerm()).isGreaterThan(group.leaderTerm());
+        assertThat(cluster.state().toString()).contains("Group 1: leader " + group.address(leader));
+
+        group.isolate(followers[1]);
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(cluster.state().toString()).contains("Group 1: no known leader");
     }
 
     private static Simulation newSimulation() {

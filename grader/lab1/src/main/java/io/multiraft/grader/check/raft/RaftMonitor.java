@@ -168,6 +168,11 @@ public final class RaftMonitor implements Observer {
         return group.highestTerm();
     }
 
+    /** The highest term in a message of {@code node}. */
+    public long highestTermOf(Address node) {
+        return terms.highestTermOf(node);
+    }
+
     @Override
     public void onBoot(SimNode node) {
         oracles.forEach(oracle -> oracle.onBoot(node));

@@ -44,6 +44,11 @@ final class TermOracle extends RaftOracle {
         this.group = group;
     }
 
+    long highestTermOf(Address node) {
+        Server server = servers.of(node);
+        return Math.max(server.highestTerm, server.highestTermBeforeFsync);
+    }
+
     @Override
     void onSent(Message message, RequestVoteRequest request) {
         checkNewTerm(message, request.getTerm());
