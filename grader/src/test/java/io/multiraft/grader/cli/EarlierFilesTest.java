@@ -85,7 +85,7 @@ class EarlierFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"15bfc1c8", "2123a002", "3f004ec4", "a337116f", "dc320376", "59b75270"})
+    @ValueSource(strings = {"15bfc1c8", "2123a002", "3f004ec4", "a337116f", "dc320376", "59b75270", "21ccc952"})
     void progressIsKept(String release) throws IOException {
         ProgressFile progress = new ProgressFile(Releases.unpack(release, "saved", folder));
         LastFailure failure = progress.lastFailure().orElseThrow();
