@@ -58,6 +58,11 @@ final class ConfigServerCheck {
         link.setAwaitsRegistration(true);
     }
 
+    /** Greets the config servers again. */
+    void greetSoon() {
+        isConfirmed = false;
+    }
+
     /** Greets the config servers again, if {@code address} is that of one. */
     void greetSoon(String address) {
         isConfirmed &= !servers.contains(address);
@@ -78,12 +83,13 @@ final class ConfigServerCheck {
         announcedIndex = membersIndex;
         followChangedMembers();
         Duration greetedAt = network.now();
+        Identity greeter = member.identity();
         network.greetAll(
                 greets ? List.copyOf(servers) : List.of(),
                 address -> member.greeting().setTo(address).setClaim(claim).build(),
                 answers -> {
                     if (greets) {
-                        handleAnswers(answers);
+                        handleAnswers(greeter, answers);
                     }
                     problems.set(WAITING, describeWait());
                     network.schedule(pauseAfter(network.now().minus(greetedAt), answers), this::runRound);
@@ -133,7 +139,8 @@ final class ConfigServerCheck {
         }
     }
 
-    private void handleAnswers(Map<String, Answer> answers) {
+    /** Conflicts are judged by the identity that the config servers have seen, so that they have stored the refusal. */
+    private void handleAnswers(Identity greeter, Map<String, Answer> answers) {
         isConfirmed = false;
         List<Identity> matching = new ArrayList<>();
         List<Identity> foreign = new ArrayList<>();
@@ -150,7 +157,7 @@ final class ConfigServerCheck {
             if (replier.isPresent() && other.isEmpty()) {
                 Identity server = replier.get();
                 hasHeardFromOne = true;
-                if (Conflict.betweenGroups(member.identity(), server).isPresent()) {
+                if (Conflict.betweenGroups(greeter, server).isPresent()) {
                     foreign.add(server);
                 } else if (Identities.isEstablished(server)) {
                     matching.add(server);
@@ -159,15 +166,14 @@ final class ConfigServerCheck {
             }
         });
         Optional<Identity> accepted = ofMajority(matching);
-        Optional<Conflict> conflict =
-                ofMajority(foreign).flatMap(server -> Conflict.betweenGroups(member.identity(), server));
+        Optional<Conflict> conflict = ofMajority(foreign).flatMap(server -> Conflict.betweenGroups(greeter, server));
         if (accepted.isEmpty() && conflict.isPresent()) {
             throw new RefusedException(conflict.get().message());
         }
         // Before its admission, a server stores nothing that its peers would adopt.
-        if (accepted.isPresent() && Identities.isEstablished(member.identity())) {
+        if (accepted.isPresent() && Identities.isEstablished(greeter)) {
             member.update(Identities.withGroupOf(member.identity(), accepted.get()));
-            matching.forEach(this::learnGeneration);
+            matching.forEach(this::learnGenerations);
             isConfirmed = others.isEmpty() && matching.stream().allMatch(this::isUpToDate);
         }
         if (isRegistered(matching, answers)) {
@@ -190,11 +196,17 @@ final class ConfigServerCheck {
                         .allMatch(server -> KnownGroups.isSameGroup(own, Identities.otherGroup(server, name)));
     }
 
-    private void learnGeneration(Identity configServer) {
+    /** The generations of other groups let the server refuse their lost directories while the config servers are down. */
+    private void learnGenerations(Identity configServer) {
         Identities.laterGeneration(member.identity(), configServer).ifPresent(generation -> {
             member.update(
                     member.identity().toBuilder().setGeneration(generation).build());
             link.setFirstVersion(generation.getFirstVersion());
+        });
+        configServer.getOtherGroupsMap().forEach((name, group) -> {
+            if (group.hasGeneration() && !name.equals(member.identity().getGroup())) {
+                member.update(Identities.withGeneration(member.identity(), name, group.getGeneration()));
+            }
         });
     }
 

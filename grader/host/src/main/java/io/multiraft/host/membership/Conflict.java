@@ -21,6 +21,7 @@ import java.util.Optional;
 record Conflict(String message, Optional<String> culprit) {
     private static final String RESTORE_OR_REPLACE = " Put its own directory back, or leave it stopped and give the"
             + " group a new server, at another address, with ./lab group replace.";
+    private static final String BEGIN_ANEW = " To begin anew, stop all servers and move all their directories aside.";
 
     private static Optional<Conflict> mutual(String message) {
         return Optional.of(new Conflict(message, Optional.empty()));
@@ -107,7 +108,7 @@ record Conflict(String message, Optional<String> culprit) {
                             + ", but " + peer.getAddress() + " knows this server with another directory"
                             + (isAdmitted(peer) ? " of cluster " + peer.getCluster() : "")
                             + ". A server that has lost its data must not vote." + RESTORE_OR_REPLACE
-                            + " To begin anew, stop all servers and delete all their directories.");
+                            + BEGIN_ANEW);
         }
         return Identities.lacksStart(server, peer.getPeersOrThrow(server.getAddress()))
                 ? causedBy(
@@ -125,8 +126,7 @@ record Conflict(String message, Optional<String> culprit) {
         return Identities.isRemoved(server)
                 ? facts + " This server has been removed, but clients may still look for the group here. Leave it"
                         + " stopped. To begin another cluster at this address, add --first-start."
-                : facts + " A server that has lost its data must not vote." + RESTORE_OR_REPLACE
-                        + " To begin anew, stop all servers and delete all their directories.";
+                : facts + " A server that has lost its data must not vote." + RESTORE_OR_REPLACE + BEGIN_ANEW;
     }
 
     /** Why a server whose log makes it the only voter must stop when it hears of later members. */
@@ -165,8 +165,10 @@ record Conflict(String message, Optional<String> culprit) {
         KnownGroup own = Identities.asKnownGroup(server);
         if (KnownGroups.isLost(own, known.getGeneration())) {
             return mutual("the data directory of " + server.getAddress() + " belongs to an earlier group '"
-                    + server.getGroup() + "', which was given up with ./lab config forget. Start the server with"
-                    + " the directory of the new group, or with an empty one if that group has not run yet.");
+                    + server.getGroup() + "', which was given up with ./lab config forget. It may have the only copy"
+                    + " of some writes, so move it aside; ./lab kv export FILE --data DIRECTORY saves its keys. Then"
+                    + " start the server with the directory of the new group, or with a new one if that group has not"
+                    + " run yet.");
         }
         return KnownGroups.isForgotten(known) || KnownGroups.isSameGroup(known, own)
                 ? Optional.empty()

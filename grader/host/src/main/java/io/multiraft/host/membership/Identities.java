@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Pure functions on the {@link Identity} of servers. */
@@ -212,6 +213,19 @@ final class Identities {
     static Optional<Generation> laterGeneration(Identity server, Identity configServer) {
         return Optional.of(otherGroup(configServer, server.getGroup()).getGeneration())
                 .filter(known -> known.getNumber() > server.getGeneration().getNumber());
+    }
+
+    /** The directories of other groups that {@code server} knows to have been given up. */
+    static Set<String> lostDirectories(Identity server) {
+        return server.getOtherGroupsMap().values().stream()
+                .flatMap(group -> group.getGeneration().getLostDirectoriesList().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** {@code server} after it has stored that only the generation {@code next} of the group {@code name} counts. */
+    static Identity withGeneration(Identity server, String name, Generation next) {
+        return withGroup(
+                server, name, KnownGroup.newBuilder().setGeneration(next).build());
     }
 
     /** {@code configServer} after it has refused or accepted the directories of the group {@code name}. */

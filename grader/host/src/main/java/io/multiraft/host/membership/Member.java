@@ -52,6 +52,7 @@ final class Member {
     private final Set<String> met = new TreeSet<>();
     private final AdmissionRounds admissionRounds = new AdmissionRounds();
     private Identity identity;
+    private Set<String> lostDirectories;
     private Duration startedAt = Duration.ZERO;
     private Runnable onSettled = () -> {};
     private boolean isSettled;
@@ -66,11 +67,17 @@ final class Member {
         this.network = network;
         this.store = store;
         this.problems = problems;
+        lostDirectories = Identities.lostDirectories(identity);
         toGreet.addAll(peers());
     }
 
     Identity identity() {
         return identity;
+    }
+
+    /** The directories of other groups that have been given up. This set only grows. */
+    Set<String> lostDirectories() {
+        return lostDirectories;
     }
 
     /** The group that this server has met and waits to join. */
@@ -105,6 +112,7 @@ final class Member {
             List<String> earlierPeers = peers();
             toGreet.addAll(earlierPeers); // a member that has just been removed learns of that in this way
             identity = changed;
+            lostDirectories = Identities.lostDirectories(changed);
             greetPeers();
             earlierPeers.stream()
                     .filter(address -> !isPeer(address))
@@ -168,26 +176,30 @@ final class Member {
     private void recordGroupOf(Identity sender) {
         if (Conflict.betweenGroups(identity, sender).isEmpty()) {
             update(Identities.withRefusal(Identities.withGroupOf(identity, sender), sender.getGroup(), false));
-        } else if (identity.containsOtherGroups(sender.getGroup())) {
+        } else if (identity.containsOtherGroups(sender.getGroup())
+                && !lostDirectories.contains(sender.getDirectory())) {
             update(Identities.withRefusal(identity, sender.getGroup(), true));
         }
     }
 
     /** Whether to accept a stream with this header. */
     boolean accepts(Greeting header) {
+        Identity sender = header.getIdentity();
+        boolean isConfigServer = identity.getGroup().equals(CONFIG_GROUP);
         if (isCallToSelf(header)) {
             return true;
         } else if (!isFromMember(header)) {
             // Until a server knows its generation, it would take the configurations of a lost group for its own.
-            return Conflict.betweenGroups(identity, header.getIdentity()).isEmpty()
-                    && Identities.laterGeneration(header.getIdentity(), identity)
-                            .isEmpty();
+            return Conflict.betweenGroups(identity, sender).isEmpty()
+                    && (!isConfigServer
+                            || Identities.laterGeneration(sender, identity).isEmpty());
         }
-        Identity sender = header.getIdentity();
         if (examine(header).isPresent() || !isAdmitted(identity) || !isAdmitted(sender)) {
             return false;
-        } else if (!Identities.knows(
-                sender, identity)) { // it must not count the vote of a directory that it has not stored
+        }
+        // The sender must not count the vote of a directory that it has not stored, nor lead and obey a lost directory.
+        if (!Identities.knows(sender, identity)
+                || (!isConfigServer && !Identities.lostDirectories(sender).containsAll(lostDirectories))) {
             greetSoon(sender.getAddress());
             return false;
         }

@@ -220,12 +220,16 @@ public final class Membership implements ConnectionGuard {
         }
     }
 
-    /** Lets a config server accept the generation {@code next} of the group {@code name}. Returns whether it now does. */
+    /**
+     * Lets the server accept only the generation {@code next} of the group {@code name}. Returns whether it now does. A
+     * shard server believes only its config servers, and asks them first.
+     */
     public boolean forget(String name, Generation next) {
         KnownGroup known = Identities.otherGroup(member.identity(), name);
-        if (options.configLink().isEmpty() && (KnownGroups.isLost(known, next) || KnownGroups.isForgotten(known))) {
-            KnownGroup forgotten = KnownGroup.newBuilder().setGeneration(next).build();
-            runUnlessClosed(() -> member.update(Identities.withGroup(member.identity(), name, forgotten)));
+        if (configServerCheck.isPresent()) {
+            configServerCheck.get().greetSoon();
+        } else if (KnownGroups.isLost(known, next) || KnownGroups.isForgotten(known)) {
+            runUnlessClosed(() -> member.update(Identities.withGeneration(member.identity(), name, next)));
         }
         return Identities.otherGroup(member.identity(), name).getGeneration().equals(next);
     }
@@ -270,6 +274,11 @@ public final class Membership implements ConnectionGuard {
         return getUnlessClosed(
                         () -> greeting.map(member::accepts).orElseGet(() -> member.acceptsAnonymous(from.text())))
                 .orElse(false);
+    }
+
+    @Override
+    public int revision() {
+        return member.lostDirectories().size();
     }
 
     @Override

@@ -128,19 +128,25 @@ final class GroupMemberNode implements Node {
 
     /**
      * A change that an earlier leader has begun is committed only with an entry of the current term, and an idle leader
-     * may have none. A read makes it append one.
+     * may have none.
      */
     private void commitInheritedChange() {
+        if (latestMembers()
+                .filter(members -> members.index() > definition.status().get().commitIndex())
+                .isPresent()) {
+            commitEntryOfCurrentTerm();
+        }
+    }
+
+    /** A read makes a leader append an entry of its term, if it has none. */
+    private void commitEntryOfCurrentTerm() {
         RaftStatus status = definition.status().get();
-        boolean isPending = latestMembers()
-                .filter(members -> members.index() > status.commitIndex())
-                .isPresent();
-        if (isPending && status.role() == Role.LEADER && status.term() > termOfLastRead) {
+        if (status.role() == Role.LEADER && status.term() > termOfLastRead) {
             termOfLastRead = status.term();
             try {
-                raft().orElseThrow().readIndex(result -> {});
+                raft().ifPresent(raft -> raft.readIndex(result -> {}));
             } catch (TodoException e) {
-                // without step 2D, the next command of a client commits the change
+                // without step 2D, the next command of a client is such an entry
             }
         }
     }
@@ -188,6 +194,7 @@ final class GroupMemberNode implements Node {
     }
 
     private Result forget(ForgetRequest request) {
+        commitEntryOfCurrentTerm(); // a former leader may have an uncommitted Delete of the lost group
         return membership.forget(request.getName(), request.getNext()) ? Result.ACCEPTED : Result.INVALID;
     }
 

@@ -37,6 +37,11 @@ public interface ConnectionGuard {
         return true;
     }
 
+    /** Changes whenever the guard may refuse a server that it has accepted. Older streams with servers are then closed. */
+    default int revision() {
+        return 0;
+    }
+
     /** Who has opened a stream that this guard {@link #accepts}. */
     default Caller identify(Address from, Optional<Greeting> greeting) {
         return Caller.CLIENT;

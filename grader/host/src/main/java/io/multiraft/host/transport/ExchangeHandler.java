@@ -99,6 +99,7 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
         private final Caller caller;
         private final SendQueue replies = new SendQueue(limits, REPLY_QUEUE_FACTOR * limits.maxQueuedBytesPerPeer());
         private final List<Refusal> refusals = new ArrayList<>();
+        private final int guardRevision = guard.revision();
 
         /** The part of {@link #allQueuedBytes} that belongs to this stream. */
         private long countedBytes;
@@ -120,6 +121,10 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
 
         @Override
         public void onMessage(Frame frame) {
+            if (caller != Caller.CLIENT && guardRevision != guard.revision()) {
+                close(Status.UNAVAILABLE.withDescription("the stream must be opened again"));
+                return;
+            }
             int last = frame.getItemsCount() - 1;
             for (int i = 0; i < last; i++) {
                 passOn(frame.getItems(i), () -> {});

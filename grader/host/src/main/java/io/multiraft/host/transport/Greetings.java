@@ -57,7 +57,7 @@ final class Greetings {
         if (part instanceof MemberList members) {
             return members.getIndex() == 0 || members.getVotersCount() > 0;
         } else if (part instanceof KnownGroup group) {
-            return group.getDirectoriesCount() > 0;
+            return group.getDirectoriesCount() > 0 || group.getGeneration().getLostDirectoriesCount() > 0;
         }
         return !(part instanceof KnownDirectory directory) || !directory.getId().isEmpty();
     }

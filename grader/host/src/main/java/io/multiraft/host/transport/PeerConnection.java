@@ -167,6 +167,7 @@ final class PeerConnection {
     /** A single stream to the peer. */
     private final class PeerStream extends ClientCall.Listener<Frame> {
         private final ClientCall<Frame, Frame> call;
+        private final int guardRevision = guard.revision();
         private boolean connected;
 
         PeerStream(ManagedChannel openChannel) {
@@ -206,6 +207,10 @@ final class PeerConnection {
 
         @Override
         public void onMessage(Frame frame) {
+            if (guardRevision != guard.revision()) {
+                call.cancel("the stream must be opened again", null);
+                return;
+            }
             backoffMillis = MIN_BACKOFF_MILLIS; // only a reply shows that the peer works
             int last = frame.getItemsCount() - 1;
             for (int i = 0; i < last; i++) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.collect.Maps;
 import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.KnownGroup;
@@ -64,10 +65,10 @@ record GroupSurvey(Map<Address, GroupView> views) {
         return Optional.ofNullable(otherGroups().get(nameOf(gid)));
     }
 
-    /** Whether the group {@code gid} last came to one of the surveyed config servers with other directories than its own. */
-    boolean hasRefused(long gid) {
-        return views.values().stream()
-                .anyMatch(view -> view.getRefusedGroupsList().contains(nameOf(gid)));
+    /** The surveyed config servers to which the group {@code gid} last came with other directories than its own. */
+    Set<Address> refusing(long gid) {
+        return Maps.filterValues(views, view -> view.getRefusedGroupsList().contains(nameOf(gid)))
+                .keySet();
     }
 
     static String nameOf(long gid) {

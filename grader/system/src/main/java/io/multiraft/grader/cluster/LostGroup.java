@@ -13,173 +13,187 @@ import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
-import io.multiraft.shard.rpc.BucketState;
-import io.multiraft.shard.rpc.ShardKvServiceGrpc;
-import io.multiraft.shard.rpc.StatusReply;
-import io.multiraft.shard.rpc.StatusRequest;
-import java.util.HashMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
- * Lets empty servers take the place of a group whose directories are lost, if that loses no data (ADR 19). They begin at a
- * version before which the lost group had handed over all its buckets, and whose handovers it has not completed.
+ * Lets empty servers take the place of a group whose directories are lost (ADR 19). They begin at a version before which
+ * the lost group had passed on all its buckets, and get all later buckets from the frozen copies of the previous owners.
+ * Such a copy lacks the writes of the lost group, and cannot prove that there were none.
  */
 public final class LostGroup {
+    private static final Duration CONFIRMATION_TIME = Duration.ofSeconds(15);
+
     private final long gid;
     private final UnaryCalls calls;
     private final GroupClient configClient;
     private final GroupSurvey config;
     private final BucketHolders holders = new BucketHolders();
-
-    /** What the leaders of other groups have replied, by gid; empty for a group whose leader has not. */
-    private final Map<Long, Optional<Report>> reports = new TreeMap<>();
-
-    private record Report(long configVersion, Map<Integer, BucketState> buckets) {
-        BucketState stateOf(int bucket) {
-            return buckets.getOrDefault(bucket, BucketState.getDefaultInstance());
-        }
-    }
+    private final HolderReports reports;
 
     LostGroup(long gid, List<Address> configServers, UnaryCalls calls) {
         this.gid = gid;
         this.calls = calls;
         this.configClient = new GroupClient(configServers, calls);
         this.config = configClient.survey();
+        this.reports = new HolderReports(config, calls);
     }
 
     /**
-     * Makes the config servers forget the directories of the group {@code gid}.
+     * Makes the cluster forget the directories of the group {@code gid}.
      *
      * @param history returns the configuration with a given version, or the {@linkplain ConfigCommands#LATEST latest}
-     * @throws GroupChangeException if the group runs, if data might be lost, or if the config servers do not reply
+     * @param acceptsLoss whether buckets may fall back to frozen copies although the group might only be stopped
+     * @param local the folder of a local cluster, which may show that the directories are gone
+     * @param warnings is told the buckets that fall back, before anything changes
+     * @throws GroupChangeException if the group runs, if it may have data that is needed, or if servers do not reply
      */
-    public static void forget(long gid, List<Address> configServers, LongFunction<Config> history) {
+    public static void forget(
+            long gid,
+            List<Address> configServers,
+            LongFunction<Config> history,
+            boolean acceptsLoss,
+            LocalMembers local,
+            Consumer<Text> warnings) {
         try (UnaryCalls calls = new GrpcCalls()) {
-            new LostGroup(gid, configServers, calls).forget(history);
+            new LostGroup(gid, configServers, calls)
+                    .forget(history, acceptsLoss || local.hasLostDirectories(configServers, gid), warnings);
         }
     }
 
-    void forget(LongFunction<Config> history) {
-        requireMajority(config.views().keySet());
+    void forget(LongFunction<Config> history, boolean isGivenUp, Consumer<Text> warnings) {
+        if (!config.isMajority(config.views().keySet())) {
+            throw unconfirmed(Text.of("cluster.forget-unconfirmed"));
+        }
         KnownGroup known = config.shardGroup(gid).orElseThrow(() -> refusal(Text.of("cluster.nothing-to-forget", gid)));
-        GroupSurvey group = new GroupClient(Members.of(known.getMembers()).all(), calls).survey();
+        List<Address> servers = Members.of(known.getMembers()).all();
+        requireSilence(known, servers);
+
+        long latest = history.apply(ConfigCommands.LATEST).version();
+        LongStream.rangeClosed(1, latest).mapToObj(history).forEach(holders::advanceTo);
+        boolean isRepeated = KnownGroups.isForgotten(known);
+        Generation next = isRepeated
+                ? known.getGeneration()
+                : known.getGeneration().toBuilder()
+                        .setNumber(known.getGeneration().getNumber() + 1)
+                        .setFirstVersion(findFirstVersion(latest))
+                        .addAllLostDirectories(known.getDirectoriesList())
+                        .build();
+        List<Holder> fallingBack = heldSince(next.getFirstVersion());
+        if (!fallingBack.isEmpty()) {
+            requireFrozenCopies(fallingBack);
+            if (!isRepeated && !isGivenUp && !config.isMajority(config.refusing(gid))) {
+                throw refusal(Text.of(
+                        "cluster.group-may-be-stopped",
+                        gid,
+                        Addresses.format(servers),
+                        name(fallingBack),
+                        next.getFirstVersion()));
+            }
+            warnings.accept(Text.of("cluster.falls-back", name(fallingBack), next.getFirstVersion(), gid));
+        }
+        announce(next, fallingBack);
+    }
+
+    private void requireSilence(KnownGroup known, List<Address> servers) {
+        GroupSurvey group = new GroupClient(servers, calls).survey();
         if (group.isOf(known)) {
             throw refusal(Text.of(
                     "cluster.group-is-not-lost",
                     gid,
                     Addresses.format(List.copyOf(group.views().keySet()))));
         }
-        Generation.Builder next = known.getGeneration().toBuilder();
-        if (!KnownGroups.isForgotten(known)) { // otherwise, the command is being repeated
-            next.setNumber(next.getNumber() + 1)
-                    .setFirstVersion(findFirstVersion(history))
-                    .addAllLostDirectories(known.getDirectoriesList());
+    }
+
+    /** The latest version at which a group without data can begin. */
+    private long findFirstVersion(long latest) {
+        long version = holders.ofGroup(gid).stream()
+                .filter(holder -> holders.after(holder).noneMatch(reports::hasReceived))
+                .mapToLong(Holder::firstVersion)
+                .min()
+                .orElse(latest + 1);
+        // The group must also gain again what else it owns in that version.
+        while (true) {
+            long earlier = heldSince(version).stream()
+                    .mapToLong(Holder::firstVersion)
+                    .min()
+                    .orElse(version);
+            if (earlier >= version) {
+                return version;
+            }
+            version = earlier;
         }
+    }
+
+    private List<Holder> heldSince(long version) {
+        return holders.ofGroup(gid).stream()
+                .filter(holder -> holder.lastVersion() >= version)
+                .toList();
+    }
+
+    private void requireFrozenCopies(List<Holder> needed) {
+        if (needed.stream()
+                .allMatch(holder ->
+                        holders.before(holder).filter(reports::canSend).isPresent())) {
+            return;
+        }
+        List<Long> silent = needed.stream()
+                .flatMap(holder -> Stream.concat(holders.before(holder).stream(), holders.after(holder)))
+                .filter(reports::isSilent)
+                .map(Holder::gid)
+                .distinct()
+                .sorted()
+                .toList();
+        throw refusal(
+                silent.isEmpty()
+                        ? Text.of("cluster.only-copy-is-lost", gid, name(needed), Text.page("docs/export.md"))
+                        : Text.of("cluster.copies-unconfirmed", gid, name(needed), Text.list(silent)));
+    }
+
+    /** The previous owners must refuse the lost directories, too. These could otherwise have the frozen copies deleted. */
+    private void announce(Generation next, List<Holder> fallingBack) {
         ForgetRequest request = ForgetRequest.newBuilder()
                 .setName(GroupSurvey.nameOf(gid))
                 .setNext(next)
                 .build();
-        requireMajority(config.views().keySet().stream()
-                .filter(server -> accepts(server, request))
-                .collect(Collectors.toSet()));
-    }
-
-    private boolean accepts(Address configServer, ForgetRequest request) {
-        return configClient
-                .call(configServer, GroupServiceGrpc.getForgetMethod(), request)
-                .filter(reply -> reply.getResult() == GroupChangeReply.Result.ACCEPTED)
-                .isPresent();
-    }
-
-    private void requireMajority(Set<Address> configServers) {
-        if (!config.isMajority(configServers)) {
-            throw new GroupChangeException(
-                    GroupChangeException.Reason.TIMED_OUT, Text.of("cluster.forget-unconfirmed"));
+        if (!isConfirmed(configClient, request)) {
+            throw unconfirmed(Text.of("cluster.forget-unconfirmed"));
         }
-    }
-
-    private long findFirstVersion(LongFunction<Config> history) {
-        long latest = history.apply(ConfigCommands.LATEST).version();
-        SortedSet<Integer> everOwned = new TreeSet<>();
-        for (long version = 1; version <= latest; version++) {
-            Config next = history.apply(version);
-            List<Integer> owned = IntStream.range(0, next.buckets().size())
-                    .filter(bucket -> next.buckets().get(bucket) == gid)
-                    .boxed()
-                    .toList();
-            if (!owned.isEmpty()
-                    && owned.stream().allMatch(this::isFrozenElsewhere)
-                    && everOwned.stream().allMatch(this::hasArrivedElsewhere)) {
-                return version;
+        Map<Long, Holder> previousOwners = new TreeMap<>();
+        fallingBack.forEach(
+                holder -> holders.before(holder).ifPresent(owner -> previousOwners.put(owner.gid(), owner)));
+        previousOwners.forEach((owner, holder) -> {
+            GroupClient client = reports.clientOf(holder);
+            if (!calls.repeatUntil(() -> isConfirmed(client, request), CONFIRMATION_TIME)) {
+                throw unconfirmed(Text.of("cluster.forget-unconfirmed-by-group", owner, gid));
             }
-            everOwned.addAll(owned);
-            holders.advanceTo(next);
-        }
-        everOwned.removeIf(this::hasArrivedElsewhere);
-        if (!everOwned.isEmpty()) {
-            throw refusal(describeRisk(everOwned));
-        }
-        return latest + 1;
+        });
     }
 
-    private Text describeRisk(SortedSet<Integer> buckets) {
-        Text what = buckets.size() == 1
-                ? Text.of("cluster.bucket", buckets.first())
-                : Text.of("cluster.buckets", buckets.size());
-        List<Long> silent = reports.keySet().stream()
-                .filter(other -> reports.get(other).isEmpty())
-                .toList();
-        return silent.isEmpty()
-                ? Text.of("cluster.only-copy-is-lost", gid, what, Text.page("docs/export.md"))
-                : Text.of("cluster.copies-unconfirmed", gid, what, Text.list(silent));
+    private static boolean isConfirmed(GroupClient client, ForgetRequest request) {
+        GroupSurvey group = client.survey();
+        Set<Address> confirming = group.views().keySet().stream()
+                .filter(server -> client.call(server, GroupServiceGrpc.getForgetMethod(), request)
+                        .filter(reply -> reply.getResult() == GroupChangeReply.Result.ACCEPTED)
+                        .isPresent())
+                .collect(Collectors.toSet());
+        return group.isMajority(confirming);
     }
 
-    private boolean isFrozenElsewhere(int bucket) {
-        return otherHolderConfirms(bucket, (holder, report) -> holder.hasFrozenCopy(report.stateOf(bucket)));
+    private static Text name(List<Holder> held) {
+        return BucketNumbers.name(held.stream().map(Holder::bucket).toList());
     }
 
-    private boolean hasArrivedElsewhere(int bucket) {
-        return otherHolderConfirms(
-                bucket, (holder, report) -> holder.hasReceived(report.configVersion(), report.stateOf(bucket)));
-    }
-
-    private boolean otherHolderConfirms(int bucket, BiPredicate<Holder, Report> claim) {
-        return holders.of(bucket)
-                .filter(holder -> holder.gid() != gid)
-                .flatMap(holder -> reports.computeIfAbsent(holder.gid(), any -> ask(holder))
-                        .filter(report -> claim.test(holder, report)))
-                .isPresent();
-    }
-
-    private Optional<Report> ask(Holder holder) {
-        GroupClient client = new GroupClient(
-                config.shardGroup(holder.gid())
-                        .map(known -> Members.of(known.getMembers()).all())
-                        .orElse(holder.servers()),
-                calls);
-        Optional<Address> leader = client.survey().leader();
-        Map<Integer, BucketState> buckets = new HashMap<>();
-        StatusRequest.Builder request = StatusRequest.newBuilder();
-        while (true) {
-            Optional<StatusReply> page = leader.flatMap(
-                            server -> client.call(server, ShardKvServiceGrpc.getStatusMethod(), request.build()))
-                    .filter(reply -> reply.getGid() == holder.gid());
-            page.ifPresent(reply -> reply.getBucketsList().forEach(state -> buckets.put(state.getBucket(), state)));
-            if (page.isEmpty() || page.get().getNextBucket() <= request.getFirstBucket()) {
-                return page.map(reply -> new Report(reply.getConfigVersion(), buckets));
-            }
-            request.setFirstBucket(page.get().getNextBucket());
-        }
+    private static GroupChangeException unconfirmed(Text reason) {
+        return new GroupChangeException(GroupChangeException.Reason.TIMED_OUT, reason);
     }
 
     private static GroupChangeException refusal(Text reason) {

@@ -89,7 +89,7 @@ public final class ReceiverCheck {
 
     /** A silent group counts as stopped, unless its servers were refused or its directories are known to be gone. */
     private Optional<Text> judgeSilence(long gid, List<Address> servers, GroupSurvey config) {
-        if (config.hasRefused(gid)) {
+        if (!config.refusing(gid).isEmpty()) {
             return Optional.of(Text.of("cluster.group-was-refused", gid));
         }
         return config.shardGroup(gid)

@@ -12,13 +12,11 @@ import io.multiraft.config.ConfigResult;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.BucketState;
-import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,7 +43,7 @@ public final class ShardedStatusQuery {
      * @param bytes size of keys and values
      * @param atLeast whether both are lower bounds, because the group has too much data to count
      * @param note why a transfer is delayed; null if it is not delayed
-     * @param source if the bucket is being pulled, from where; otherwise null
+     * @param state the server's reply
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record BucketInfo(
@@ -56,7 +54,7 @@ public final class ShardedStatusQuery {
             long bytes,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atLeast,
             String note,
-            @JsonIgnore Source source) {
+            @JsonIgnore BucketState state) {
         /** Converts what a server has replied. */
         public static BucketInfo of(BucketState state) {
             return new BucketInfo(
@@ -67,14 +65,9 @@ public final class ShardedStatusQuery {
                     state.getBytes(),
                     state.getAtLeast(),
                     state.getNote().isEmpty() ? null : state.getNote(),
-                    state.getStatus() == BucketStatus.PULLING
-                            ? new Source(state.getFromGid(), state.getFromVersion())
-                            : null);
+                    state);
         }
     }
-
-    /** The previous owner of a bucket, and the version of the configuration with which it lost the bucket. */
-    public record Source(long gid, long version) {}
 
     /**
      * The status of a group. The version and the buckets are queried from its leader, or from the first reachable
@@ -168,41 +161,16 @@ public final class ShardedStatusQuery {
             CurrentMembers members = CurrentMembers.knownTo(configServers);
             members.in(config)
                     .groups()
-                    .forEach((gid, servers) -> groups.put(
-                            gid,
-                            withStuckTransfers(gid, queryGroup(gid, servers, needsBuckets), configServers, members)));
+                    .forEach((gid, servers) -> groups.put(gid, queryGroup(gid, servers, needsBuckets)));
+            StuckTransfers stuck = new StuckTransfers(
+                    Map.copyOf(groups),
+                    version -> Optional.ofNullable(queryConfig(configServers, version))
+                            .map(members::in),
+                    (gid, servers) -> queryGroup(gid, servers, needsBuckets));
+            groups.replaceAll((gid, group) -> new ShardGroupStatus(
+                    group.servers().withProblems(stuck.problemsOf(gid)), group.configVersion(), group.buckets()));
         }
         return new ClusterStatus(StatusQuery.examine(StatusQuery.allMembers(configServers)), config, groups);
-    }
-
-    /** Adds a problem for each previous owner that does not answer. It may have left the configuration. */
-    private static ShardGroupStatus withStuckTransfers(
-            long gid, ShardGroupStatus group, List<Address> configServers, CurrentMembers members) {
-        Map<Source, List<Integer>> pulled = new LinkedHashMap<>();
-        group.buckets().stream()
-                .filter(bucket -> bucket.source() != null)
-                .forEach(bucket -> pulled.computeIfAbsent(bucket.source(), source -> new ArrayList<>())
-                        .add(bucket.bucket()));
-        List<String> problems = new ArrayList<>();
-        pulled.forEach((source, buckets) -> {
-            Config old = source.version() > 0 ? queryConfig(configServers, source.version() - 1) : null;
-            List<Address> servers =
-                    old == null ? List.of() : members.in(old).groups().getOrDefault(source.gid(), List.of());
-            if (!servers.isEmpty()
-                    && StatusQuery.query(servers).servers().stream()
-                            .noneMatch(server -> ChangeCheck.isMember(source.gid(), server))) {
-                problems.add(Text.format(
-                        "cluster.transfer-waits",
-                        gid,
-                        buckets.size() == 1
-                                ? Text.of("cluster.bucket", buckets.get(0))
-                                : Text.of("cluster.buckets", buckets.size()),
-                        source.gid(),
-                        Addresses.format(servers),
-                        Text.of("cluster.if-address-is-wrong")));
-            }
-        });
-        return new ShardGroupStatus(group.servers().withProblems(problems), group.configVersion(), group.buckets());
     }
 
     /** Like {@link #queryConfig(List)}, with the {@link CurrentMembers} of the groups. */

@@ -6,6 +6,7 @@ import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** The network and the clock, as a {@link GroupClient} and a {@link GroupAdmin} need them. */
 interface UnaryCalls extends AutoCloseable {
@@ -17,6 +18,18 @@ interface UnaryCalls extends AutoCloseable {
 
     /** Blocks until {@code future} is complete, but no longer than {@code limit}. */
     void await(CompletableFuture<?> future, Duration limit);
+
+    /** Repeats {@code attempt} until it succeeds, or {@code limit} has passed. Returns whether it has succeeded. */
+    default boolean repeatUntil(BooleanSupplier attempt, Duration limit) {
+        long deadlineNanos = nanoTime() + limit.toNanos();
+        while (!attempt.getAsBoolean()) {
+            if (nanoTime() - deadlineNanos >= 0) {
+                return false;
+            }
+            await(new CompletableFuture<>(), Duration.ofMillis(200));
+        }
+        return true;
+    }
 
     /** The time since an arbitrary fixed moment. */
     long nanoTime();

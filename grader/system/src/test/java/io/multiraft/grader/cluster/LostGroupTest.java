@@ -59,8 +59,8 @@ class LostGroupTest {
         areDirectoriesVisiblyGone = true;
         assertThat(obstacleTo(join())).contains("has run in this cluster before", "./lab config forget 1");
 
-        forget();
-        forget();
+        assertThat(forget()).isEmpty();
+        assertThat(forget()).isEmpty();
         one.founders.forEach(SimulatedServer::putOwnDirectoryBack);
         one.founders.forEach(server -> server.restore(server.backUp()));
         startFounders();
@@ -79,6 +79,15 @@ class LostGroupTest {
         one.founders.forEach(SimulatedServer::stop);
         change(join());
         startFounders();
+        requireAllKeys();
+    }
+
+    @Test
+    void aSilentGroupThatHasHandedOverEverythingIsForgottenWithoutAWarning() {
+        start(1);
+        change(leave());
+        one.founders.forEach(SimulatedServer::stop);
+        assertThat(forget()).isEmpty();
         requireAllKeys();
     }
 
@@ -122,7 +131,7 @@ class LostGroupTest {
                     .forEach(step -> assertThat(apply(commandOf(step))).isTrue());
             config.founders.get(generation).stop();
 
-            forget();
+            assertThat(forget()).contains("falls back on the frozen copies");
             config.founders.forEach(SimulatedServer::start);
             startFounders();
             requireAllKeys();
@@ -133,12 +142,12 @@ class LostGroupTest {
     void aGroupWithTheOnlyCopyOfABucketIsNotForgotten() {
         start(1);
         wipe();
-        assertThatThrownBy(this::forget).hasMessageContainingAll("only copy of bucket", "Put them back");
+        assertThatThrownBy(this::forget).hasMessageContainingAll("only copy of bucket", "Start its servers");
         apply(leave());
         assertThatThrownBy(this::forget).hasMessageContaining("only copy of bucket");
         apply(join());
         two.founders.forEach(SimulatedServer::stop);
-        assertThatThrownBy(this::forget).hasMessageContaining("none of their leaders answers: 2");
+        assertThatThrownBy(this::forget).hasMessageContaining("no working leader: 2");
 
         two.founders.forEach(SimulatedServer::start);
         one.founders.forEach(SimulatedServer::putOwnDirectoryBack);
@@ -192,7 +201,7 @@ class LostGroupTest {
             one.servers.forEach(SimulatedServer::putOwnDirectoryBack);
             one.servers.forEach(SimulatedServer::start);
         } else if (isWiped) {
-            forget();
+            cluster.forget(1, true);
             startFounders();
         }
         requireAllKeys();
@@ -237,10 +246,8 @@ class LostGroupTest {
         }
     }
 
-    private void forget() {
-        try (SimulatedClient calls = new SimulatedClient(cluster.hosts, (context, services) -> {})) {
-            new LostGroup(1, config.addresses(), calls).forget(cluster::query);
-        }
+    private String forget() {
+        return cluster.forget(1, areDirectoriesVisiblyGone);
     }
 
     private void wipe() {

@@ -225,6 +225,15 @@ final class SimulatedCluster {
                 .isPresent();
     }
 
+    /** Runs {@code ./lab config forget}, and returns its warnings. */
+    String forget(long gid, boolean acceptsLoss) {
+        StringBuilder warnings = new StringBuilder();
+        try (SimulatedClient calls = new SimulatedClient(hosts, (context, services) -> {})) {
+            new LostGroup(gid, groups.get(0).addresses(), calls).forget(this::query, acceptsLoss, warnings::append);
+        }
+        return warnings.toString();
+    }
+
     Config query(long version) {
         return ((ConfigResult.Found)
                         execute(ConfigCommands.query(version), PATIENCE).orElseThrow())

@@ -22,11 +22,9 @@ import io.multiraft.storage.Storage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -139,7 +137,9 @@ public final class SimulatedHosts {
         private final VolatileStorage disk;
         private final Consumer<String> onRefusal;
         private final Membership membership;
-        private final Set<Incarnation> streams = new HashSet<>();
+
+        /** The receivers, each with the sum of both guards' revisions at the time when the stream was opened. */
+        private final Map<Incarnation, Integer> streams = new HashMap<>();
 
         Incarnation(ServerDefinition definition, VolatileStorage disk, Consumer<String> onRefusal) {
             this.definition = definition;
@@ -172,17 +172,20 @@ public final class SimulatedHosts {
             Address self = definition.address();
             Incarnation receiver = running.get(peer);
             onSend.accept(self, peer);
-            if (receiver != null
-                    && !streams.contains(receiver)
+            if (receiver == null) {
+                return false;
+            }
+            int revisions = membership.revision() + receiver.membership.revision();
+            if (streams.getOrDefault(receiver, -1) != revisions
                     && !simulation.isCut(self, peer)
                     && membership.mayConnect(peer)) {
                 if (receiver.membership.accepts(self, membership.greetingFor(peer))) {
-                    streams.add(receiver);
+                    streams.put(receiver, revisions);
                 } else {
                     membership.refusedBy(peer);
                 }
             }
-            return streams.contains(receiver);
+            return streams.getOrDefault(receiver, -1) == revisions;
         }
     }
 }

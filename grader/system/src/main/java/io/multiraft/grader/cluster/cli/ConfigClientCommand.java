@@ -75,8 +75,11 @@ public final class ConfigClientCommand {
     }
 
     @Command(name = "forget", mixinStandardHelpOptions = true, sortOptions = false)
-    int forget(@Parameters(paramLabel = "GID", descriptionKey = "GID") long gid, @Mixin ConfigCommandRunner runner) {
-        return runner.forget(gid);
+    int forget(
+            @Parameters(paramLabel = "GID", descriptionKey = "GID") long gid,
+            @Option(names = "--accept-data-loss") boolean acceptsLoss,
+            @Mixin ConfigCommandRunner runner) {
+        return runner.forget(gid, acceptsLoss);
     }
 
     /** Shows a configuration. The standard help options are not mixed in, because they define another --version. */

@@ -81,11 +81,17 @@ final class ConfigCommandRunner extends CommandOutput {
     }
 
     /** Lets empty servers take the place of the lost group {@code gid}. Returns the exit code. */
-    int forget(long gid) {
+    int forget(long gid, boolean acceptsLoss) {
         return withClient((client, configServers) -> {
             try {
                 query(client, configServers, ConfigCommands.LATEST); // waits for config servers that are starting
-                LostGroup.forget(gid, configServers, version -> query(client, configServers, version));
+                LostGroup.forget(
+                        gid,
+                        configServers,
+                        version -> query(client, configServers, version),
+                        acceptsLoss,
+                        new LocalMembers(localFolder()),
+                        warning -> printNotice(Text.format("usage.warning", warning)));
                 return print(Text.format("cluster.forgotten", gid));
             } catch (GroupChangeException | CannotRunException e) {
                 return printError(e.getMessage());

@@ -3,6 +3,7 @@ package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.config.Config;
 import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.BucketNumbers;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -39,21 +40,7 @@ public final class ConfigTable {
     }
 
     private void add(String group, List<Integer> buckets, String servers) {
-        rows.add(List.of(group, Integer.toString(buckets.size()), ranges(buckets), servers));
-    }
-
-    /** Formats ascending numbers as ranges, for example {@code 0-4,7}. */
-    private static String ranges(List<Integer> numbers) {
-        List<String> ranges = new ArrayList<>();
-        for (int from = 0; from < numbers.size(); ) {
-            int to = from;
-            while (to + 1 < numbers.size() && numbers.get(to + 1) == numbers.get(to) + 1) {
-                to++;
-            }
-            ranges.add(numbers.get(from) + (to > from ? "-" + numbers.get(to) : ""));
-            from = to + 1;
-        }
-        return ranges.isEmpty() ? "-" : String.join(",", ranges);
+        rows.add(List.of(group, Integer.toString(buckets.size()), BucketNumbers.ranges(buckets), servers));
     }
 
     @Override

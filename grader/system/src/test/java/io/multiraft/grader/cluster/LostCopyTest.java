@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
+
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.MetadataUtils;
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.host.rpc.Frame;
+import io.multiraft.host.rpc.Greeting;
+import io.multiraft.host.rpc.HostServiceGrpc;
+import io.multiraft.host.rpc.Identity;
+import io.multiraft.host.rpc.Item;
+import io.multiraft.host.storage.NodeIdentity;
+import io.multiraft.shard.rpc.DeleteRequest;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real servers: group 2 has gained bucket 3 and is stopped. The test speaks in its name. */
+@Tag("ci")
+class LostCopyTest {
+    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final long VERSION = 3;
+
+    @TempDir
+    Path data;
+
+    private ReferenceGroup config;
+    private ReferenceGroup one;
+    private ReferenceGroup two;
+    private BlockingConfigClient admin;
+    private RawClient toOne;
+    private Greeting ofTwo;
+
+    @BeforeEach
+    void start() throws Exception {
+        config = new ReferenceGroup(data, 1, ReferenceGroup::config);
+        one = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(1, position, config.addresses));
+        two = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(2, position, config.addresses));
+        ReferenceGroup.start(List.of(config, one, two));
+        admin = BlockingConfigClient.open(config.addresses, LONG);
+        toOne = new RawClient(one.addresses.get(0));
+        admin.execute(ConfigCommands.join(Map.of(1L, one.addresses)));
+        var join = ConfigCommands.join(Map.of(2L, two.addresses)).toBuilder();
+        join.getJoinBuilder().setNoRebalance(true);
+        admin.execute(join.build());
+        requireSettled();
+        ofTwo = Greeting.newBuilder()
+                .setTo(one.addresses.get(0).text())
+                .setIdentity(Identity.newBuilder()
+                        .setGroup("shard 2")
+                        .setAddress(two.addresses.get(0).text())
+                        .addMembers(two.addresses.get(0).text())
+                        .setDirectory(directoryOfTwo())
+                        .setCluster("c")
+                        .setStartCount(1)
+                        .addStartIds(-1))
+                .build();
+        two.close();
+        admin.execute(ConfigCommands.move(3, 2));
+        ReferenceGroup.await(
+                () -> ShardedStatusQuery.queryGroup(1, one.addresses).configVersion(),
+                version -> version != null && version == VERSION);
+    }
+
+    private String directoryOfTwo() {
+        try (GroupClient client = new GroupClient(two.addresses)) {
+            return client.survey().group().orElseThrow().getDirectories(0);
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        toOne.close();
+        admin.close();
+        List.of(config, one, two).forEach(ReferenceGroup::close);
+    }
+
+    @Test
+    void aForgottenDirectoryLosesItsOpenStreamAndGetsNoOther() throws Exception {
+        BlockingClientCall<Frame, Frame> stream = openStream();
+        assertThat(delete(stream, 9).getItemsCount()).isOne();
+
+        LostGroup.forget(
+                2,
+                config.addresses,
+                version -> ((ConfigResult.Found) admin.execute(ConfigCommands.query(version))).config(),
+                true,
+                new LocalMembers(data),
+                warning -> {});
+
+        assertThatExceptionOfType(StatusException.class)
+                .isThrownBy(() -> delete(stream, 3))
+                .withMessageContaining("must be opened again");
+        assertThatExceptionOfType(StatusException.class)
+                .isThrownBy(() -> openStream().read(1, TimeUnit.MINUTES))
+                .withMessageContaining("FAILED_PRECONDITION");
+        Files.move(data.resolve(new NodeIdentity("shard", "2-1").toString()), data.resolve("aside"));
+        ReferenceGroup.start(List.of(two));
+        requireSettled();
+    }
+
+    /** Group 1 waits for a group that has left, and waits itself. */
+    @Test
+    void aBucketWhoseFrozenCopyIsGoneIsAProblem() throws Exception {
+        admin.execute(ConfigCommands.leave(List.of(2L)));
+        assertThat(awaitProblems("waits for"))
+                .singleElement(STRING)
+                .contains("group 1 waits for bucket 3 from group 2");
+
+        delete(openStream(), 3);
+        ReferenceGroup.start(List.of(two));
+
+        assertThat(awaitProblems("cannot get"))
+                .singleElement(STRING)
+                .contains("group 2 cannot get bucket 3, because group 1 has no frozen copy for version 3", "backup");
+        assertThat(ShardedStatusQuery.poll(config.addresses).isHealthy()).isFalse();
+    }
+
+    private List<String> awaitProblems(String words) {
+        return ReferenceGroup.await(
+                () -> ShardedStatusQuery.poll(config.addresses).problems(),
+                problems -> problems.toString().contains(words));
+    }
+
+    private void requireSettled() throws InterruptedException {
+        assertThat(ShardedStatusQuery.awaitSettled(config.addresses, LONG).isSettled())
+                .isTrue();
+    }
+
+    private BlockingClientCall<Frame, Frame> openStream() {
+        return HostServiceGrpc.newBlockingV2Stub(toOne.channel)
+                .withInterceptors(
+                        MetadataUtils.newAttachHeadersInterceptor(RawClient.greetingHeader(ofTwo.toByteString())))
+                .exchange();
+    }
+
+    private static Frame delete(BlockingClientCall<Frame, Frame> stream, int bucket) throws Exception {
+        DeleteRequest request = DeleteRequest.newBuilder()
+                .setGid(2)
+                .setBucket(bucket)
+                .setVersion(VERSION)
+                .build();
+        stream.write(Frame.newBuilder()
+                .addItems(Item.newBuilder()
+                        .setMethod(ShardKvServiceGrpc.getDeleteMethod().getFullMethodName())
+                        .setPayload(request.toByteString()))
+                .build());
+        return stream.read(1, TimeUnit.MINUTES);
+    }
+}
