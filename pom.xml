@@ -60,7 +60,7 @@
     <!-- The first level of tests; the profiles "ci" and "release" choose the others. -->
     <lab.test.tags>!ci &amp; !release</lab.test.tags>
     <!-- after this time, a single test counts as hanging -->
-    <lab.test.seconds>900</lab.test.seconds>
+    <lab.test.seconds>450</lab.test.seconds>
     <!-- when the tests of the module "grader" run, and what they test; the profiles "ci" and "release" need its jar -->
     <lab.test.phase>test</lab.test.phase>
     <lab.test.program>classes</lab.test.program>

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.storage.VolatileStorage;
 import io.multiraft.host.transport.TransportLimits;
@@ -154,10 +155,11 @@ class HostDurabilityTest extends HostTestBase {
     }
 
     private void awaitDatabaseBytes(LongPredicate isReached) throws InterruptedException {
+        Polling polling = new Polling();
         while (!isReached.test(Stream.of(folder.resolve("data/db").toFile().listFiles())
                 .mapToLong(File::length)
                 .sum())) {
-            Thread.sleep(50);
+            polling.pause("the database does not have the expected size");
         }
     }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.testing.Browser;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.shard.Key2BucketID;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -161,6 +162,7 @@ class ClusterPageTest {
     }
 
     @Test
+    @Tag("release")
     void aStudentWhoHasOnlyFinishedLab1WatchesThatRaftInChinese() throws Exception {
         requireBrowser();
         String student = folder.resolve("student").toString();
@@ -170,7 +172,9 @@ class ClusterPageTest {
             open(cluster);
             assertThat(textOf("#tour h2")).isEqualTo("导览 1/6：分组和日志");
             assertThat(execute("put")).contains(KEY, "已写入");
+            Polling polling = new Polling();
             while (!textOf("#result .failed").contains("1F")) { // an election can make the server the leader first
+                polling.pause("no transfer has failed");
                 click("[data-action=transfer]");
                 await("#result :is(.done, .failed)");
             }
@@ -294,8 +298,9 @@ class ClusterPageTest {
     }
 
     private static void awaitTrue(String expression) throws Exception {
+        Polling polling = new Polling();
         while (!browser.evaluate("Boolean(" + expression + ")").asBoolean()) {
-            Thread.sleep(50); // polls a real browser; the length of the pause decides nothing
+            polling.pause(expression + " is false");
         }
     }
 

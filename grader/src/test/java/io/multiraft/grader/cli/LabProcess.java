@@ -2,6 +2,7 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.testing.Polling;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -89,6 +90,7 @@ final class LabProcess implements AutoCloseable {
 
     /** Waits until a line of either output contains {@code text}, and returns it. Fails if the process ends first. */
     String awaitLine(String text) throws InterruptedException {
+        Polling polling = new Polling();
         while (true) {
             boolean hasEnded = readers.stream().noneMatch(Thread::isAlive);
             Optional<String> found = Stream.concat(out().stream(), err().stream())
@@ -98,7 +100,7 @@ final class LabProcess implements AutoCloseable {
                 return found.orElseThrow(
                         () -> new AssertionError("no line contains '" + text + "': " + out + " " + err));
             }
-            Thread.sleep(20);
+            polling.pause(out);
         }
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.kv.KvLimits;
@@ -96,7 +97,9 @@ class MissingStepsTest {
             assertThat(command.err()).contains("lacks the optional step 1G").hasLineCount(1);
         }
         LabCommand transfer = lab("group transfer" + group);
+        Polling polling = new Polling();
         while (transfer.exitCode() == ExitCode.OK) { // an election has changed the leader in the meantime
+            polling.pause(transfer.out());
             transfer = lab("group transfer" + group);
         }
         assertThat(transfer.err()).contains("lacks the optional step 1F").hasLineCount(1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.testing.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +53,9 @@ final class RealServers implements AfterEachCallback {
     /** Repeats {@code cluster status} until it fails with a line that contains {@code text}. */
     static void awaitProblem(String text, String... destination) throws InterruptedException {
         LabCommand status = lab("cluster status", destination);
+        Polling polling = new Polling();
         while (status.out().lines().noneMatch(line -> line.startsWith("problem: ") && line.contains(text))) {
-            Thread.sleep(100);
+            polling.pause(status.out());
             status = lab("cluster status", destination);
         }
         assertThat(status.exitCode()).isEqualTo(1);

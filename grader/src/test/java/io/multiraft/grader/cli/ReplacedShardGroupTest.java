@@ -11,6 +11,7 @@ import io.multiraft.config.ConfigLayers;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.BlockingKvClient;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
@@ -58,7 +59,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All servers of a group are replaced while clients write to it and another group pulls a bucket from it. */
-@Tag("ci")
+@Tag("release")
 class ReplacedShardGroupTest {
     private static final int BUCKETS = 2;
     private static final int MOVING_BUCKET = 0;
@@ -152,8 +153,9 @@ class ReplacedShardGroupTest {
     private void awaitProgress() throws InterruptedException {
         acknowledgedWrites.drainPermits();
         chunks.release(3);
+        Polling polling = new Polling();
         while (chunks.availablePermits() > 0) {
-            Thread.sleep(20); // polls real servers; the length of the pause decides nothing
+            polling.pause(chunks);
         }
         acknowledgedWrites.acquire(30);
     }

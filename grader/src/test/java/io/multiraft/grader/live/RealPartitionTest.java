@@ -12,6 +12,7 @@ import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.node.Address;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +51,9 @@ class RealPartitionTest {
         servers.forEach(server -> assertThat(server.awaitReady()).isEmpty());
         try (KeyValueStore store = KeyValueStore.connect(peers, TIMEOUT)) {
             String leader = null;
+            Polling polling = new Polling();
             while (leader == null) {
+                polling.pause("no leader");
                 store.put("key", "before");
                 leader = StatusQuery.query(addresses).leader();
             }
@@ -83,11 +86,14 @@ class RealPartitionTest {
             assertThat(transactional.compareAndSet("key", "first", "second")).isTrue();
             admin.execute(ConfigCommands.joinWithoutRebalance(Map.of(2L, List.of(addressOf("4")))));
             admin.execute(ConfigCommands.leave(List.of(1L)));
+            Polling polling = new Polling();
             while (!servesAllBuckets(addressOf("4"))) {
+                polling.pause("a bucket is not served");
                 observer.get("key");
             }
             former.forEach(name -> cutOff(List.of(name)));
             while (StatusQuery.query(addressesOf(former)).leader() != null) {
+                polling.pause("the former leader still leads");
                 observer.get("key");
             }
 

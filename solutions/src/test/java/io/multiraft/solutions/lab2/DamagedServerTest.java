@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.HostLimits;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.DurableStorage;
@@ -44,7 +45,6 @@ class DamagedServerTest {
     private static final int CLIENT = 0;
     private static final int KEYS = 3;
     private static final int TRIALS = 16;
-    private static final int POLL_MILLIS = 50;
 
     @TempDir
     Path folder;
@@ -139,12 +139,13 @@ class DamagedServerTest {
         }
     }
 
-    /** Waits until all servers have the same state. If this never happens, the test times out. */
+    /** Waits until all servers have the same state. */
     private static void awaitSameState(RealKvCluster cluster) throws Exception {
         ByteString expectedState = cluster.state(0);
+        Polling polling = new Polling();
         while (!cluster.state(1).equals(expectedState)
                 || !cluster.state(DAMAGED_SERVER).equals(expectedState)) {
-            Thread.sleep(POLL_MILLIS);
+            polling.pause("the states differ");
             expectedState = cluster.state(0);
         }
     }

@@ -14,6 +14,7 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
@@ -97,6 +98,7 @@ class LibraryTest {
     }
 
     @Test
+    @Tag("release")
     void aConnectionRefusesAnotherClusterAndFollowsTheRestoreOfItsOwn() throws Exception {
         String key = newKeyIn(0);
         store.put(key, "saved");
@@ -175,6 +177,7 @@ class LibraryTest {
 
     /** Group 2 stays down and the callbacks stay blocked until all futures have ended, so only timeouts can end them. */
     @Test
+    @Tag("release")
     void amidBlockedCallbacksAStoppedGroupAndCloseEveryFutureEndsAndNoWriteIsLost() throws Exception {
         Random random = new Random(Long.getLong("seed", 1));
         List<String> keys =
@@ -225,18 +228,22 @@ class LibraryTest {
 
     /** On a busy machine, anything can miss this timeout, so the test repeats what must succeed. */
     private KeyValueStore connectWithShortTimeout() {
+        Polling polling = new Polling();
         while (true) {
             try {
                 return connect(Duration.ofSeconds(3));
             } catch (CommandFailedException e) {
                 assertThat(e).hasMessageContaining("no server has answered");
+                polling.pause(e);
             }
         }
     }
 
     private static void appendUntilOneSucceeds(KeyValueStore target, String key, List<Append> appends) {
         boolean hasSucceeded = false;
+        Polling polling = new Polling();
         while (!hasSucceeded) {
+            polling.pause("no append has succeeded");
             Append append = startAppend(target, List.of(key), "<" + appends.size() + ">");
             appends.add(append);
             hasSucceeded =

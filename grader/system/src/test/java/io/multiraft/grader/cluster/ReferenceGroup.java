@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster;
 import com.google.common.base.Throwables;
 import io.multiraft.config.Config;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.host.server.GroupPosition;
@@ -25,14 +26,12 @@ import io.multiraft.solutions.lab4.TransactionFactory;
 import io.multiraft.txn.TxnFactory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -136,14 +135,13 @@ public final class ReferenceGroup implements AutoCloseable {
 
     /** Repeats {@code attempt} until its result is accepted. */
     static <T> T await(Supplier<T> attempt, Predicate<T> isAccepted) {
-        while (!Thread.currentThread().isInterrupted()) {
-            T result = attempt.get();
-            if (isAccepted.test(result)) {
-                return result;
-            }
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        Polling polling = new Polling();
+        T result = attempt.get();
+        while (!isAccepted.test(result)) {
+            polling.pause(result);
+            result = attempt.get();
         }
-        throw new AssertionError("interrupted");
+        return result;
     }
 
     @Override

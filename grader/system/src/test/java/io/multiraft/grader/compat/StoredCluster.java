@@ -13,6 +13,7 @@ import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.ReferenceGroup;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.host.server.Server;
@@ -90,8 +91,9 @@ final class StoredCluster {
 
     void awaitHandovers() throws InterruptedException {
         starts.forEach(CompletableFuture::join);
+        Polling polling = new Polling();
         while (!groups.stream().allMatch(StoredCluster::hasCompletedAllHandovers)) {
-            Thread.sleep(50); // real servers
+            polling.pause("a handover is incomplete");
         }
     }
 
@@ -154,7 +156,9 @@ final class StoredCluster {
                         .setKey(ByteString.copyFromUtf8(key))
                         .setValue(ByteString.copyFromUtf8(value)))
                 .build();
+        Polling polling = new Polling();
         while (true) {
+            polling.pause("no group serves " + key);
             for (ShardKvServiceBlockingStub group : groups) {
                 KvReply reply = group.doCommand(request);
                 if (reply.getError() == ErrorCode.OK) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.storage.NodeIdentity;
@@ -73,8 +74,9 @@ class DamagedDirectoryTest {
         for (int i = 0; i < times; i++) {
             LevelDbStorage storage = open();
             try (storage) {
+                Polling polling = new Polling();
                 while (files("log", ".log").size() > 1) {
-                    Thread.sleep(10); // the flush removes the old segment at its end
+                    polling.pause("the flush has not removed the old segment");
                 }
             }
         }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.client.KeyValueStore;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.cluster.BlockingConfigClient;
@@ -24,6 +23,7 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.server.Server;
 import io.multiraft.host.server.ServerDefinition;
@@ -146,6 +146,7 @@ class ExportAndImportTest {
     }
 
     @Test
+    @Tag("release")
     void aListingContinuesAtANewLeaderAndANewOwner() throws Exception {
         List<Address> config = addresses.subList(0, 1);
         SortedMap<Long, List<Address>> groups =
@@ -192,9 +193,10 @@ class ExportAndImportTest {
 
     private static void moveToGroup2(BlockingConfigClient admin, List<Address> group) {
         admin.execute(ConfigCommands.move(0, 2));
+        Polling polling = new Polling();
         while (ShardedStatusQuery.queryGroup(2, group).buckets().stream()
                 .noneMatch(bucket -> bucket.status().equals("serving"))) {
-            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(50));
+            polling.pause("group 2 serves no bucket");
         }
     }
 
