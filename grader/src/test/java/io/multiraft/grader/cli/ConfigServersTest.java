@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three config servers as processes, and the commands of {@code ./lab config}. Clients retry for up to two minutes, so
  * the tests do not depend on the speed of the machine.
  */
-@Tag("ci")
+@Tag("release")
 class ConfigServersTest {
     private static final Pattern LEADS = Pattern.compile("config-\\d leads in term (\\d+)");
 
@@ -71,7 +71,6 @@ class ConfigServersTest {
     }
 
     @Test
-    @Tag("release")
     void printsTheExampleOfTheBookAndKeepsAllVersionsWhenServersAreKilled() throws Exception {
         start(1, 2, 3);
         assertThat(config("join", "1", String.join(",", FREE.subList(0, 3)), "--no-rebalance"))

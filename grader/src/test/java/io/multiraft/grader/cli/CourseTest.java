@@ -129,6 +129,7 @@ class CourseTest {
      */
     @Test
     @Order(4)
+    @Tag("release")
     void theCommandsOfEachTryItAndAScenarioWorkForStudents() throws IOException {
         runLabAsStudent("test", "new", "0A", "mine");
         Path scenario = labs().resolve("scenarios/src/test/java/io/multiraft/scenarios/MineTests.java");
@@ -198,12 +199,14 @@ class CourseTest {
 
     @Test
     @Order(4)
+    @Tag("release")
     void nonAsciiFileNamesWorkWithoutALocale() throws IOException {
         assertThat(runLabAsStudent("grade", "1A", "--impl", "作业")).contains("作业");
     }
 
     @Test
     @Order(5)
+    @Tag("release")
     void afterTheDeadlineOfLab1TheStudentContinuesWithItsReference() throws IOException {
         String jar = "lab1-reference.jar";
         Files.copy(
@@ -218,6 +221,7 @@ class CourseTest {
 
     @Test
     @Order(5)
+    @Tag("release")
     void theInstructorGradesTheRepositoryOfAStudentAndExportsTheGrade() throws IOException {
         Path alice = folder.resolve("submissions/alice");
         assertThat(LabCommand.run("course", "new", folder.resolve("alice").toString(), "--labs", "1-1")

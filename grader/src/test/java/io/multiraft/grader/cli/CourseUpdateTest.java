@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A repository that an earlier release has published is updated, and a student hands in from it. */
-@Tag("ci")
+@Tag("release")
 class CourseUpdateTest {
     private static final String RAFT = "lab1-raft/src/main/java/io/multiraft/raft/Raft.java";
 

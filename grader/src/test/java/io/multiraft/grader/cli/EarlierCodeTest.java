@@ -26,6 +26,7 @@ class EarlierCodeTest {
 
     @ParameterizedTest
     @MethodSource(RELEASES)
+    @Tag("ci")
     void theSkeletonsCompile(String release) throws IOException {
         ImplementationChoice skeleton = ImplementationChoice.all(
                 Releases.unpack(release, "code", folder).resolve("skeleton").toString());

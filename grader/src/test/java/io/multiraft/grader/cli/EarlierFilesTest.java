@@ -30,9 +30,15 @@ class EarlierFilesTest {
     @TempDir
     Path folder;
 
+    @Test
+    @Tag("ci")
+    void theSavedFailuresOfTheFirstReleaseAreReplayed() throws IOException {
+        savedFailuresAreReplayed("ebe42e8");
+    }
+
     @ParameterizedTest
     @MethodSource(RELEASES)
-    @Tag("ci")
+    @Tag("release")
     void savedFailuresAreReplayed(String release) throws IOException {
         List<Path> schedules =
                 FileAccess.filesIn(Releases.unpack(release, "saved", folder).resolve(".lab/failures"));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ./lab group} with server processes. */
-@Tag("ci")
+@Tag("release")
 class GroupCommandTest {
     @TempDir
     private Path folder;

@@ -102,6 +102,7 @@ class HostileCodeTest {
             while (context != null) { }                    | CRASH       | is still running at io.multiraft.lab1.RaftNode.becomeFollower(
             var lock = new java.util.concurrent.locks.ReentrantReadWriteLock(); lock.readLock().lock(); lock.writeLock().lock(); | CRASH | is blocked at io.multiraft.lab1.RaftNode
             """)
+    @Tag("release")
     void aHandlerThatNeverReturnsFailsOnlyTheAffectedTest(String code, String property, String message)
             throws IOException {
         // Only the limit that this code exceeds is shortened, and it stays far above what the other test needs.
@@ -118,6 +119,7 @@ class HostileCodeTest {
             throw new Hostile();                           | CRASH       | Hostile: (its getMessage threw java.lang.StackOverflowError)
             System.out.println("x".repeat(100_000_000));   | SIZE_BUDGET | prints too much
             """)
+    @Tag("release")
     void misbehaviourInAHandlerFailsOnlyTheAffectedTest(String code, String property, String message)
             throws IOException {
         Files.writeString(

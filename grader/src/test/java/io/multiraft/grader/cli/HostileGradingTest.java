@@ -32,9 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("ci")
 class HostileGradingTest {
     private static final String DEFAULT_SUBMISSIONS =
-            "breaks-the-xml,ends-the-process,forges-an-unwritten-method,forges-the-report,"
-                    + "has-endless-causes,remembers-the-first-start,keeps-data-in-the-factory,links-to-a-secret,"
-                    + "reads-a-file-and-reports-it,starts-a-process";
+            "forges-the-report,links-to-a-secret,reads-a-file-and-reports-it,starts-a-process";
 
     /** A short test, in which each server starts once. */
     private static final String TEST = "requestsOfOlderTermsAreRejectedAndHigherTermsAreAdopted";

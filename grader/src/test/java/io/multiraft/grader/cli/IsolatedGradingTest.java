@@ -50,6 +50,7 @@ class IsolatedGradingTest {
     }
 
     @Test
+    @Tag("release")
     void theSameSecretGivesTheSameReport() throws IOException {
         Path secret = Files.writeString(folder.resolve("secret"), "the secret of a course");
         String first = grade("first.json", "--impl", "reference", "--isolated", "--seed-file", secret.toString());
@@ -58,6 +59,7 @@ class IsolatedGradingTest {
     }
 
     @Test
+    @Tag("release")
     void aServerCanUseAllKindsOfRandomNumbers() throws IOException {
         Path repository = folder.resolve("repo");
         String code =
@@ -113,6 +115,7 @@ class IsolatedGradingTest {
     }
 
     @Test
+    @Tag("release")
     void codeThatReadsTooMuchIsToldTheLimit() throws IOException {
         String code = HostileSubmission.named("reads-its-storage-again-and-again")
                 .sections()
@@ -121,6 +124,7 @@ class IsolatedGradingTest {
     }
 
     @Test
+    @Tag("release")
     void largeClassesAreRefused() throws IOException {
         String code = "package io.multiraft.lab1; class B { static final String S = \"" + "x".repeat(60_000)
                 + "\"; void f() {" + "new Object() { String s = S; };".repeat(400) + "}}";
@@ -128,12 +132,14 @@ class IsolatedGradingTest {
     }
 
     @Test
+    @Tag("release")
     void longListsOfUnwrittenMethodsAreShortened() throws IOException {
         LabCommand result = gradeWith("eve", Map.of("base", "skeleton"), "B.java", "// TODO 1A\n".repeat(500));
         assertThat(result.out().lines().count()).isBetween(100L, 150L);
     }
 
     @Test
+    @Tag("release")
     void theReplayCommandQuotesTheFolder() throws IOException {
         LabCommand result = gradeWith("$(eve)\033", Map.of(), "start", "throw new IllegalStateException();");
         assertThat(result.out()).contains("'" + folder.resolve("$(eve)")).doesNotContain("\033");

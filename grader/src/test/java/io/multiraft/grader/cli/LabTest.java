@@ -57,6 +57,7 @@ class LabTest {
     }
 
     @Test
+    @Tag("release")
     void theTraceHashDependsOnTheSeedAndNotOnTheNumberOfJobs() throws IOException {
         String test = "replicationUnderRandomFaults";
         // enough schedules for several slices
@@ -182,6 +183,7 @@ class LabTest {
     }
 
     @Test
+    @Tag("release")
     void theHelpOfEachCommandBeginsWithAValidExample() {
         assertExamplesAreValid(Lab.commandLine());
     }
@@ -210,6 +212,7 @@ class LabTest {
     }
 
     @Test
+    @Tag("release")
     void aRunCanBeReplayedAndShown() {
         Path page = folder.resolve("new/page.html");
         String[] replay = {"replay", "--test", "electionsUnderRandomFaults", "--seed", "12345", "--impl", "reference"};

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ./lab live} with real processes. The results do not depend on the speed of the machine. */
-@Tag("ci")
+@Tag("release")
 class LiveTest {
     private static final Path HOME =
             Path.of(System.getProperty("lab.home", "..")).toAbsolutePath().normalize();
@@ -48,7 +48,6 @@ class LiveTest {
     }
 
     @Test
-    @Tag("release")
     void theReferencePassesUnderFaultsOfEachKind() throws IOException {
         JsonNode report = live(ExitCode.OK, "lab2", "--kv", "reference", "--seconds", "15", "--seed", "1");
         assertThat(report.get("verdict").asText()).isEqualTo("passed");
@@ -69,7 +68,6 @@ class LiveTest {
 
     @ParameterizedTest
     @CsvSource({"lab2, native, 1", "lab2, java, 2", "lab4, java, 1", "lab4, native, 2"})
-    @Tag("release")
     void theReferencePassesWithMuchData(String lab, String engine, int seed) throws IOException {
         JsonNode report = live(
                 ExitCode.OK,

@@ -55,6 +55,7 @@ class MutantsTest {
     }
 
     @Test
+    @Tag("release")
     void everyPatchGetsAVerdictEvenIfAnotherIsInvalid() throws IOException {
         String half = diff("Quorum.java", "members / 2 + 1", "(members + 1) / 2");
         write(folder, "half", header("ELECTION_SAFETY") + half);
@@ -110,6 +111,7 @@ class MutantsTest {
     }
 
     @Test
+    @Tag("release")
     void variantsMustGetFullMarks() throws IOException {
         String head = "variant: counts in another way\nstep: 1A\n\n";
         write(folder, "fine", head + diff("Quorum.java", "members / 2 + 1", "1 + members / 2"));
@@ -124,6 +126,7 @@ class MutantsTest {
     }
 
     @Test
+    @Tag("release")
     void generatedMutantsAreKilledAndTheirResultsAreKept() throws IOException {
         JsonNode first = runMutants(0, "--generated", "Quorum.majority", "--dir", folder.toString());
         assertThat(first.get("killed").asInt())

@@ -109,6 +109,7 @@ class RealSystemTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
+    @Tag("release")
     void clusterUpStartsAClusterAndARestartKeepsItsData(int groups) throws Exception {
         String data = folder.resolve("cluster").toString();
         LabProcess cluster =
@@ -237,6 +238,7 @@ class RealSystemTest {
     }
 
     @Test
+    @Tag("release")
     void aClientThatHasNoResultYetPrintsWhatItIsWaitingFor() throws Exception {
         String servers = addresses(localAddresses(3));
         LabProcess kv = lab("kv", "get", "a", "--timeout", "15", "--servers", servers, "--impl", "reference");

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ./lab bench scale} in the simulation. The runs are short, because their results follow from the seed. */
-@Tag("ci")
+@Tag("release")
 class ScaleTest {
     private static final String UNIFORM =
             "--experiments=uniform --groups=1,4 --buckets=16 --clients=16 --commands=300 --disk-rate=1000";

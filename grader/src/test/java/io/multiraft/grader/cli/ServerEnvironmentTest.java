@@ -92,6 +92,7 @@ class ServerEnvironmentTest {
     }
 
     @Test
+    @Tag("release")
     void aHostNameIsResolvedAgainAndAFollowerThatIsCutOffIsReported() throws Exception {
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 one\n");
         List<String> names = List.of("-Djdk.net.hosts.file=" + hosts);
@@ -124,6 +125,7 @@ class ServerEnvironmentTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("release")
     void aFullDiskStopsTheServerWithOneLineAndLosesNothing() throws Exception {
         Path disk = Files.createDirectory(folder.resolve("disk"));
         assumeTrue(canMount(disk), "needs a mount namespace of its own");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes with the addresses and directories of a sharded cluster that runs as processes. */
-@Tag("ci")
+@Tag("release")
 class ShardedMistakesTest {
     private static final int KEYS = 6;
 
@@ -84,7 +84,6 @@ class ShardedMistakesTest {
     }
 
     @Test
-    @Tag("release")
     void aDeletedGroupOfALocalClusterStartsAndJoinsOnceItIsForgotten() throws Exception {
         Path data = folder.resolve("cluster");
         String inData = "--data=" + data;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands at the end of the handout of lab 4 work for a reader who has written only labs 3 and 4. */
-@Tag("ci")
+@Tag("release")
 class SkippedLabsTest {
     @TempDir
     private static Path folder;
@@ -84,7 +84,6 @@ class SkippedLabsTest {
     }
 
     @Test
-    @Tag("release")
     void theLastExperimentRuns() throws Exception {
         assertThat(outputOf(commandsBelow("What it was all for").get(0))).contains(".html");
     }

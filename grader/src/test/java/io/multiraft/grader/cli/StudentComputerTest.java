@@ -88,6 +88,7 @@ class StudentComputerTest {
     }
 
     @Test
+    @Tag("release")
     void keysAndValuesKeepTheirCharacters() throws IOException {
         try (LabProcess server = LabProcess.start(
                         "cluster",
@@ -111,6 +112,7 @@ class StudentComputerTest {
     }
 
     @Test
+    @Tag("release")
     void theTableOfAClassShowsChineseNames() throws IOException {
         Result table = asStudent("""
                 mkdir -p ../submissions/王小明
@@ -122,6 +124,7 @@ class StudentComputerTest {
     }
 
     @Test
+    @Tag("release")
     void theUsersOptionsReplaceThoseOfTheLauncherThatTheyConflictWith() throws IOException {
         Result result = asStudent("LAB_JAVA_OPTS='-XX:+UseParallelGC -Xmx200m' ./lab cluster --version");
         assertThat(result.exitCode()).isZero();

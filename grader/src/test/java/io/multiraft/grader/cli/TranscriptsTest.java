@@ -74,7 +74,7 @@ class TranscriptsTest {
     }
 
     @Test
-    @Tag("ci")
+    @Tag("release")
     void aTranscriptFailsForAMissingFileAndForAWarningThatItDoesNotExpect() throws IOException {
         Transcript term = begin();
         assertThatThrownBy(() -> term.play("show ~/missing.csv")).hasMessageContaining("the files to show");

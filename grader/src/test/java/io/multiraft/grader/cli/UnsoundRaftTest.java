@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lab 2 on a Raft that commits entries of older terms by counting replicas (Raft §5.4.2, Figure 8). */
-@Tag("ci")
+@Tag("release")
 class UnsoundRaftTest {
     private static final Path SOLUTIONS =
             Path.of(System.getProperty("lab.home"), "solutions/src/main/java/io/multiraft/solutions");

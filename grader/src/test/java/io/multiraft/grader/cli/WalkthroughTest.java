@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Executes every command in {@code docs/walkthrough.md} and compares its output with the page. */
-@Tag("ci")
+@Tag("release")
 class WalkthroughTest {
     private static final Path PAGE = Path.of(System.getProperty("lab.home"), "docs/walkthrough.md");
     private static final Pattern BLOCK = Pattern.compile("```(sh|text)\n(.*?)```\n", Pattern.DOTALL);

@@ -75,6 +75,7 @@ class BookMutantsTest {
         "book-counts-only-successes, SEVERAL_TASKS, ''",
         "sc-10-gives-up-without-owner, SURVIVED, 4Atask5"
     })
+    @Tag("release")
     void aMutantMeetsOnlyTheCheckOfItsTaskWhileTheLaterOnesAreGaps(
             String mutant, TaskEvaluation.Status status, String task) {
         TaskEvaluation.Result result = EVALUATION.evaluate(entry(mutant));

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A student who has completed the first steps of a lab gets all points for them, and no points for later steps. */
-@Tag("ci")
+@Tag("release")
 class CumulativeStepsTest {
     // The last stages of labs 2 to 4 are the reference itself (see StagesTest), which other tests grade.
 
@@ -49,7 +49,6 @@ class CumulativeStepsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "2A", "2B", "2C"})
-    @Tag("release")
     void completedStepsOfLab2EarnTheirPoints(String lastStep) {
         assertPointsUpTo(lastStep, "lab2");
     }
@@ -62,7 +61,6 @@ class CumulativeStepsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "4A", "4B", "4C"})
-    @Tag("release")
     void completedStepsOfLab4EarnTheirPoints(String lastStep) {
         assertPointsUpTo(lastStep, "lab4");
     }

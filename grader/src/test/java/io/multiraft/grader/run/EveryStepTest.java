@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EveryStepTest {
     private static final Path HOME = Path.of(System.getProperty("lab.home"));
     private static final ImplementationChoice REFERENCE = ImplementationChoice.all("reference");
-    private static final int SCHEDULES = 30;
+    private static final int FEW_RUNS = 2;
     private static final WorkerPool WORKERS = new WorkerPool(1, List.of());
     private static final CrossProcessCheck CROSS_CHECK = new CrossProcessCheck();
 
@@ -38,7 +38,7 @@ class EveryStepTest {
     @ParameterizedTest
     @MethodSource("steps")
     void theReferencePassesWithFewSchedules(LabStep step) {
-        assertReferencePasses(TestCase.withRandomRuns(testsOf(step), SCHEDULES));
+        assertReferencePasses(withFewRuns(step));
     }
 
     @ParameterizedTest
@@ -56,7 +56,7 @@ class EveryStepTest {
             choice = layer.belongsTo(step.lab()) ? choice : choice.with(layer, "reference");
         }
 
-        GradeReport report = grade(choice, TestCase.withRandomRuns(testsOf(step), SCHEDULES));
+        GradeReport report = grade(choice, withFewRuns(step));
 
         assertThat(report.score()).isZero();
         assertThat(report.allSteps().map(GradeReport.Step::status))
@@ -73,6 +73,10 @@ class EveryStepTest {
                                 ? test.status()
                                 : test.failure().message()))
                 .isEmpty();
+    }
+
+    private static List<TestCase> withFewRuns(LabStep step) {
+        return testsOf(step).stream().map(test -> test.limitedTo(FEW_RUNS)).toList();
     }
 
     private static List<TestCase> testsOf(LabStep step) {

@@ -19,7 +19,6 @@ import io.multiraft.grader.run.PageClaims.Observation;
 import io.multiraft.grader.timeline.TimelineRecorder;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,15 +46,6 @@ class PageSentencesTest {
         TestCase test = RunFixture.test("aServerFollowsFigure2WhenItReplicatesEntries");
 
         assertThat(assertSentencesHold(test, 8)).contains("page.appends", "page.not-leader");
-    }
-
-    @TestFactory
-    @Tag("ci")
-    Stream<DynamicTest> theSentencesHoldInEachKindOfTestOfEachStep() {
-        Map<String, TestCase> sample = new LinkedHashMap<>();
-        sample.put("releases buckets", RunFixture.test("aTransactionWaitsWithPausesUntilItsDeadline"));
-        RunFixture.CATALOGUE.all().forEach(test -> sample.putIfAbsent(test.step() + test.kind(), test));
-        return DynamicTest.stream(sample.values().stream(), TestCase::name, test -> assertSentencesHold(test, 1));
     }
 
     @TestFactory

@@ -116,6 +116,7 @@ class RecordedRunsTest {
     }
 
     @Test
+    @Tag("release")
     void recordingChangesNoTraceHash() {
         assertSameHashes(Stream.of("1D", "2C", "3B", "4B")
                 .map(RecordedRunsTest::firstCampaign)

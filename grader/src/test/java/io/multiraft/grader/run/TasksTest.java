@@ -21,6 +21,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -65,8 +66,14 @@ class TasksTest {
         assertThat(sizes).allMatch(lines -> lines <= MAX_LINES);
     }
 
+    @Test
+    void eachTaskOfTheHandoverTurnsItsCheckGreen(@TempDir Path repository) {
+        eachTaskTurnsItsCheckGreenAndTheReportNamesTheNext(LabStep.named("4B"), repository);
+    }
+
     @ParameterizedTest
     @MethodSource("steps")
+    @Tag("release")
     void eachTaskTurnsItsCheckGreenAndTheReportNamesTheNext(LabStep step, @TempDir Path repository) {
         TaskStages stages = new TaskStages(HOME, step);
         List<LabTask> tasks = LabTask.of(step.name());

@@ -69,7 +69,7 @@ class CompactionModelTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("ci")
+    @Tag("release")
     void readsAndViewsAgreeWithAMap(TestEngine engine) throws Exception {
         run(List.of(engine), 1, 300);
     }

@@ -54,6 +54,7 @@ class SmallHeapTest {
     }
 
     @Test
+    @Tag("release")
     void aMigrationReadsFewTablesAtATime() throws Exception {
         try (LevelDbStorage storage =
                 TestEngine.NATIVE.open(folder, new LevelDbStorage.Limits(1 << 20, 1, Integer.MAX_VALUE, 32 << 20))) {

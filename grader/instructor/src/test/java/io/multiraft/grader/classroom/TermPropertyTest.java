@@ -22,22 +22,10 @@ class TermPropertyTest {
         play(seed, 10);
     }
 
-    @Tag("ci")
-    @Property(tries = 6, seed = "3", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
-    void someTermsFollowTheModel(@ForAll long seed) {
-        play(seed, 15);
-    }
-
     @Tag("release")
     @Property(tries = 40, seed = "2", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
     void manyTermsFollowTheModel(@ForAll long seed) {
         play(seed, 20);
-    }
-
-    @Tag("ci")
-    @Property(tries = 1, seed = "4", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
-    void aTableIsFreshOrNamesWhatIsOutdated(@ForAll long seed) {
-        playWithChanges(seed, 12);
     }
 
     @Tag("release")

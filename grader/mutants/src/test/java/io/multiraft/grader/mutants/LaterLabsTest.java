@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Designs of labs 1 to 3 pass the later labs. {@code .ci/release} tries all of them. */
-@Tag("ci")
+@Tag("release")
 class LaterLabsTest {
     private static final long SEED = 1;
     private static final PatchRepository VARIANTS = PatchRepository.variants(PatchFixture.home());
@@ -58,7 +58,6 @@ class LaterLabsTest {
     }
 
     @Test
-    @Tag("release")
     void onlyTheDesignThatFailsALaterLabIsBlamed() {
         PatchRepository.Entry faulty = PatchRepository.mutants(PatchFixture.home())
                 .select(List.of("ks-22-sessions-in-memory"))

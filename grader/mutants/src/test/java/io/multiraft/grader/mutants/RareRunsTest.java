@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Correct variants pass runs with situations that only few seeds produce. */
-@Tag("ci")
+@Tag("release")
 class RareRunsTest {
     private static final Path HOME = PatchFixture.home();
 
