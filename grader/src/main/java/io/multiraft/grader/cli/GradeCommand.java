@@ -129,7 +129,7 @@ final class GradeCommand extends Subcommand {
                 .toList();
         savedProgress.recordResults(
                 schedules == null ? ofCode : ofCode.filterTests(test -> fixedChecks.contains(test.name())));
-        return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
+        return publish(work, report.get(), grading.brokenTask(), (System.nanoTime() - startNanos) / 1e9);
     }
 
     /** The steps that are selected as a whole, or by the name of a task. A test that is named runs alone. */
@@ -164,11 +164,13 @@ final class GradeCommand extends Subcommand {
     }
 
     /** Prints and stores {@code report}. Returns the exit code. */
-    private int publish(GradedWork work, GradeReport report, double seconds) {
+    private int publish(GradedWork work, GradeReport report, Optional<LabTask> brokenTask, double seconds) {
         if (!work.leftOut().isEmpty()) {
             printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
         }
-        new TextReport(out(), LabHome.path(), coverage).print(report, seconds);
+        new TextReport(out(), LabHome.path(), coverage)
+                .withBrokenTask(brokenTask)
+                .print(report, seconds);
         // a check has tests without points
         boolean areTasksDone = namedTasks(work)
                 .allMatch(task ->

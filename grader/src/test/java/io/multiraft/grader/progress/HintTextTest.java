@@ -9,6 +9,7 @@ import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,9 +19,10 @@ class HintTextTest {
     void aHintNamesOnlyClassesAndMethodsThatTheStudentHas(@TempDir Path home) {
         Path folder = home.resolve("lab2-kv/src/main/java/io/multiraft/lab2");
         Hint hint = Hints.withId("hints-lab2.acknowledged-without-execution").orElseThrow();
-        Supplier<String> words = () -> HintText.forFailure(home, hint, "aTest", Text.EMPTY, Property.LINEARIZABILITY)
-                .levels()
-                .toString();
+        Supplier<String> words =
+                () -> HintText.forFailure(home, hint, Optional.empty(), "aTest", Text.EMPTY, Property.LINEARIZABILITY)
+                        .levels()
+                        .toString();
         FileAccess.write(folder.resolve("Replica.java"), "class Replica {}");
         assertThat(words.get())
                 .contains("Look at your code for \"entry applied\".")

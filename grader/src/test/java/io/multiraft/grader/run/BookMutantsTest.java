@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import static io.multiraft.grader.testing.SampleFiles.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.CompiledLayers;
@@ -12,7 +13,6 @@ import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.mutants.PatchRunner;
 import io.multiraft.grader.mutants.TaskEvaluation;
-import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -59,7 +59,7 @@ class BookMutantsTest {
         for (TestCase test : RunFixture.CATALOGUE.checkOf(task)) {
             if (RUNNER.run(test, 0, test.runs(), classes) instanceof RunOutcome.Failure failure) {
                 notes.add(Hints.aboutBook(failure.finding(), task.step(), test.name())
-                        .map(Text::key)
+                        .map(Hint::id)
                         .orElse(failure.finding().kind()));
             }
         }

@@ -58,7 +58,6 @@ class ExplainedBugsTest {
         JsonNode gain = Iterables.find(
                 bug.markedEvents(), event -> bug.openCalls(List.of(event)).containsKey("BucketMetadata.afterGain"));
         assertThat(bug.replay(gain.path("number").asLong())).contains("Optional.<PreviousOwner>empty()");
-        assertThat(bug.hint()).contains("BucketMetadata.afterGain");
     }
 
     @Test

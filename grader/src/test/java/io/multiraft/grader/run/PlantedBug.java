@@ -149,14 +149,6 @@ final class PlantedBug {
         return open;
     }
 
-    /** What the last level of the hint says about the code. */
-    String hint() {
-        return new CodeText(
-                        CodeSummary.readBeside(home.resolve(failure.picture())).orElseThrow())
-                .sentences(method -> true)
-                .toString();
-    }
-
     /** What {@code replay --event} prints about the code. */
     String replay(long event) {
         Path trace = home.resolve("replay.trace.txt");

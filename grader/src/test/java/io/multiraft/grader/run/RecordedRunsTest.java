@@ -197,12 +197,12 @@ class RecordedRunsTest {
                 text -> text.replace(VOTE, "").replaceAll("(?<!\\.)\\brequestVote\\b", "onBallot"),
                 WorkerPool.FAST_START_OPTIONS);
         Hint hint = Hints.forFinding(failure.finding(), VOTE_TEST.step(), VOTE_TEST.name());
-        Supplier<HintText> text =
-                () -> HintText.forFailure(home, hint, VOTE_TEST.name(), Text.EMPTY, failure.property());
+        Supplier<HintText> text = () ->
+                HintText.forFailure(home, hint, Optional.empty(), VOTE_TEST.name(), Text.EMPTY, failure.property());
         String place = SourceMethods.locate(home, "RaftNode.onBallot").orElseThrow();
 
         assertThat(Iterables.getLast(text.get().levels()))
-                .contains("n1 ran RaftNode.onBallot (" + place.substring(place.indexOf("RaftNode.java")) + ")")
+                .contains("Look at RaftNode.onBallot (" + place.substring(place.indexOf("RaftNode.java")) + ")")
                 .doesNotContain("requestVote");
         assertThat(text.get().place()).contains(place);
         CodeSummary summary =

@@ -39,6 +39,16 @@ public record Hint(String id, JsonNode table) {
         return table.path("fallback").asBoolean();
     }
 
+    /** Whether this note about the book selects only findings that show the book's mistake itself. */
+    public boolean isExact() {
+        return table.path("exact").asBoolean();
+    }
+
+    /** The words of a note about the book. */
+    public Text note() {
+        return Text.of(id);
+    }
+
     boolean begins(LabStep step) {
         return table.path("begins").asText().equals(step.name());
     }

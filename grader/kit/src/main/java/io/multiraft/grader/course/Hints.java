@@ -6,7 +6,6 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,14 +90,13 @@ public final class Hints {
     }
 
     /**
-     * What the book does differently, if its code leads to {@code finding}. A resource like {@code book-lab4.toml} selects
-     * the findings in the same way as hints do.
+     * What the book does differently, if its code can lead to {@code finding}. A resource like {@code book-lab4.toml}
+     * selects the findings in the same way as hints do. A report has the note only if it is {@linkplain Hint#isExact exact}.
      */
-    public static Optional<Text> aboutBook(Finding finding, LabStep step, String test) {
+    public static Optional<Hint> aboutBook(Finding finding, LabStep step, String test) {
         return notesAboutBook(step.lab())
                 .filter(note -> note.appliesTo(finding, step, test))
-                .findFirst()
-                .map(note -> Text.of(note.id()));
+                .findFirst();
     }
 
     /** The id of each is its key in the catalogue. */

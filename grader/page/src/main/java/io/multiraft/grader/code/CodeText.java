@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.code;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Says in a terminal which methods and lines have run. */
 public record CodeText(CodeSummary summary) {
-    private static final int MAX_EVENTS_IN_HINT = 6;
-    private static final int MAX_METHODS_IN_HINT = 6;
     private static final String INDENTATION = "    ";
 
     /**
@@ -56,30 +52,6 @@ public record CodeText(CodeSummary summary) {
                 notes.forEach(note -> lines.add(" ".repeat(place.length()) + "→ " + note.text()));
             }
         }
-    }
-
-    /** A sentence for each of the main events, beginning with the one at which the page opens. It names the main methods that meet {@code condition}. */
-    public Text sentences(Predicate<Listing.Method> condition) {
-        List<Text> sentences = new ArrayList<>();
-        for (CodeSummary.Event event : Lists.reverse(summary.events())) {
-            List<Text> names = mainMethodsOf(event).stream()
-                    .filter(condition)
-                    .map(CodeText::nameOf)
-                    .toList();
-            if (names.size() > MAX_METHODS_IN_HINT) {
-                sentences.add(
-                        Text.of("code.ran-and-more", actorOf(event), Text.list(names.subList(0, MAX_METHODS_IN_HINT))));
-            } else if (!names.isEmpty()) {
-                sentences.add(Text.of("code.ran", actorOf(event), Text.list(names)));
-            }
-        }
-        Text events = Text.sentences(sentences.subList(0, Math.min(MAX_EVENTS_IN_HINT, sentences.size())));
-        String reason = summary.mistake() == null
-                ? summary.question()
-                : summary.mistake().sentences().get(0);
-        return events.isEmpty() || reason == null
-                ? events
-                : Text.sentences(Text.verbatim(UntrustedText.printable(reason)), events);
     }
 
     /** The methods that the panel shows unfolded. */

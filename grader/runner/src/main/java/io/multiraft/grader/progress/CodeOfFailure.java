@@ -10,7 +10,6 @@ import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.run.FailurePages;
-import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,29 +28,19 @@ final class CodeOfFailure {
                 new CodeText(summary.orElse(new CodeSummary(List.of(), new Listing(List.of(), null), 0, null, null)));
     }
 
-    /** Empty if the test has no page with code. */
-    Text sentences() {
-        return code.sentences(method -> fileOf(method).isPresent());
-    }
+    /** A method such as {@code RaftNode.requestVote}, and its place in the form {@code PATH:LINE}. */
+    record Place(String method, String line) {}
 
-    /** Whether {@code method}, such as {@code RaftNode.requestVote}, ran in a marked event. */
-    boolean hasRun(String method) {
-        return code.summary().events().stream()
-                .flatMap(event -> event.code().calls().stream())
-                .anyMatch(call -> code.summary().methodOf(call).name().equals(method));
-    }
-
-    /** Where the last marked event has entered the student's code, in the form {@code PATH:LINE}. */
-    Optional<String> place() {
-        for (CodeSummary.Event event : Lists.reverse(code.summary().events())) {
-            for (Listing.Method method : code.mainMethodsOf(event)) {
-                Optional<Path> file = fileOf(method);
-                if (file.isPresent()) {
-                    return Optional.of(home.relativize(file.get()) + ":" + method.line());
-                }
-            }
-        }
-        return Optional.empty();
+    /** The methods that the page shows unfolded where it opens. None if the test has no page with code. */
+    List<Place> mainMethods() {
+        return Lists.reverse(code.summary().events()).stream()
+                .map(event -> code.mainMethodsOf(event).stream()
+                        .flatMap(method -> fileOf(method).stream()
+                                .map(file -> new Place(method.name(), home.relativize(file) + ":" + method.line())))
+                        .toList())
+                .filter(places -> !places.isEmpty())
+                .findFirst()
+                .orElse(List.of());
     }
 
     /** Empty if the student has removed or renamed the method since, or if other code was graded. */

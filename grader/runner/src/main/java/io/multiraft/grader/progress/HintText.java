@@ -6,11 +6,13 @@ import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.UnusedClasses;
+import io.multiraft.grader.progress.CodeOfFailure.Place;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -31,49 +33,69 @@ public record HintText(Text topic, List<String> levels, Optional<String> place) 
     private static final Pattern NAME =
             Pattern.compile("(?:[Tt]he )?(?<![\\w.])(?:([A-Z]\\w+)\\.(\\w+)|(?!PreVote)((?:[A-Z][a-z]+){2,}))");
 
-    /** The hint for a failed test. Its last level names the methods that ran. */
-    public static HintText forFailure(Path home, Hint hint, String test, Text title, Property property) {
-        HintText general =
-                of(home, Text.of("report.failure-topic", title, property), hint, new UnusedClasses(home)::contains);
-        CodeOfFailure code = new CodeOfFailure(home, test);
-        List<String> levels = new ArrayList<>(general.levels);
-        levels.set(
-                Hint.LEVELS - 1,
-                Text.sentences(code.sentences(), Text.verbatim(levels.get(Hint.LEVELS - 1)))
-                        .shown());
-        boolean fitsRun = general.place.isPresent() && code.hasRun(hint.method().orElseThrow());
-        return new HintText(
-                general.topic, levels, fitsRun ? general.place : code.place().or(general::place));
+    private static final int MAX_METHODS = 3;
+
+    /**
+     * The hint for a failed test. Its last level ends with methods that the page of the failure shows.
+     *
+     * @param aboutBook what the book does differently, if its code can lead to such a failure
+     */
+    public static HintText forFailure(
+            Path home, Hint hint, Optional<Text> aboutBook, String test, Text title, Property property) {
+        Text rule = Text.sentences(
+                hint.ruleWithReferences(),
+                aboutBook.map(note -> Text.of("tasks.if-from-book", note)).orElse(Text.EMPTY));
+        return of(
+                home,
+                Text.of("report.failure-topic", title, property),
+                hint,
+                rule,
+                new CodeOfFailure(home, test).mainMethods(),
+                new UnusedClasses(home)::contains);
     }
 
     /** The hint that explains how to begin a step. */
     public static HintText forStep(Path home, String step) {
-        return of(
-                home,
-                Text.of("report.step-topic", step),
-                Hints.forStep(step),
-                type -> false); // the step may begin to use a class
+        Hint hint = Hints.forStep(step);
+        // the step may begin to use a class
+        return of(home, Text.of("report.step-topic", step), hint, hint.ruleWithReferences(), List.of(), type -> false);
     }
 
-    private static HintText of(Path home, Text topic, Hint hint, Predicate<String> isUnused) {
-        Optional<String> place = hint.method()
+    private static HintText of(
+            Path home, Text topic, Hint hint, Text rule, List<Place> ran, Predicate<String> isUnused) {
+        Optional<Place> ofHint = hint.method()
                 .filter(method -> !isUnused.test(method.substring(0, method.indexOf('.'))))
-                .flatMap(method -> SourceMethods.locate(home, method));
-        Text method = hint.method()
-                .map(name -> place.isEmpty()
-                        ? Text.of("report.look-at", name)
-                        : Text.of("report.look-at-place", name, place.get()))
-                .orElse(Text.EMPTY);
+                .flatMap(method -> SourceMethods.locate(home, method).map(line -> new Place(method, line)));
+        List<Place> places = ran.isEmpty() ? ofHint.stream().toList() : ran;
         Set<String> declared = SourceMethods.typeNames(home);
         Set<String> ofSkeleton = declared.isEmpty() ? Set.of() : Hints.namedClasses();
         BiPredicate<String, String> isMissing = (type, member) ->
                 ofSkeleton.contains(type) && (!declares(home, declared, type, member) || isUnused.test(type));
         return new HintText(
                 topic,
-                Stream.of(hint.question(), hint.ruleWithReferences(), Text.sentences(method, hint.check()))
+                Stream.of(hint.question(), rule, Text.sentences(hint.check(), lookAt(hint, places)))
                         .map(level -> without(isMissing, level.shown()))
                         .toList(),
-                place);
+                places.stream().findFirst().map(Place::line));
+    }
+
+    /** Names as many of the {@code places} as the advice leaves room for. */
+    private static Text lookAt(Hint hint, List<Place> places) {
+        long inAdvice = NAME.matcher(hint.check().toString())
+                .results()
+                .filter(name -> name.group(1) != null)
+                .map(name -> name.group(2))
+                .distinct()
+                .count();
+        Map<String, Text> methods = new LinkedHashMap<>();
+        places.forEach(place -> methods.putIfAbsent(
+                place.method(),
+                Text.of("code.method-at", place.method(), place.line().replaceFirst(".*[/\\\\]", ""))));
+        hint.method().filter(any -> places.isEmpty()).ifPresent(name -> methods.put(name, Text.verbatim(name)));
+        List<Text> named = methods.values().stream()
+                .limit(Math.max(0, MAX_METHODS - inAdvice))
+                .toList();
+        return named.isEmpty() ? Text.EMPTY : Text.of("report.look-at", Text.list(named));
     }
 
     private static boolean declares(Path home, Set<String> types, String type, String member) {

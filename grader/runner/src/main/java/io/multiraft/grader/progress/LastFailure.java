@@ -11,6 +11,7 @@ import io.multiraft.grader.load.ImplementationChoice;
  * @param property violated property; null if none was
  * @param message what the report says about the failure
  * @param hint id of the hint for the failure; null if there is none, or if an earlier release has stored the failure
+ * @param book id of the note on what the book does differently; null if there is none
  * @param seed seed of the failed run; the seed of the whole grading if the failure does not belong to one run
  * @param schedule file with the fault schedule of this run; null if it had none
  * @param replayable whether the failure belongs to one run, which can be repeated
@@ -24,6 +25,7 @@ public record LastFailure(
         Property property,
         String message,
         String hint,
+        String book,
         long seed,
         String schedule,
         boolean replayable,

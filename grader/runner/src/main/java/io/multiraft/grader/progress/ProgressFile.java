@@ -214,6 +214,11 @@ public final class ProgressFile {
                         test.failure().property(),
                         test.failure().message(),
                         hintId(test),
+                        Optional.ofNullable(test.failure().property())
+                                .flatMap(any -> Hints.aboutBook(
+                                        test.failure().finding(), LabStep.named(test.step()), test.name()))
+                                .map(Hint::id)
+                                .orElse(null),
                         test.seed(),
                         test.failure().schedule(),
                         test.failure().replay() != null,
@@ -243,18 +248,24 @@ public final class ProgressFile {
     public Optional<HintText> hintFor(TestCase test) {
         return Optional.ofNullable(content.results().get(test.name()))
                 .filter(result -> result.property() != null)
-                .map(result -> hint(result.hint(), result.property(), test.step(), test.name(), test.title()));
+                .map(result -> hint(
+                        result.hint(), /* book= */ null, result.property(), test.step(), test.name(), test.title()));
     }
 
     /** The hint for a failure that has violated a property. */
     public HintText hintFor(LastFailure failure) {
-        return hint(failure.hint(), failure.property(), failure.step(), failure.test(), failure.title());
+        return hint(
+                failure.hint(), failure.book(), failure.property(), failure.step(), failure.test(), failure.title());
     }
 
     /** If this release has no hint with the stored {@code id}, chooses one by the property alone. */
-    private HintText hint(String id, Property property, String step, String test, String title) {
+    private HintText hint(String id, String book, Property property, String step, String test, String title) {
         Hint hint = Hints.withId(id).orElseGet(() -> Hints.forFinding(new Finding(property, Text.EMPTY), step, test));
-        return HintText.forFailure(home, hint, test, TestTitles.of(test, title), property);
+        Optional<Text> aboutBook = Hints.notesAboutBook(LabStep.named(step).lab())
+                .filter(note -> note.id().equals(book))
+                .findFirst()
+                .map(Hint::note);
+        return HintText.forFailure(home, hint, aboutBook, test, TestTitles.of(test, title), property);
     }
 
     /** The last results of all steps of the course; {@code tests} are all graded tests. */

@@ -32,8 +32,12 @@ final class NextTaskText {
         List<String> lines = new ArrayList<>();
         if (task.isPresent()) {
             lines.addAll(describe(task.get(), step.unwrittenMethods()));
-            if (check.contains(test.name()) && !isListed(test, task.get(), step.unwrittenMethods())) {
-                lines.add(toDo);
+            List<UnwrittenMethod> reached = step.unwrittenMethods().stream()
+                    .filter(gap -> test.failure().message().equals(gap.step() + ": " + gap.instruction()))
+                    .toList();
+            if (check.contains(test.name()) && task.get().gapsAmong(reached).isEmpty()) {
+                lines.add(reached.isEmpty() ? toDo : Text.format("tasks.check-reaches"));
+                lines.addAll(table(reached));
             }
             return lines;
         }
@@ -43,12 +47,6 @@ final class NextTaskText {
             lines.addAll(table(step.unwrittenMethods()));
         }
         return lines;
-    }
-
-    /** Whether the gap that {@code test} has reached is one of the methods of {@code task}. */
-    private static boolean isListed(GradeReport.Test test, LabTask task, List<UnwrittenMethod> gaps) {
-        String reached = test.failure().message();
-        return task.gapsAmong(gaps).stream().anyMatch(gap -> reached.equals(gap.step() + ": " + gap.instruction()));
     }
 
     /** For any other step. There is something to say if a check has failed, or if only checks were run. */

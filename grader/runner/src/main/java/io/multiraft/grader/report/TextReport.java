@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
-import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.course.Hint;
+import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,13 +25,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints a {@link GradeReport} as text. */
 public final class TextReport {
     /** Width of the report in columns. */
     public static final int WIDTH = 100;
 
-    private static final int MAX_REASON_LENGTH = 400;
+    private static final int REASON_INDENT = 13;
+
+    /** A longer list of rules that may be broken helps nobody. */
+    private static final int MAX_RULES = 2;
+
     private static final Pattern PLACE_IN_CODE = Pattern.compile("\\w+\\.java:\\d+");
 
     private final PrintWriter out;
@@ -36,6 +45,11 @@ public final class TextReport {
 
     /** The reasons of failures that were already printed, each with the step in which it was printed first. */
     private final Map<Text, String> printedReasons = new HashMap<>();
+
+    private Optional<LabTask> brokenTask = Optional.empty();
+
+    /** Full points would contradict a check that has not passed, so such a report has no sums. */
+    private boolean showsSums;
 
     /**
      * Creates a report that is printed to {@code out}.
@@ -49,12 +63,20 @@ public final class TextReport {
         this.showsCoverage = showsCoverage;
     }
 
+    /** Lets the report name a task of an earlier step whose check has failed, too. */
+    public TextReport withBrokenTask(Optional<LabTask> task) {
+        brokenTask = task;
+        return this;
+    }
+
     /** Prints {@code report}; the grading took {@code wallSeconds}. */
     public void print(GradeReport report, double wallSeconds) {
+        showsSums = !report.hasFullMarks()
+                || report.allTests().noneMatch(test -> LabTask.isCheck(test.name()) && test.status() != Status.PASSED);
         report.shownNotes().forEach(note -> out.println(Text.format("report.note", note)));
         for (GradeReport.Lab lab : report.labs()) {
             out.println();
-            printWithPoints(
+            printWithSum(
                     lab.lab() + (lab.layers().isEmpty() ? "" : "  (" + describe(lab.layers()) + ")"),
                     lab.score(),
                     lab.max(),
@@ -84,6 +106,14 @@ public final class TextReport {
         return String.format(Locale.ROOT, format, value);
     }
 
+    private void printWithSum(String text, long score, long max, long bonus) {
+        if (showsSums) {
+            printWithPoints(text, score, max, bonus);
+        } else {
+            out.println(text);
+        }
+    }
+
     private void printWithPoints(String text, long score, long max, long bonus) {
         if (max + bonus == 0) {
             out.println(text);
@@ -94,7 +124,7 @@ public final class TextReport {
     }
 
     private void printStep(GradeReport.Step step) {
-        printWithPoints(
+        printWithSum(
                 "  " + step.step() + (step.status() == Status.PASSED ? "" : "  " + describe(step)),
                 step.score(),
                 step.max(),
@@ -164,16 +194,15 @@ public final class TextReport {
                 .orElseGet(() -> failure.wasSkipped() ? failure.facts() : GradeReport.Failure.skipped(failure.facts()));
     }
 
-    /** Prints a reason, shortened if it is long. {@link #printPrimaryFailure} describes one failure in full. */
+    /** A violation gets one line, because {@link #printPrimaryFailure} describes one in full. Other reasons appear only here. */
     private void printReason(GradeReport.Failure failure) {
-        String reason = GradeReport.Failure.shownLine(failure.reason());
-        if (reason.length() > MAX_REASON_LENGTH) {
-            int end = Math.max(reason.lastIndexOf(". ", MAX_REASON_LENGTH), reason.lastIndexOf('。', MAX_REASON_LENGTH));
-            reason = end > MAX_REASON_LENGTH / 3
-                    ? reason.substring(0, end + 1) + " …"
-                    : reason.substring(0, MAX_REASON_LENGTH) + "…";
-        }
-        out.println("             " + (failure.property() == null ? "" : failure.property() + ": ") + reason);
+        List<String> lines = failure.property() == null
+                ? Columns.wrapped(GradeReport.Failure.shownLine(failure.reason()), WIDTH - REASON_INDENT)
+                : List.of(Columns.shortened(
+                        failure.property() + ": "
+                                + FailureText.lines(failure.reason()).get(0),
+                        WIDTH - REASON_INDENT));
+        lines.forEach(line -> out.println(" ".repeat(REASON_INDENT) + line));
     }
 
     private void printTest(GradeReport.Test test) {
@@ -188,34 +217,35 @@ public final class TextReport {
                 && test.failure() != null
                 && printedReasons.containsKey(reasonKey(test));
         printWithPoints(
-                "      " + Columns.padded(mark, 4) + " "
-                        + (isRepeated ? Text.format("report.repeated", test.shownTitle()) : test.shownTitle()),
+                "      " + Columns.padded(mark, 4) + " " + test.shownTitle(),
                 test.earned(),
                 test.points(),
                 test.bonus());
         if (test.status() == Status.NOT_STARTED) {
-            print(13, Text.of("report.to-do", test.failure().shownMessage()));
+            print(REASON_INDENT, Text.of("report.to-do", test.failure().shownMessage()));
+        } else if (isRepeated) {
+            print(REASON_INDENT, Text.of("report.repeated"));
         } else if (test.failure() != null && printedReasons.putIfAbsent(reasonKey(test), test.step()) == null) {
             printReason(test.failure());
         }
         Map<String, Long> counts = test.coverage();
         if (test.status() == Status.PASSED && counts.containsKey("searchedRuns")) {
             print(
-                    13,
+                    REASON_INDENT,
                     Text.of(
                             "report.searched",
                             counts.get("searchedRuns"),
                             counts.get("searchedDisturbances"),
                             counts.get("searchedTurns")));
         } else if (showsCoverage && !test.coverage().isEmpty()) {
-            print(13, Text.of("report.coverage", test.runs(), test.coverage()));
+            print(REASON_INDENT, Text.of("report.coverage", test.runs(), test.coverage()));
         }
     }
 
     /** Describes only one failure in detail, because students fix one bug at a time. */
     private void printPrimaryFailure(GradeReport report) {
         PrimaryFailure.of(report).ifPresent(test -> {
-            printFailure(test, test.failure());
+            printFailure(report, test, test.failure());
             int more = PrimaryFailure.failedTests(report).size() - 1;
             if (more > 0) {
                 out.println();
@@ -224,17 +254,74 @@ public final class TextReport {
         });
     }
 
-    private void printFailure(GradeReport.Test test, GradeReport.Failure failure) {
+    private void printFailure(GradeReport report, GradeReport.Test test, GradeReport.Failure failure) {
         out.println();
         out.println(Text.format("report.fix-first", test.step(), test.shownTitle()));
         Paragraphs paragraphs = new Paragraphs(out, WIDTH);
-        if (failure.property() != null) {
-            paragraphs.printViolated(failure.property());
-            paragraphs.print(Text.format("report.label-layer"), failure.layer());
-        }
-
         Optional<CodeSummary> code =
                 Optional.ofNullable(failure.picture()).map(home::resolve).flatMap(CodeSummary::readBeside);
+        // in a hunt, finding the place is the exercise, and the rule is revealed at its end
+        Optional<FailureOrigin> origin = Optional.ofNullable(test.step())
+                .flatMap(LabStep::find)
+                .filter(step -> !LabHome.isHunt(home) && failure.property() != null)
+                .map(step -> new FailureOrigin(step, test.name()));
+        List<UnwrittenMethod> open = report.allSteps()
+                .flatMap(step -> step.unwrittenMethods().stream())
+                .toList();
+        Optional<Text> gap = origin.flatMap(each -> each.describeGap(failure.finding(), code, open));
+        List<String> rules = origin.isPresent() && gap.isEmpty() ? rulesToPrint(test) : List.of();
+
+        paragraphs.printAll(
+                Text.format("tasks.label"),
+                gap.map(Stream::of)
+                        .orElseGet(() -> origin.stream().flatMap(each -> describeTasks(each, rules)))
+                        .map(Text::shown)
+                        .toList());
+        printFacts(paragraphs, test, code, rules);
+        if (failure.hint() != null && gap.isEmpty()) {
+            paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.shownHint()));
+            origin.flatMap(each -> Hints.aboutBook(failure.finding(), each.step(), test.name()))
+                    .filter(Hint::isExact)
+                    .ifPresent(note -> paragraphs.print(
+                            Text.format("tasks.label-book"), note.note().shown()));
+        }
+        paragraphs.print(
+                Text.format("report.label-handout"),
+                origin.flatMap(each -> each.task(rules))
+                        .map(task -> Text.page(task.handout()).shown())
+                        .orElseGet(failure::shownHandout));
+        paragraphs.printCommand(Text.format("report.label-replay"), failure.replay());
+        paragraphs.print(Text.format("report.label-trace"), failure.trace());
+        if (failure.picture() != null) {
+            String address = home.resolve(failure.picture()).toUri().toString();
+            paragraphs.print(Text.format("report.label-picture"), address);
+        }
+    }
+
+    private Stream<Text> describeTasks(FailureOrigin origin, List<String> rules) {
+        return Stream.concat(
+                origin.describeTask(rules).stream(),
+                brokenTask.stream()
+                        .map(task -> Text.of(
+                                "tasks.earlier-check-fails", task.step().name(), task.heading(), task.command())));
+    }
+
+    /** What the grader has observed, and what it had expected. */
+    private void printFacts(
+            Paragraphs paragraphs, GradeReport.Test test, Optional<CodeSummary> code, List<String> rules) {
+        GradeReport.Failure failure = test.failure();
+        if (failure.property() != null) {
+            if (rules.isEmpty()) {
+                paragraphs.printViolated(failure.property());
+            } else {
+                paragraphs.print(
+                        Text.format("report.label-violated"), failure.property().name());
+            }
+            paragraphs.printAll(Text.format("report.label-rule"), describeRules(rules));
+            if (ownLayers(test).noneMatch(layer -> layer.label().equals(failure.layer()))) {
+                paragraphs.print(Text.format("report.label-layer"), failure.layer());
+            }
+        }
         FailureText.print(paragraphs, failure.messageText(), failure.firstMistake(), code);
         if (failure.replay() != null) {
             paragraphs.print(Text.format("report.label-time"), timeOf(failure, code));
@@ -245,24 +332,21 @@ public final class TextReport {
                 failure.schedule() == null ? Text.format("report.label-events") : Text.format("report.label-faults"),
                 failure.shownStory());
         paragraphs.printAll(Text.format("report.label-printed"), PrintedLines.of(home, failure));
-        if (failure.hint() != null) {
-            paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.shownHint()));
-        }
-        List<String> rules = failure.rulesToFix(test.step());
-        if (!rules.isEmpty() && !LabHome.isHunt(home)) { // a hunt reveals the rule when it ends
-            paragraphs.print(Text.format("report.label-rule"), describeRules(rulesOfFaultyLayer(test, rules)));
-        }
-        Optional.ofNullable(test.step())
-                .flatMap(LabStep::find)
-                .ifPresent(step -> new FailureOrigin(step, test.name(), failure.cause())
-                        .print(paragraphs, home, code, failure.finding()));
-        paragraphs.print(Text.format("report.label-handout"), failure.shownHandout());
-        paragraphs.printCommand(Text.format("report.label-replay"), failure.replay());
-        paragraphs.print(Text.format("report.label-trace"), failure.trace());
-        if (failure.picture() != null) {
-            String address = home.resolve(failure.picture()).toUri().toString();
-            paragraphs.print(Text.format("report.label-picture"), address);
-        }
+    }
+
+    /** The layers that the lab of {@code test} adds. */
+    private static Stream<Layer> ownLayers(GradeReport.Test test) {
+        return Optional.ofNullable(test.step()).flatMap(LabStep::find).stream()
+                .flatMap(step -> LabDescription.named(step.lab()).layers().stream()
+                        .filter(layer -> layer.belongsTo(step.lab())));
+    }
+
+    private static List<String> rulesToPrint(GradeReport.Test test) {
+        List<String> rules = rulesOfFaultyLayer(test, test.failure().rulesToFix(test.step()));
+        return rules.size() <= MAX_RULES
+                        && rules.stream().allMatch(rule -> stepOf(rule).isPresent())
+                ? rules
+                : List.of();
     }
 
     /** The clients of labs 2 and 4 share their findings, for example, but each has its own rules. */
@@ -276,16 +360,21 @@ public final class TextReport {
     }
 
     private static boolean isRuleOf(Layer layer, String rule) {
-        return LabStep.find(rule.split("\\.", 2)[0])
-                .filter(step -> step.changes(layer.lab()))
-                .isPresent();
+        return stepOf(rule).filter(step -> step.changes(layer.lab())).isPresent();
     }
 
-    private static String describeRules(List<String> rules) {
-        Text ids = rules.size() == 1 ? Text.list(rules) : Text.of("report.one-of-rules", Text.list(rules));
-        return rules.get(0).startsWith(Finding.GENERAL_RULE_PREFIX)
-                ? Text.format("report.general-rule", ids, Text.page(Finding.GENERAL_RULES_SECTION))
-                : ids.shown();
+    /** Empty for a general rule. */
+    private static Optional<LabStep> stepOf(String rule) {
+        return LabStep.find(rule.split("\\.", 2)[0]);
+    }
+
+    private static List<String> describeRules(List<String> rules) {
+        List<String> lines = new ArrayList<>();
+        for (String rule : rules) {
+            Text words = Text.of("report.rule", rule, stepOf(rule).orElseThrow().summaryOf(rule));
+            lines.add(lines.isEmpty() ? words.shown() : Text.format("report.or-rule", words));
+        }
+        return lines;
     }
 
     /** A test without a network has calls instead of events, which only its recording counts. Null if there is neither. */
@@ -318,14 +407,16 @@ public final class TextReport {
                 number("%.1f", wallSeconds),
                 number("%,.0f", events / Math.max(0.001, wallSeconds)),
                 report.seed() == 0 ? Text.of("report.secret") : report.seed()));
-        if (report.max() + report.bonus() > 0) {
-            printWithPoints(Text.format("report.total"), report.score(), report.max(), report.bonus());
-        } else {
-            long passed = report.allTests()
-                    .filter(test -> test.status() == Status.PASSED)
-                    .count();
+        long passed =
+                report.allTests().filter(test -> test.status() == Status.PASSED).count();
+        if (report.max() + report.bonus() == 0) {
             out.println(Text.format(
                     "report.total-without-points", passed, report.allTests().count()));
+        } else if (showsSums) {
+            printWithPoints(Text.format("report.total"), report.score(), report.max(), report.bonus());
+        } else {
+            out.println(
+                    Text.format("report.check-failed", passed, report.allTests().count()));
         }
     }
 }

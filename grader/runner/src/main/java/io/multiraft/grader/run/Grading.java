@@ -5,6 +5,8 @@ import com.google.common.base.Suppliers;
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
@@ -69,6 +71,9 @@ public final class Grading {
          * failure of this test, if a run with a lower number also fails.
          */
         default void failed(TestCase test, Finding finding) {}
+
+        /** The student's code of this earlier lab is graded first, which can take a minute. */
+        default void gradingEarlierLab(String lab) {}
     }
 
     private record Slice(Tally tally, RunSeeds seeds, long firstRun, long endRunExclusive) {
@@ -97,6 +102,7 @@ public final class Grading {
     private boolean usesFallback;
     private boolean findsMistake;
     private Set<String> stepsWithChecks = Set.of();
+    private Optional<LabTask> brokenTask = Optional.empty();
     private volatile boolean cancelled;
     private long runsDone;
     private long runsPlanned;
@@ -156,6 +162,7 @@ public final class Grading {
     }
 
     private GradeReport gradeQuickly(String lab, ImplementationChoice choice) {
+        progress.gradingEarlierLab(lab);
         return new Grading(home, choice, earlierLabSeeds(seeds), isolation, jobs, (completed, total, events) -> {})
                 .grade(catalogue.get().ofLab(lab, ""), EARLIER_LAB_RUNS, true);
     }
@@ -188,8 +195,31 @@ public final class Grading {
                 notes.addAll(fallback.notes(results, brief ? ImplementationChoice.all("mine") : requested));
                 results.forEach(result -> replace(tallies, result.counting()));
             }
+            repeatEarlierChecks(tallies.values(), workers, crossCheck);
             return report(tallies, notes, brief, workers);
         }
+    }
+
+    /** Looks for the cause of the first failed step in those earlier steps that have not been graded with it. */
+    private void repeatEarlierChecks(Collection<Tally> tallies, Workers workers, CrossProcessCheck crossCheck) {
+        List<String> graded = tallies.stream().map(tally -> tally.test().step()).toList();
+        List<TestCase> checks = tallies.stream()
+                .filter(tally -> tally.status() == GradeReport.Status.FAILED)
+                .map(tally -> tally.test().step())
+                .limit(1)
+                .filter(stepsWithChecks::contains)
+                .flatMap(step -> catalogue.get().checksBefore(LabStep.named(step)).stream())
+                .filter(check -> !graded.contains(check.step()))
+                .toList();
+        brokenTask = TaskChecks.findBroken(
+                checks,
+                test -> run(plan(List.of(test)), seeds, workers, crossCheck).get(test),
+                compiler);
+    }
+
+    /** A task of an earlier step whose check has failed after a step of {@link #findTasksIn} had. */
+    public Optional<LabTask> brokenTask() {
+        return brokenTask;
     }
 
     /** Adds the results of checks to each step that does not pass. The report of a single task gets only a failure. */

@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Set;
 
-/** Shows the progress of a grading in one line of a terminal. Prints nothing if the output is not a terminal. */
+/** Shows the progress of a grading in one line of a terminal. Any other output only learns of earlier labs. */
 public final class ProgressLine implements Grading.Progress {
     private static final long UPDATE_INTERVAL_NANOS = 150_000_000L;
 
@@ -57,6 +57,13 @@ public final class ProgressLine implements Grading.Progress {
     @Override
     public void failed(TestCase test, Finding finding) {
         failed.add(test);
+    }
+
+    @Override
+    public void gradingEarlierLab(String lab) {
+        clear();
+        out.println(Text.format("run.grading-earlier-lab", lab));
+        out.flush();
     }
 
     /** Clears the line. */

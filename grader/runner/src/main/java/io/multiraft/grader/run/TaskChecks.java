@@ -7,7 +7,6 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
-import io.multiraft.grader.load.Stubs;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.text.Text;
@@ -50,6 +49,22 @@ final class TaskChecks {
         return added;
     }
 
+    /**
+     * New code can break what an earlier step has written. Runs the {@code checks} of such steps up to the first one that
+     * does not pass, and returns its task unless that is only unwritten.
+     */
+    static Optional<LabTask> findBroken(
+            List<TestCase> checks, Function<TestCase, Grading.Tally> run, LayerCompiler compiler) {
+        for (TestCase test : checks) {
+            Grading.Tally tally = run.apply(test);
+            if (!tally.lastOutcome().hasPassed()) {
+                classify(List.of(tally), compiler);
+                return LabTask.checkedBy(test.name()).filter(task -> tally.status() == GradeReport.Status.FAILED);
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Gives each test that has not passed the status that fits the code of its task. */
     static void classify(List<Grading.Tally> ofStep, LayerCompiler compiler) {
         PlannedTest first = ofStep.get(0).planned();
@@ -57,7 +72,6 @@ final class TaskChecks {
                 && progressOf(ofStep).firstUnfinished().isPresent()) {
             List<UnwrittenMethod> open = compiler.unwrittenMethods(
                     first.choice(), first.test().layers(), first.test().step(), LabStep::isOptional);
-            markWrong(ofStep, open);
             List<UnwrittenMethod> inUsedFiles =
                     compiler.gapsInUsedFiles(first.choice(), first.test().layers());
             LabTask task = progressOf(ofStep).firstUnfinished().orElseThrow();
@@ -81,31 +95,6 @@ final class TaskChecks {
                         .anyMatch(tally -> tally.test().name().equals(task.check())
                                 && (tally.lastOutcome().property() == Property.LIVENESS
                                         || tally.lastOutcome().property() == Property.DURABILITY));
-    }
-
-    /** A check needs no later task. If a written task reaches the gap of one, it has taken a wrong turn. */
-    private static void markWrong(List<Grading.Tally> ofStep, List<UnwrittenMethod> open) {
-        LabTask task = progressOf(ofStep).firstUnfinished().orElseThrow();
-        List<LabTask> tasks = LabTask.of(task.step().name());
-        if (tasks.stream()
-                .limit(task.number())
-                .flatMap(each -> each.gapsAmong(open).stream())
-                .anyMatch(Stubs::isUntouched)) {
-            return;
-        }
-        for (Grading.Tally tally : ofStep) {
-            if (task.tests().contains(tally.test().name())
-                    && tally.lastOutcome() instanceof RunOutcome.NotStarted reached) {
-                for (LabTask later : tasks.subList(task.number(), tasks.size())) {
-                    later.gapsAmong(open).stream()
-                            .filter(gap ->
-                                    reached.facts().arguments().equals(toDo(gap).arguments()))
-                            .map(gap -> Text.of("tasks.reaches-later-task", gap.name(), later.number(), task.number()))
-                            .forEach(facts -> tally.replaceLast(new RunOutcome.FailedInRun(
-                                    reached.totals(), Property.PROTOCOL, List.of(), facts, reached.run())));
-                }
-            }
-        }
     }
 
     /**

@@ -136,6 +136,15 @@ public final class TestCatalogue {
         return withChecks;
     }
 
+    /** The checks of all tasks that {@code step} builds on in its own lab, in the order of these tasks. */
+    public List<TestCase> checksBefore(LabStep step) {
+        return step.ownPrerequisites().stream()
+                .filter(earlier -> earlier.lab().equals(step.lab()))
+                .flatMap(earlier -> LabTask.of(earlier.name()).stream())
+                .flatMap(task -> checkOf(task).stream())
+                .toList();
+    }
+
     /** The tests that form the check of {@code task}, in its order. */
     public List<TestCase> checkOf(LabTask task) {
         return task.tests().stream()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
@@ -291,7 +292,11 @@ final class TestRunner {
                     .filter(content -> !content.isEmpty())
                     .map(content -> Text.of("sim.handled-content", failure.activityText(), content))
                     .orElse(failure.activityText());
-            Text facts = Text.of("run.node-threw", failure.node(), exception, activity);
+            Text facts = Text.of(
+                    "run.node-threw",
+                    failure.node(),
+                    exception,
+                    isInStatus(failure.thrown().frames()) ? Text.of("run.asked-for-status") : activity);
             return crash(session, totals, thrown, facts);
         }
         List<StackTraceElement> frames = List.of(thrown.getStackTrace());
@@ -316,6 +321,16 @@ final class TestRunner {
                             ThrowableSummary.of(thrown).description()));
         }
         return new RunOutcome.GraderError(totals, Text.concat(thrown, CodeUnderTest.place(frames)));
+    }
+
+    /** Whether a test has asked the code for its status. Tests do that at any time, also in the middle of other events. */
+    private static boolean isInStatus(List<StackTraceElement> frames) {
+        List<StackTraceElement> belowTest = frames.stream()
+                .takeWhile(frame -> !frame.getClassName().startsWith("io.multiraft.grader."))
+                .toList();
+        return CodeUnderTest.innermostFrame(Lists.reverse(belowTest))
+                .filter(entry -> entry.getMethodName().equals("status"))
+                .isPresent();
     }
 
     /** The proxies of an isolated submission wrap the checked exceptions that it throws. */

@@ -87,7 +87,8 @@ final class Watchdog implements AutoCloseable {
             onHang.accept(
                     isOutOfMemory
                             ? Text.of("run.handler-fills-memory", CodeUnderTest.place(frames))
-                            : Text.of("run.handler-loops", CodeUnderTest.place(frames)));
+                            : Text.of(
+                                    "run.handler-loops", timeouts.eventMillis() / 1_000, CodeUnderTest.place(frames)));
         } else if (blockedMillis > timeouts.blockedMillis()) {
             onHang.accept(Text.of("run.handler-blocked", CodeUnderTest.place(frames)));
         } else if (requestCpuTime.totalNanos() > timeouts.requestMillis() * 1_000_000) {

@@ -36,6 +36,7 @@ final class StepRun {
 
     private final Path home;
     private final List<TestCase> tests;
+    private final List<TestCase> earlierChecks;
     private final WorkersWithSpare workers;
     private final WatchScreen screen;
     private final Executor screenThread;
@@ -43,10 +44,21 @@ final class StepRun {
     private volatile boolean cancelled;
     private boolean isLongTestRunning;
 
-    /** The results go to {@code screen}, which only {@code screenThread} may change. */
-    StepRun(Path home, List<TestCase> tests, WorkersWithSpare workers, WatchScreen screen, Executor screenThread) {
+    /**
+     * The results go to {@code screen}, which only {@code screenThread} may change.
+     *
+     * @param earlierChecks run only if all {@code tests} have passed
+     */
+    StepRun(
+            Path home,
+            List<TestCase> tests,
+            List<TestCase> earlierChecks,
+            WorkersWithSpare workers,
+            WatchScreen screen,
+            Executor screenThread) {
         this.home = home;
         this.tests = tests;
+        this.earlierChecks = earlierChecks;
         this.workers = workers;
         this.screen = screen;
         this.screenThread = screenThread;
@@ -97,6 +109,20 @@ final class StepRun {
                     .ifPresent(first -> progress.recordFailure(reports.get(first), OWN_CODE));
             screenThread.execute(() -> screen.finished(result));
         }
+        if (statuses.stream().allMatch(GradeReport.Status.PASSED::equals)) {
+            repeatEarlierChecks(ofAllTests, progress);
+        }
+    }
+
+    private void repeatEarlierChecks(Grading ofAllTests, ProgressFile progress) {
+        for (TestCase check : earlierChecks) {
+            GradeReport report = run(ofAllTests, check);
+            if (resultOf(report).status() == GradeReport.Status.FAILED) {
+                progress.recordFailure(report, OWN_CODE);
+                screenThread.execute(() -> screen.earlierCheckFailed(resultOf(report)));
+                return;
+            }
+        }
     }
 
     private static GradeReport.Test resultOf(GradeReport ofOneTest) {
@@ -132,6 +158,11 @@ final class StepRun {
             @Override
             public void advanced(long completed, long total, long events) {
                 // the number of finished tests is enough
+            }
+
+            @Override
+            public void gradingEarlierLab(String lab) {
+                screenThread.execute(() -> screen.gradingEarlierLab(lab));
             }
 
             @Override

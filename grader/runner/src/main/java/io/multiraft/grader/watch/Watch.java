@@ -145,7 +145,11 @@ public final class Watch {
         });
         StepStart start = StepStart.of(home, step);
         screen = new WatchScreen(home, catalogue, step, tests, failedBefore, start);
-        run = new StepRun(home, order, workers, screen, events::add);
+        List<TestCase> earlierChecks = hasTasks ? catalogue.checksBefore(step) : List.of();
+        if (!earlierChecks.isEmpty()) {
+            screen.expectEarlierChecks();
+        }
+        run = new StepRun(home, order, earlierChecks, workers, screen, events::add);
         run.start(start);
     }
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.watch;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
@@ -66,6 +67,9 @@ final class WatchScreen {
     private final Map<String, GradeReport.Test> results = new LinkedHashMap<>();
     private Optional<Failure> failure = Optional.empty();
     private Optional<String> stopReason = Optional.empty();
+    private Optional<String> earlierLab = Optional.empty();
+    private Optional<LabTask> brokenTask = Optional.empty();
+    private boolean isRepeating;
     private boolean ended;
     private int shownHintLevels;
     private boolean listShown;
@@ -92,7 +96,7 @@ final class WatchScreen {
 
     /** A run of {@code test} has failed. The result follows when the failure has been analysed. */
     void failed(TestCase test, Finding finding) {
-        if (failure.isEmpty() && !start.checksStubs(test.name())) {
+        if (failure.isEmpty() && tests.contains(test) && !start.checksStubs(test.name())) {
             failure = Optional.of(new Failure(
                     test.name(), test.shownTitle(), finding, Optional.empty(), List.of(), List.of(), null, null));
             shownHintLevels = 1;
@@ -134,8 +138,23 @@ final class WatchScreen {
         return tests;
     }
 
+    void gradingEarlierLab(String lab) {
+        earlierLab = Optional.of(lab);
+    }
+
+    /** The checks of earlier steps will run if this step passes, because new code can break them. */
+    void expectEarlierChecks() {
+        isRepeating = true;
+    }
+
+    void earlierCheckFailed(GradeReport.Test test) {
+        brokenTask = LabTask.checkedBy(test.name());
+        show(test);
+    }
+
     void ended() {
         ended = true;
+        isRepeating = false;
     }
 
     /** The tests have stopped before the end, usually because the code does not compile. */
@@ -182,6 +201,10 @@ final class WatchScreen {
 
     /** Whether all points are earned. A required step without points can be skipped, and any other must pass. */
     boolean isStepComplete() {
+        return !isRepeating && brokenTask.isEmpty() && hasAllPoints();
+    }
+
+    private boolean hasAllPoints() {
         boolean onlyPointsMatter =
                 catalogue.pointsOf(step) > 0 || catalogue.course().isRequired(step.name());
         return tests.stream().allMatch(test -> hasPassed(test) || (ended && onlyPointsMatter && test.points() == 0));
@@ -293,14 +316,16 @@ final class WatchScreen {
             out.println("  " + Text.format("watch.hunt-step-passes"));
         } else if (isStepComplete()) {
             out.println("  " + (isLastStep() ? Text.format("watch.all-passed") : Text.format("watch.all-passed-next")));
+        } else if (hasAllPoints()) {
+            out.println("  " + Text.format("watch.repeating"));
         } else {
             out.println("  "
                     + (results.isEmpty() || failure.isPresent()
                             ? Text.format("watch.running")
                             : Text.format("watch.no-failure")));
-            if (results.isEmpty() && hasEarlierLab()) {
-                out.println("  " + Text.format("watch.earlier-lab-first"));
-            }
+            earlierLab
+                    .filter(any -> results.isEmpty())
+                    .ifPresent(lab -> out.println("  " + Text.format("run.grading-earlier-lab", lab)));
         }
     }
 
@@ -308,11 +333,15 @@ final class WatchScreen {
         Finding finding = shown.finding();
         // the tasks of the warm-up begin as failures, so that students see their diagrams
         paragraphs.print(step.isWarmUp() ? Text.format("watch.to-do") : Text.format("watch.failed"), shown.title());
-        FailureText.print(
-                paragraphs,
-                finding.facts(),
-                shown.mistake(),
-                Optional.ofNullable(shown.page()).flatMap(CodeSummary::readBeside));
+        Optional<CodeSummary> code = Optional.ofNullable(shown.page()).flatMap(CodeSummary::readBeside);
+        if (!LabHome.isHunt(home)) {
+            brokenTask
+                    .map(task -> Text.of("tasks.checked", task.step().name(), task.heading()))
+                    .or(() -> new FailureOrigin(step, shown.test())
+                            .describeGap(finding, code, SourceMethods.unwrittenMethods(home)))
+                    .ifPresent(task -> paragraphs.print(Text.format("tasks.label"), task.shown()));
+        }
+        FailureText.print(paragraphs, finding.facts(), shown.mistake(), code);
         List<String> events = shown.events();
         paragraphs.printAll(
                 Text.format("report.label-events"),
@@ -324,11 +353,11 @@ final class WatchScreen {
         if (finding.property() != null) {
             paragraphs.printViolated(finding.property());
             Finding cause = finding.cause(shown.mistake());
-            new FailureOrigin(step, shown.test(), cause)
-                    .print(paragraphs, home, page().flatMap(CodeSummary::readBeside), finding);
+            LabStep failed = LabTask.checkedBy(shown.test()).map(LabTask::step).orElse(step);
             HintText hint = HintText.forFailure(
                     home,
-                    Hints.forFinding(cause, step.name(), shown.test()),
+                    Hints.forFinding(cause, failed.name(), shown.test()),
+                    Hints.aboutBook(finding, failed, shown.test()).map(Hint::note),
                     shown.test(),
                     Text.verbatim(shown.title()),
                     finding.property());
