@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Property;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,7 +76,7 @@ class ExplainedBugsTest {
         assertThat(bug.outcome.run().events()).isLessThan(60_000);
         assertThat(bug.timeline.path("events").size()).isLessThan(4_000);
         assertThat(bug.timeline.path("omission").asText()).contains("left out");
-        assertThat(bug.focus().path("repeats").asInt()).isGreaterThan(2);
+        assertThat(bug.markedEvents()).anyMatch(event -> event.path("repeats").asInt() > 2);
         assertThat(labelsOf(bug.openCalls(bug.markedEvents()).get("BucketMetadata.isNextChunk")))
                 .contains("returns false");
         assertThat(PageClaims.falseLabelsIn(bug.timeline)).isEmpty();
@@ -85,14 +86,17 @@ class ExplainedBugsTest {
     void aGroupThatHasStoppedPollingShowsTheFlagAndTheEventThatHasSetIt() {
         PlantedBug bug = plant(
                 "aCommandWaitsForAGroupThatOwnsItsBucket", "ShardKv", "\\} else \\{\\s*isPolling = false;\\s*\\}", "}");
-        JsonNode setter = Iterables.find(
-                bug.markedEvents(),
-                event -> event.at("/variables/ShardKv.isPolling").asBoolean());
+        JsonNode setter = Streams.findLast(bug.timeline
+                        .path("events")
+                        .valueStream()
+                        .filter(event -> event.path("lane").equals(bug.focus().path("lane")))
+                        .filter(event ->
+                                event.at("/variables/ShardKv.isPolling").asBoolean()))
+                .orElseThrow();
 
         assertThat(bug.report()).containsPattern("stuck +Group \\d has not received configuration 1. Its last query");
         assertThat(labelsOf(bug.openCalls(bug.markedEvents()).get("ShardKv.pollConfig")))
-                .contains("isPolling = true since event " + setter.path("number"))
-                .anyMatch(label -> label.startsWith("this condition skips line"));
+                .contains("isPolling = true since event " + setter.path("number"));
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("ShardKv.handleConfigResult");
         assertThat(PageClaims.falseLabelsIn(bug.timeline)).isEmpty();
     }

@@ -4,7 +4,6 @@ package io.multiraft.grader.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +21,7 @@ class LateFindingsTest {
 
     private static void assertOpens(PlantedBug bug, String kind, String method) {
         assertThat(bug.analyse(ReportBudget.PRIMARY).failure.kind()).isEqualTo(kind);
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains(method);
+        assertThat(bug.openCalls(bug.eventsInPanel()).keySet()).contains(method);
     }
 
     private PlantedBug inPusher(String test, String type, String correct, String wrong) {

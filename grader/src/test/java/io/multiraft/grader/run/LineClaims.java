@@ -75,7 +75,6 @@ final class LineClaims {
                         || text.contains(" = ");
             case RESULT -> source.contains("return") || method.path("lambda").asBoolean();
             case READ -> hasValue(label, index);
-            case TURN -> call.path("notes").isEmpty() && !hasRun(call, Integer.parseInt(text.replaceAll("\\D", "")));
             case EXCEPTION ->
                 call.path("values").findValuesAsText("kind").stream().noneMatch("RESULT"::equals);
         };

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What a student gets to see who has written one lab like the reference, but with one bug. The reference stands in for
@@ -127,6 +128,14 @@ final class PlantedBug {
     /** The event at which the page opens. */
     JsonNode focus() {
         return timeline.path("events").get(timeline.at("/story/focus").asInt());
+    }
+
+    /** The events whose code the page shows when it opens. */
+    List<JsonNode> eventsInPanel() {
+        Stream<JsonNode> others = timeline.at("/story/alsoShown")
+                .valueStream()
+                .map(index -> timeline.path("events").get(index.asInt()));
+        return Stream.concat(Stream.of(focus()), others).toList();
     }
 
     /** The line of code to which the page scrolls when it opens. */

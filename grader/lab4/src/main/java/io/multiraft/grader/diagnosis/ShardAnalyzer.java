@@ -5,8 +5,10 @@ import static io.multiraft.shard.rpc.BucketStatus.PULLING;
 import static io.multiraft.shard.rpc.BucketStatus.SERVING;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
@@ -24,8 +26,11 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
+import io.multiraft.raft.StateMachine;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.ShardRequest;
+import io.multiraft.storage.StoredRecord;
+import io.multiraft.storage.WriteBatch;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -56,13 +61,16 @@ public final class ShardAnalyzer implements RunAnalyzer {
     private enum ChangeKind {
         WRITE,
         ARRIVAL,
+        /** Of keys that the group had while it waited for the bucket. */
+        REMOVAL,
         OTHER
     }
 
     /** An event in which a group has changed a bucket. */
     private record Change(HandledEvent event, ChangeKind kind) {
         boolean canBeOriginOf(Finding finding) {
-            return (kind != ChangeKind.OTHER && ABOUT_CONTENT.stream().anyMatch(finding.facts()::has))
+            return ((kind == ChangeKind.WRITE || kind == ChangeKind.ARRIVAL)
+                            && ABOUT_CONTENT.stream().anyMatch(finding.facts()::has))
                     || (kind == ChangeKind.ARRIVAL && ABOUT_SESSIONS.stream().anyMatch(finding.facts()::has));
         }
 
@@ -92,7 +100,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
     public void onEvent(HandledEvent event) {
         lastEvent = event;
         suspicions.begin(event);
-        origins.begin(event, simulation.nowMicros());
+        origins.begin(event);
         Address node = event.node().address();
         Optional<Rpc> received = event.message()
                 .flatMap(message -> message.isReply()
@@ -153,14 +161,8 @@ public final class ShardAnalyzer implements RunAnalyzer {
         for (int bucket = 0; bucket < run.configs.bucketCount() && !isReplaced; bucket++) {
             if (before.data().isPresent() && after.data().isPresent()) {
                 new DataChecks(run, suspicions, before, after, bucket).check();
-                if (after.status(bucket) == PULLING
-                        && !before.data()
-                                .get()
-                                .items()
-                                .get(bucket)
-                                .equals(after.data().get().items().get(bucket))) {
-                    changes.put(bucket, new Change(event, ChangeKind.OTHER));
-                    origins.onChunkInstalled(server);
+                if (after.status(bucket) == PULLING) {
+                    onPulling(event, bucket, before.data().get(), after.data().get());
                 }
             }
             BucketStatus status = after.status(bucket);
@@ -175,6 +177,21 @@ public final class ShardAnalyzer implements RunAnalyzer {
         }
         if (before.version() != after.version() || !before.buckets().equals(after.buckets())) {
             new StatusChecks(run, suspicions).check(after);
+        }
+    }
+
+    /** One event can apply several entries, and so remove a key that it has just stored. */
+    private void onPulling(HandledEvent event, int bucket, ServerView.Data before, ServerView.Data after) {
+        Stream<ClientData.Item> stored = Streams.stream(Iterables.filter(event.effects(), NodeEffect.Write.class))
+                .flatMap(write -> Streams.stream(Iterables.filter(write.batch().operations(), WriteBatch.Put.class)))
+                .filter(put -> put.keyspace().equals(StateMachine.KEYSPACE))
+                .flatMap(put -> run.clientData.recognise(new StoredRecord(put.key(), put.value())).stream())
+                .filter(item -> run.configs.bucketOf(item.key()) == bucket);
+        if (Stream.concat(before.items().get(bucket).stream(), stored)
+                .anyMatch(item -> !after.hasKey(bucket, item.key()))) {
+            changes.put(bucket, new Change(event, ChangeKind.REMOVAL));
+        } else if (!before.items().get(bucket).equals(after.items().get(bucket))) {
+            changes.put(bucket, new Change(event, ChangeKind.OTHER));
         }
     }
 
@@ -196,7 +213,6 @@ public final class ShardAnalyzer implements RunAnalyzer {
             PendingRequest request, NodeEffect.Reply reply, boolean passesOn, Optional<ServerView> before) {
         Rpc.parse(request.message(), Optional.of(reply.payload())).ifPresent(rpc -> {
             run.onSent(rpc, lastEvent);
-            origins.onSent(rpc);
             if (!passesOn) {
                 checksOf(rpc, rpc.callee()).ifPresent(checks -> checks.checkReply(request.receiver.version()));
                 run.viewOf(rpc.callee()).ifPresent(view -> checkCommand(rpc, request.receiver, view));
@@ -283,14 +299,17 @@ public final class ShardAnalyzer implements RunAnalyzer {
                 positionsOf(history));
     }
 
-    /** Of consecutive writes, the latest one is enough. */
+    /** Removals come first. Of consecutive writes, the latest one is enough. */
     private static List<Integer> positionsOf(List<Change> history) {
-        return IntStream.range(0, history.size())
+        Stream<Change> removals = history.stream().filter(change -> change.kind == ChangeKind.REMOVAL);
+        Stream<Change> all = IntStream.range(0, history.size())
                 .filter(i -> i == 0
                         || history.get(i).kind != ChangeKind.WRITE
                         || history.get(i - 1).kind != ChangeKind.WRITE)
-                .boxed()
-                .flatMap(i -> history.get(i).event.position().stream())
+                .mapToObj(history::get);
+        return Stream.concat(removals, all)
+                .flatMap(change -> change.event.position().stream())
+                .distinct()
                 .toList();
     }
 

@@ -185,7 +185,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
         boolean isRefused =
                 exchange.successes == 0 && exchange.repliers.size() > 1 && exchange.requests >= MIN_REPETITIONS;
         long actor = group(caller).isEmpty() || (isRefused && group(callee).isPresent()) ? callee : caller;
-        Text facts = Text.of("diagnosis.no-request", caller, rpc, transfer.bucket(), transfer.version());
+        Text facts = Text.of("diagnosis.no-request", caller, rpc, transfer.bucket(), transfer.version(), callee);
         if (exchange.requests > 0) {
             facts = Text.sentences(
                     Text.of(

@@ -3,9 +3,11 @@ package io.multiraft.grader.probe;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.objectweb.asm.Handle;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.JumpInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 
@@ -13,6 +15,7 @@ import org.objectweb.asm.tree.MethodInsnNode;
 public final class BlockContent {
     private final Set<String> fields = new LinkedHashSet<>();
     private final Set<String> methods = new LinkedHashSet<>();
+    private final Set<String> callbacks = new LinkedHashSet<>();
     private boolean hasCondition;
     private boolean assigns;
     private boolean throwsException;
@@ -23,6 +26,12 @@ public final class BlockContent {
             fields.add(nameOf(field.owner, field.name));
         } else if (instruction instanceof MethodInsnNode call) {
             methods.add(nameOf(call.owner, call.name));
+        } else if (instruction instanceof InvokeDynamicInsnNode dynamic) {
+            for (Object argument : dynamic.bsmArgs) {
+                if (argument instanceof Handle target) {
+                    callbacks.add(nameOf(target.getOwner(), target.getName()));
+                }
+            }
         }
         hasCondition |= instruction instanceof JumpInsnNode && opcode != Opcodes.GOTO;
         assigns |= opcode == Opcodes.PUTFIELD;
@@ -41,6 +50,11 @@ public final class BlockContent {
     /** The methods that the block calls. */
     public Set<String> methods() {
         return methods;
+    }
+
+    /** The lambdas and method references that the block creates. */
+    public Set<String> callbacks() {
+        return callbacks;
     }
 
     /** Whether the block tests a condition. A {@code switch} does not count. */

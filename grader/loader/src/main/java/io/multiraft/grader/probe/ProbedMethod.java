@@ -33,6 +33,11 @@ public record ProbedMethod(
     /** Instructions of one line without a branch between them. The other blocks of a line follow its first one. */
     public record Block(int line, boolean beginsLine, BlockContent content) {}
 
+    /** For example {@code RaftLog.append}. */
+    public String qualifiedName() {
+        return className + "." + name;
+    }
+
     public boolean isLambda() {
         return name.startsWith(LAMBDA_PREFIX);
     }

@@ -75,8 +75,6 @@ public record EventCode(List<Call> calls, List<Note> notes, List<String> remarks
         /** What the method has returned. */
         RESULT,
         /** A field on which a condition depends. */
-        READ,
-        /** A condition has kept the method from doing more. */
-        TURN
+        READ
     }
 }

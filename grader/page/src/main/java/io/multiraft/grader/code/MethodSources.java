@@ -55,7 +55,7 @@ public final class MethodSources {
     }
 
     /** Whether the method is a {@linkplain #isDecision decision}, or the student lets it return a constant. */
-    boolean computes(MethodCall call) {
+    public boolean computes(MethodCall call) {
         Excerpt excerpt = excerptOf(call.method());
         boolean readsField = call.blocks().stream()
                 .anyMatch(block -> !block.content().fields().isEmpty());

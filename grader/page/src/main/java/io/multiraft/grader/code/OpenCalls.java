@@ -10,6 +10,7 @@ import io.multiraft.grader.probe.Recording.CallLine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -80,6 +81,18 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
         return new Choice(action.or(() -> open.stream().findFirst().map(first -> new CallLine(first, 0))), open);
     }
 
+    /** Unfolds only {@code calls}, one for each method, and scrolls to the first. */
+    public Choice only(List<MethodCall> calls) {
+        Set<Integer> methods = new HashSet<>();
+        Set<MethodCall> open = new LinkedHashSet<>();
+        calls.stream()
+                .sorted(Comparator.comparing(call -> code.isAside(call, bucket)))
+                .filter(call -> methods.add(call.method().id()))
+                .forEach(call -> open.add(variantForBucket(call)));
+        return new Choice(
+                code.calls().stream().filter(open::contains).findFirst().map(first -> new CallLine(first, 0)), open);
+    }
+
     /** Of several calls of a method, prefers one whose result has the number of the bucket. */
     private MethodCall variantForBucket(MethodCall call) {
         return Stream.concat(Stream.of(call), code.calls().stream())
@@ -118,7 +131,10 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
         List<MethodCall> chain = withCallers(line.call());
         for (int i = 0; i < chain.size(); i++) {
             if (sources.isDecision(chain.get(i))) {
-                return i == 0 ? Optional.of(line) : lineThatCalls(chain.get(i), Set.of(nameOf(chain.get(i - 1))));
+                return i == 0
+                        ? Optional.of(line)
+                        : lineThatCalls(
+                                chain.get(i), Set.of(chain.get(i - 1).method().qualifiedName()));
             }
         }
         return Optional.empty();
@@ -162,7 +178,8 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
         user.blocks().forEach(block -> named.addAll(block.content().methods()));
         return Stream.concat(
                         code.within(user).stream().filter(call -> call.depth() == user.depth() + 1),
-                        code.calls().stream().filter(call -> named.contains(nameOf(call))))
+                        code.calls().stream()
+                                .filter(call -> named.contains(call.method().qualifiedName())))
                 .filter(call -> providesValue(call) && !code.isAside(call, bucket))
                 .toList();
     }
@@ -171,9 +188,5 @@ public record OpenCalls(RecordedCode code, MethodSources sources, int bucket) {
     private static boolean providesValue(MethodCall call) {
         ProbedMethod method = call.method();
         return method.hasResult() || method.isConstructor() || method.hasBranches();
-    }
-
-    private static String nameOf(MethodCall call) {
-        return call.method().className() + "." + call.method().name();
     }
 }

@@ -6,7 +6,6 @@ import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.EventCode.Note;
 import io.multiraft.grader.code.RecordedCode;
 import io.multiraft.grader.probe.MethodCall;
-import io.multiraft.grader.probe.ProbedMethod;
 import io.multiraft.grader.probe.ProbedMethod.Block;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -23,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** For an event in which a node could have acted: where its code has returned early, and which fields it has read there. */
+/** For an event in which a node could have acted: which fields its conditions have read. */
 final class Conditions {
     private static final int MAX_FIELDS_PER_LINE = 3;
     private static final int MAX_VALUE_LENGTH = 120;
@@ -32,7 +31,7 @@ final class Conditions {
     private static final int MAX_DEPTH = 2;
 
     /** A row of the fields that a line depends on. {@code origin} is the event that has set it, if that is known. */
-    record Reading(int line, String row, String value, Optional<Integer> origin) {}
+    private record Reading(int line, String row, String value, Optional<Integer> origin) {}
 
     private final RecordedRun run;
     private final int index;
@@ -61,7 +60,6 @@ final class Conditions {
 
     List<Note> notesOf(MethodCall call) {
         List<Note> notes = new ArrayList<>();
-        earlyReturnOf(call).ifPresent(notes::add);
         for (Reading reading : readingsOf(call)) {
             String name = reading.row.substring(reading.row.indexOf('.') + 1);
             String words = reading.origin
@@ -76,39 +74,8 @@ final class Conditions {
         return notes;
     }
 
-    /** In a call without result or effect, the last condition after which a line that acts has not run. */
-    Optional<Note> earlyReturnOf(MethodCall call) {
-        ProbedMethod method = call.method();
-        if (method.hasResult() || code.hasEffect(call)) {
-            return Optional.empty();
-        }
-        Note turn = null;
-        int condition = 0;
-        for (int number = method.firstBlock(); number < method.endBlock(); number++) {
-            Block block = method.blocks().get(number);
-            if (call.hasRun(number) && block.content().hasCondition()) {
-                condition = block.line();
-            } else if (call.hasRun(number) && block.content().acts()) {
-                condition = 0; // the method has gone on
-                turn = null;
-            } else if (condition > 0
-                    && block.content().acts()
-                    && !block.content().hasCondition()
-                    && !call.lines().get(block.line())) {
-                turn = new Note(
-                        condition,
-                        EventCode.Kind.TURN,
-                        Text.format("code.skips-line", block.line()),
-                        null,
-                        /* aside= */ false);
-                condition = 0;
-            }
-        }
-        return Optional.ofNullable(turn);
-    }
-
     /** The fields that the conditions of {@code call} have read, unless the event itself has changed them. */
-    List<Reading> readingsOf(MethodCall call) {
+    private List<Reading> readingsOf(MethodCall call) {
         Set<Integer> lines = call.blocks().stream()
                 .filter(block -> block.content().hasCondition())
                 .map(Block::line)
@@ -123,29 +90,13 @@ final class Conditions {
                     .limit(MAX_FIELDS_PER_LINE)
                     .forEach(readings::add);
         }
-        earlyReturnOf(call)
-                .filter(turn -> readings.isEmpty())
-                .ifPresent(turn -> readings.addAll(readingsBefore(call, turn.line())));
         return readings;
-    }
-
-    /** A condition on local variables depends on the fields from which these were computed. */
-    private List<Reading> readingsBefore(MethodCall call, int line) {
-        return call.blocks().stream()
-                .filter(block -> block.line() < line)
-                .flatMap(block -> fieldsOf(block, 0).flatMap(field -> read(block.line(), field).stream()))
-                .distinct()
-                .limit(MAX_FIELDS_PER_LINE)
-                .toList();
     }
 
     private Stream<String> fieldsOf(Block block, int depth) {
         Stream<String> indirect = code.calls().stream()
                 .filter(call -> depth < MAX_DEPTH && call.method().hasResult())
-                .filter(call -> block.content()
-                        .methods()
-                        .contains(
-                                call.method().className() + "." + call.method().name()))
+                .filter(call -> block.content().methods().contains(call.method().qualifiedName()))
                 .flatMap(call -> call.blocks().stream())
                 .flatMap(inner -> fieldsOf(inner, depth + 1));
         return Stream.concat(block.content().fields().stream(), indirect);

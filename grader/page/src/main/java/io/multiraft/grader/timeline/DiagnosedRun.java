@@ -67,15 +67,6 @@ final class DiagnosedRun {
         Optional<ExpectedAction> expected =
                 ExpectedAction.in(run, finding, diagnosis.missingAction()).or(this::busiestSender);
         if (marked.isEmpty()) {
-            Optional<Integer> timer =
-                    run.violatingEvent().map(run::nearestWithCode).filter(this::isTimerOfClient);
-            Optional<Integer> scheduling = timer.flatMap(this::schedulingOfRetry);
-            scheduling.or(() -> timer).flatMap(this::endOfCommandBefore).ifPresent(this::mark);
-            scheduling.ifPresent(this::mark);
-            expected.flatMap(stuck -> run.latestOf(stuck.lane()).boxed().findFirst())
-                    .filter(this::isTimerOfClient)
-                    .flatMap(this::beginningOfSilence)
-                    .ifPresent(this::mark);
             expected.ifPresent(this::markRound);
         }
         if (marked.isEmpty() || run.violatingEvent().isPresent() || hasWrongResult()) {
@@ -136,47 +127,8 @@ final class DiagnosedRun {
         for (int index : chances) {
             mark(index, callsOf(index).lineOf(expected.action()).or(() -> whyNot.closestLineIn(index)));
         }
-        whyNot.originsOf(chances).forEach(this::mark);
+        whyNot.lastRequests().forEach(this::mark);
         whyNot.lastAction().ifPresent(this::mark);
-    }
-
-    private boolean isTimerOfClient(int index) {
-        Timeline.Event event = run.event(index);
-        return event.kind == EventKind.TIMER && event.cause != null && run.isClient(event.lane);
-    }
-
-    /** If a client's timer has outlived its command: the event in which that command has ended. */
-    private Optional<Integer> endOfCommandBefore(int timer) {
-        return run.before(timer)
-                .takeWhile(index -> isTimerOfClient(timer) && index > run.event(timer).cause)
-                .filter(index -> run.isOn(run.event(timer).lane, index)
-                        && run.event(index).hasMark(MarkKind.RESULT))
-                .boxed()
-                .findFirst();
-    }
-
-    /** If a client gives up after it has long been idle: its last event before that. */
-    private Optional<Integer> beginningOfSilence(int timer) {
-        Timeline.Event end = run.event(timer);
-        return run.before(timer)
-                .filter(index -> run.isOn(end.lane, index) && run.hasOwnCode(index))
-                .boxed()
-                .findFirst()
-                .filter(last -> finding.property() == Property.LIVENESS
-                        && end.hasMark(MarkKind.RESULT)
-                        && run.event(last).time + WhyNot.MIN_SILENCE_MICROS < end.time);
-    }
-
-    /** If a timer has sent a client's retry at the wrong time or to the wrong server: the event that has set the timer. */
-    private Optional<Integer> schedulingOfRetry(int timer) {
-        if (finding.property() != Property.LIVENESS && finding.property() != Property.RPC_BUDGET) {
-            return Optional.empty();
-        }
-        return Optional.of(run.event(timer).cause)
-                .filter(cause -> run.hasOwnCode(cause)
-                        && run.requestsSince(run.event(cause).lane, cause)
-                                .noneMatch(request -> request.sendingEventIndex.equals(cause)
-                                        && request.topic == Label.Topic.COMMAND));
     }
 
     /** If a client has got a wrong value from a server under test, that server comes first. */

@@ -10,6 +10,7 @@ import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.ListingBuilder;
 import io.multiraft.grader.code.OpenCalls;
 import io.multiraft.grader.code.RecordedCode;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
         return choices;
     }
 
-    /** Adds the answer to "why not?" to the events that the finding is about. */
+    /** Adds the events in which a stuck node could have acted to those that the finding is about. */
     private static Optional<Explanation> ofStuckNode(RecordedRun run, ExpectedAction expected) {
         WhyNot whyNot = new WhyNot(run, expected);
         List<Integer> chances = whyNot.chances(/* limit= */ 2, MethodCall.NO_BUCKET);
@@ -101,13 +102,29 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
         }
         Set<Integer> marked = new TreeSet<>(LeadingEvents.addTo(run.timeline()).keyEvents());
         marked.addAll(chances);
-        marked.addAll(whyNot.originsOf(chances));
         Timeline.Story story =
                 new Timeline.Story(chances.get(0), null, expected.shownSentence(), /* isComplete= */ false, null);
         return Optional.of(new Explanation(
                 run.timeline().with(List.copyOf(marked), story),
                 unfold(run, marked, run::lastSendingIn),
                 Set.copyOf(chances)));
+    }
+
+    /** Opens the page at the code of {@code task}, whose check has failed, if any of it has run. */
+    Explanation focusedOn(LabTask task, RecordedRun run, Finding finding) {
+        Map<Integer, List<MethodCall>> calls = new TaskFocus(run, task, finding).lastEvents(bucket());
+        if (calls.isEmpty()) {
+            return this;
+        }
+        Map<Integer, OpenCalls.Choice> choices = new HashMap<>(openCalls);
+        calls.forEach((index, ofTask) ->
+                choices.put(index, new OpenCalls(run.codeOf(index), run.sources(), bucket()).only(ofTask)));
+        Set<Integer> marked = new TreeSet<>(timeline.keyEvents());
+        marked.addAll(calls.keySet());
+        Timeline.Story story = Optional.ofNullable(timeline.story())
+                .orElse(new Timeline.Story(0, null, null, /* isComplete= */ false, null))
+                .at(List.copyOf(calls.keySet()));
+        return new Explanation(timeline.with(List.copyOf(marked), story), choices, round);
     }
 
     int bucket() {

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +43,8 @@ import java.util.stream.Stream;
  * This class also describes in words how each event changes that state.
  */
 final class NodeState {
+    private static final int MAX_NAMED_ENTRIES = 3;
+
     private static final long NO_ID = -1;
     private static final NodeEvent STATUS_TASK = new NodeEvent.Task(NO_ID, RaftStatusTask.NAME, ByteString.EMPTY);
 
@@ -481,8 +484,10 @@ final class NodeState {
         if (!applied.isEmpty()) {
             long first = applied.get(0).index();
             long last = applied.get(applied.size() - 1).index();
-            String words = applied.size() == 1
-                    ? Text.format("describe.entry", first, nameOf(applied.get(0).command()))
+            String words = applied.size() <= MAX_NAMED_ENTRIES
+                    ? applied.stream()
+                            .map(entry -> Text.format("describe.entry", entry.index(), nameOf(entry.command())))
+                            .collect(Collectors.joining("; "))
                     : entries(first, last);
             event.markEntries(
                     MarkKind.APPLY, Text.format("page.applies", words), Math.min(first, last), Math.max(first, last));

@@ -134,7 +134,7 @@ final class OutputNotes {
     private String describe(NodeEffect.Write write) {
         List<WriteBatch.Operation> operations = write.batch().operations();
         StringJoiner records = new StringJoiner("; ", "", operations.size() > MAX_OPERATIONS ? "; …" : "");
-        operations.stream().limit(MAX_OPERATIONS).map(storage::of).forEach(records::add);
+        operations.stream().limit(MAX_OPERATIONS).map(storage::inLabel).forEach(records::add);
         String words = Text.format("code.writes", records.toString());
         return write.durability() == Durability.RELAXED ? Text.format("page.relaxed", words) : words;
     }

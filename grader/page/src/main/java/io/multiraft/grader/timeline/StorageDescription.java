@@ -31,6 +31,7 @@ final class StorageDescription {
     private static final int MAX_RECORDS_IN_SUMMARY = 4;
 
     private static final int MAX_ESCAPED_BYTES = 24;
+    private static final int MAX_VALUE_IN_LABEL = 60;
 
     private record PendingWrite(Timeline.Event event, NodeEffect.Write write) {}
 
@@ -118,6 +119,17 @@ final class StorageDescription {
         }
         WriteBatch.Replace replace = (WriteBatch.Replace) operation;
         return Text.format("page.replace", replace.target(), replace.source());
+    }
+
+    /** Leaves out a value that is binary or long. */
+    String inLabel(WriteBatch.Operation operation) {
+        if (operation instanceof WriteBatch.Put put) {
+            String value = value(put.value());
+            if (value.contains("\\x") || value.length() > MAX_VALUE_IN_LABEL) {
+                return put.keyspace() + ": " + key(put.key());
+            }
+        }
+        return of(operation);
     }
 
     static String key(ByteString key) {

@@ -136,9 +136,25 @@ public record Timeline(
      * @param question for a run that is stuck, how far the node has got; otherwise null
      * @param isComplete whether the key events need no other rows to be understood
      * @param mistake the first wrong action, if the finding is only its consequence; otherwise null
+     * @param alsoShown the events whose unfolded calls follow those of the focus; may be null
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    record Story(int focus, Integer bucket, String question, boolean isComplete, CodeSummary.Mistake mistake) {}
+    record Story(
+            int focus,
+            Integer bucket,
+            String question,
+            boolean isComplete,
+            CodeSummary.Mistake mistake,
+            List<Integer> alsoShown) {
+        Story(int focus, Integer bucket, String question, boolean isComplete, CodeSummary.Mistake mistake) {
+            this(focus, bucket, question, isComplete, mistake, null);
+        }
+
+        /** This story, opened at the first of the {@code events}. */
+        Story at(List<Integer> events) {
+            return new Story(events.get(0), bucket, question, isComplete, mistake, events.subList(1, events.size()));
+        }
+    }
 
     /**
      * A node or a scripted peer.

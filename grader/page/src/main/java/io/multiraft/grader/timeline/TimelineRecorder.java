@@ -5,10 +5,12 @@ import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.GivenCode;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.grader.probe.ProbeTable;
 import io.multiraft.grader.sim.Message;
@@ -317,14 +319,14 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
             int count = Math.min(TimelineTail.MAX_EVENTS, recorded.events().size());
             return count == 0 ? recorded : TimelineTail.of(recorded, count);
         }
+        finding = thrown.map(RunAnalysis::findingOf);
         if (isDirect) {
             Timeline ofCalls = directCalls.finish();
-            causeAmongCalls = thrown.map(RunAnalysis::findingOf).flatMap(analysis::explainCalls);
+            causeAmongCalls = finding.flatMap(analysis::explainCalls);
             mistake = causeAmongCalls.flatMap(CallAnalyzer.Cause::mistake);
             return ofCalls;
         }
         Timeline timeline = lastSimulation.finish(thrown, simulationCount - 1);
-        finding = thrown.map(RunAnalysis::findingOf);
         diagnosis = finding.flatMap(analysis::explain);
         mistake = diagnosis.flatMap(found -> analysis.mistakeIn(found, finding.get(), wasThrownByEvent(thrown.get())));
         return timeline;
@@ -335,15 +337,24 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         return mistake;
     }
 
-    /** Adds the code to the events of the finished {@code timeline}, or else the reason why that is not possible. */
-    public Timeline withCode(Timeline timeline) {
+    /**
+     * Adds the code to the events of the finished {@code timeline}, or else the reason why that is not possible.
+     *
+     * @param checked the task that the test checks. The page opens at its code, unless the run shows what went wrong first
+     */
+    public Timeline withCode(Timeline timeline, Optional<LabTask> checked) {
         CodeRecorder code = isDirect ? codeOfDirectCalls : codeOfSimulation;
         RecordedRun run = code.join(timeline);
+        Explanation general = causeAmongCalls
+                .map(cause -> Explanation.ofCalls(run, cause))
+                .orElseGet(() -> Explanation.of(run, finding.filter(any -> !isDirect), diagnosis, mistake));
+        boolean isCauseKnown =
+                mistake.isPresent() || diagnosis.flatMap(Diagnosis::wrongAction).isPresent();
         return code.finish(
                 run,
-                causeAmongCalls
-                        .map(cause -> Explanation.ofCalls(run, cause))
-                        .orElseGet(() -> Explanation.of(run, finding, diagnosis, mistake)));
+                finding.filter(found -> !isCauseKnown && found.property() != Property.CRASH)
+                        .flatMap(found -> checked.map(task -> general.focusedOn(task, run, found)))
+                        .orElse(general));
     }
 
     /** The code of the events that were asked for, in the result of {@link #withCode}. */

@@ -1,27 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.MarkKind;
-import io.multiraft.grader.probe.MethodCall;
-import io.multiraft.grader.probe.ProbedMethod;
 import io.multiraft.grader.probe.Recording;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/**
- * Answers why a node has not performed its {@link ExpectedAction}, in the manner of the Whyline (A. Ko and B. Myers, 2004): with late
- * events in which it could have, and with the events that have set the fields on which its code has returned early.
- */
+/** Finds the late events in which a node could have performed its {@link ExpectedAction}. */
 record WhyNot(RecordedRun run, ExpectedAction expected, Round round) {
-    private static final int MAX_ORIGINS = 2;
+    private static final int MAX_RECEIVERS = 2;
 
     /** A node that has got a reply more recently may be about to ask again. */
-    static final long MIN_SILENCE_MICROS = 250_000;
+    private static final long MIN_SILENCE_MICROS = 250_000;
 
     WhyNot(RecordedRun run, ExpectedAction expected) {
         this(run, expected, new Round(run, expected));
@@ -52,55 +48,31 @@ record WhyNot(RecordedRun run, ExpectedAction expected, Round round) {
                         .anyMatch(request -> request.topic == Label.Topic.COMMAND && request.sendingEventIndex < index);
     }
 
-    /** A field that was never changed has no event worth marking. */
-    List<Integer> originsOf(List<Integer> chances) {
-        return chances.stream()
-                .flatMap(index -> {
-                    Conditions conditions = new Conditions(run, index);
-                    return earlyReturnsIn(index).stream().flatMap(line -> conditions.readingsOf(line.call()).stream());
-                })
-                .flatMap(reading -> reading.origin().stream())
-                .filter(origin -> run.event(origin).kind != EventKind.START || run.event(origin).cause != null)
-                .distinct()
-                .limit(MAX_ORIGINS)
+    /** What has happened instead: for each receiving group, the last request of the expected kind, about whichever bucket. */
+    List<Integer> lastRequests() {
+        Set<String> groups = new HashSet<>();
+        return Lists.reverse(run.timeline().messages()).stream()
+                .filter(message -> !message.reply
+                        && message.sendingEventIndex != null
+                        && ExpectedAction.rpcOf(message).equals(expected.rpc())
+                        && message.label != null
+                        && run.isInGroupOf(expected.lane(), message.sendingEventIndex)
+                        && groups.add(run.lane(message.to).name().replaceFirst("-\\d+$", "")))
+                .map(message -> message.sendingEventIndex)
+                .limit(MAX_RECEIVERS)
                 .toList();
     }
 
-    /** The conditions at which an event has stopped, if possible only in classes that can perform the missing action. */
-    List<Recording.CallLine> earlyReturnsIn(int index) {
-        Conditions conditions = new Conditions(run, index);
-        List<Recording.CallLine> all = run.decisionsIn(index).stream()
-                .flatMap(call ->
-                        conditions.earlyReturnOf(call).map(turn -> new Recording.CallLine(call, turn.line())).stream())
-                .toList();
-        List<Recording.CallLine> inMethod = all.stream()
-                .filter(line -> {
-                    ProbedMethod method = line.call().method();
-                    return canAct(method.blocks().subList(method.firstBlock(), method.endBlock()));
-                })
-                .toList();
-        List<Recording.CallLine> inClass = all.stream()
-                .filter(line -> canAct(line.call().method().blocks()))
-                .toList();
-        return Stream.of(inMethod, inClass)
-                .filter(lines -> !lines.isEmpty())
-                .findFirst()
-                .orElse(all);
-    }
-
-    /** The line at which an event has come closest to the missing action. */
+    /** The first call of an event whose class can perform the missing action. */
     Optional<Recording.CallLine> closestLineIn(int index) {
-        boolean isUnknown = expected.action().givenMethods().isEmpty();
-        Stream<Recording.CallLine> calls = run.decisionsIn(index).stream().map(call -> new Recording.CallLine(call, 0));
-        return Stream.concat(earlyReturnsIn(index).stream(), calls)
-                .filter(line -> isUnknown || canAct(line.call().method().blocks()))
+        Set<String> acting = expected.action().givenMethods();
+        return run.decisionsIn(index).stream()
+                .filter(call -> acting.isEmpty()
+                        || call.method().blocks().stream()
+                                .anyMatch(block ->
+                                        !Collections.disjoint(block.content().methods(), acting)))
+                .map(call -> new Recording.CallLine(call, 0))
                 .findFirst();
-    }
-
-    private boolean canAct(List<ProbedMethod.Block> blocks) {
-        return blocks.stream()
-                .anyMatch(block -> !Collections.disjoint(
-                        block.content().methods(), expected.action().givenMethods()));
     }
 
     /** If the node has got a reply and has never asked again: the event in which it has drawn that conclusion. */
@@ -122,27 +94,7 @@ record WhyNot(RecordedRun run, ExpectedAction expected, Round round) {
                 .filter(last -> run.latestOf(expected.lane())
                         .takeWhile(index -> index > last)
                         .noneMatch(index -> run.event(index).hasMark(MarkKind.RESTART)
-                                || run.event(index).hasMark(MarkKind.CALL)))
-                .map(last -> outcomeOfProposalIn(last).orElse(last));
-    }
-
-    /** A proposal that fails applies no entry, so only its callback shows in which event it has ended. */
-    private Optional<Integer> outcomeOfProposalIn(int proposal) {
-        if (!run.event(proposal).hasMark(MarkKind.APPEND) || run.event(proposal).hasMark(MarkKind.APPLY)) {
-            return Optional.empty();
-        }
-        List<ProbedMethod> proposers = methodsIn(proposal).toList();
-        return IntStream.range(proposal + 1, run.size())
-                .filter(index -> run.isOn(expected.lane(), index))
-                .filter(index -> methodsIn(index)
-                        .limit(1)
-                        .anyMatch(callback -> proposers.stream().anyMatch(method -> method.contains(callback))))
-                .boxed()
-                .findFirst();
-    }
-
-    private Stream<ProbedMethod> methodsIn(int index) {
-        return run.decisionsIn(index).stream().map(MethodCall::method);
+                                || run.event(index).hasMark(MarkKind.CALL)));
     }
 
     private boolean mayBeAbout(Timeline.SentMessage message, int bucket) {

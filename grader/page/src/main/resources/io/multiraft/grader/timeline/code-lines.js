@@ -26,6 +26,8 @@ import { say } from './messages.js';
 const MAX_SKIPPED_LINES = 6;
 const FIRST_SKIPPED_LINES = 3;
 const TAB_COLUMNS = 4;
+/** A label with a longer value is hard to read, so it becomes the tooltip of its line. */
+const MAX_VALUE_LENGTH = 60;
 
 /** @param {CodeNote} note */
 export function noteView({ kind, text, field }) {
@@ -72,7 +74,9 @@ function lineView(call, method, number, margin) {
     .split(/(?<=\))(?=\.)/)
     .flatMap((piece) => [new Text(piece), html('wbr')]);
   const source = html('code', {}, indentation, pieces);
-  const all = [...call.notes, ...(call.values ?? [])].filter(({ line }) => line === number);
+  const values = (call.values ?? []).filter(({ line }) => line === number);
+  const long = values.filter((value) => value.text.length > MAX_VALUE_LENGTH);
+  const all = [...call.notes, ...values].filter((note) => note.line === number && !long.includes(note));
   const notes = all.filter(({ aside }) => !aside).map(noteView);
   const others = all.filter(({ aside }) => aside).map(noteView);
   if (others.length) {
@@ -84,7 +88,7 @@ function lineView(call, method, number, margin) {
     {
       class: number === call.mainLine ? `code-line ${state} main` : `code-line ${state}`,
       'data-number': number,
-      title: state === 'partly' && say('code-partly'),
+      title: long.map((value) => value.text).join('\n') || (state === 'partly' && say('code-partly')),
     },
     html('span', { class: 'code-number' }, String(number)),
     html('div', { style: `--columns: ${Math.max(0, indentationColumns(text) - margin)}` }, source, notes),

@@ -116,31 +116,51 @@ function codeContent(listing, event) {
 }
 
 /**
+ * Only the unfolded calls of an event, to be shown below the code of another.
+ *
+ * @param {Listing} listing
+ * @param {CodeEvent} event
+ * @param {string} title
+ */
+export function unfoldedCalls(listing, event, title) {
+  const calls = (event.code?.calls ?? []).filter(({ fold }) => fold === 'OPEN');
+  const views = calls.map((call) => callView({ ...call, main: false }, listing));
+  return [html('div', { class: 'code-head' }, html('h2', { title }, title)), ...views];
+}
+
+/**
  * @param {HTMLElement} panel
  * @param {Listing} listing
  * @param {CodeEvent | undefined} event
  * @param {string} title
  * @param {Node[]} [buttons]
+ * @param {Node[]} [further] what follows the code of the event
  */
-export function showCode(panel, listing, event, title, buttons = []) {
+export function showCode(panel, listing, event, title, buttons = [], further = []) {
+  const content = [...codeContent(listing, event), ...further];
   const key = ['ran', 'partly', 'skipped'].map((state) => html('span', { class: state }, say(`code-${state}`)));
   panel.replaceChildren(
     html('div', { class: 'code-head' }, html('h2', { title }, title), buttons),
-    html('div', { class: 'code-body', tabindex: 0, role: 'group', 'aria-label': title }, codeContent(listing, event)),
+    html('div', { class: 'code-body', tabindex: 0, role: 'group', 'aria-label': title }, content),
     html('div', { class: 'code-key' }, html('b', { role: 'status' }), key),
   );
   const exception = [...panel.querySelectorAll('.of-exception')].at(-1);
-  const target = exception ?? panel.querySelector('.code-line.main') ?? panel.querySelector('.code-call.main');
-  if (target) revealNote(target);
+  const line = exception ?? panel.querySelector('.code-line.main');
+  const call = panel.querySelector('.code-call.main');
+  if (line) revealNote(line);
+  else if (call) revealNote(call, 0);
 }
 
-/** @param {Element} note */
-function revealNote(note) {
+/**
+ * @param {Element} note
+ * @param {number} [position] where it appears in the panel, from 0 for the top to 1 for the bottom
+ */
+function revealNote(note, position = 0.5) {
   for (let outer = note.parentElement; outer; outer = outer.parentElement) {
     if (outer instanceof HTMLDetailsElement) outer.open = true;
   }
   const body = /** @type {HTMLElement} */ (note.closest('.code-body'));
-  body.scrollTop += note.getBoundingClientRect().top - body.getBoundingClientRect().top - body.clientHeight / 2;
+  body.scrollTop += note.getBoundingClientRect().top - body.getBoundingClientRect().top - body.clientHeight * position;
 }
 
 /**

@@ -25,7 +25,7 @@ export class Lanes {
    * @param header shows the names of the lanes
    * @param scroller scrolls the diagram
    * @param actions `select(event)`, `open(fold)` and `toggle(lane)`; if the rows have groups, also `toggleGroup(name)`
-   *   and `headline(event)`
+   *   `headline(event)`, and `numberOf(event)`, which is 0 unless the event is marked
    * @param sizes other values for `rowHeight`, `timeWidth`, `networkWidth` and `share`
    */
   constructor(run, rows, chain, header, scroller, actions, sizes = {}) {
@@ -361,10 +361,11 @@ export class Lanes {
   /** The labels have a column of their own, so that no arrow runs through them. */
   #drawLabel(index, y) {
     const { lane } = this.run.events[index];
-    const name = lane === undefined ? '' : `${this.run.nameOf(lane)}  `;
+    const number = this.actions.numberOf?.(index);
+    const name = (number ? `${number}. ` : '') + (lane === undefined ? '' : `${this.run.nameOf(lane)}  `);
     const bold = `600 ${this.font}`;
     const width = this.lanesEnd - this.labelX - widthOf(`${name}    `, this.font);
-    if (this.run.events[index].repeats || (this.run.story?.isComplete && this.run.keyEvents.includes(index))) {
+    if (this.run.events[index].repeats || number) {
       const lines = wrapped(this.actions.headline(index), width, bold, this.rowHeight < 2 * LINE_HEIGHT ? 1 : 2);
       const x = this.labelX + widthOf(name, this.font);
       const top = y + 4 - ((lines.length - 1) * LINE_HEIGHT) / 2;

@@ -59,10 +59,32 @@ export class PageCode {
     const sender = run.messages[run.events[selected].message]?.event;
     const index = !run.events[selected].ranCode && run.events[sender]?.ranCode ? sender : selected;
     this.shownEvent = index;
+    this.#show(index);
+  }
+
+  /** @param {number} index */
+  #titleOf(index) {
+    const { run } = this;
+    const { kind, number } = run.events[index];
+    if (kind === 'direct') return say('code-of-call', { number });
     const label = run.keyEvents.includes(index) ? headline(run, index) : run.outcome(index) || run.trigger(index);
     const words = say('event-of', { actor: run.actorOf(index), words: label });
-    const event = say('code-event', { number: run.events[index].number, words });
-    showCode(this.panel, run.listing, run.events[index], say('code-of', { event }));
+    return say('code-of', { event: say('code-event', { number, words }) });
+  }
+
+  /**
+   * @param {number} index
+   * @param {Node[]} [buttons]
+   */
+  #show(index, buttons) {
+    const { listing, events, story } = this.run;
+    const isFocus = index === story?.focus;
+    // a line is red only where the grader knows that it has done something wrong
+    this.panel.classList.toggle('mistake', isFocus && Boolean(story.mistake));
+    /** @type {number[]} */
+    const others = (isFocus && story.alsoShown) || [];
+    const further = others.flatMap((other) => unfoldedCalls(listing, events[other], this.#titleOf(other)));
+    showCode(this.panel, listing, events[index], this.#titleOf(index), buttons, further);
   }
 
   /** In a test without a network, gives each call a button, and shows the cause or else the last call. */
@@ -78,16 +100,14 @@ export class PageCode {
   /** @param {number} index */
   showCall(index) {
     if (!this.exists) return;
-    const call = this.run.events[index];
     document.querySelectorAll('.code-button').forEach((button, position) => {
       button.ariaPressed = String(position === index);
     });
     const others = this.run.keyEvents.filter((/** @type {number} */ marked) => marked !== index);
     const buttons = others.map((/** @type {number} */ marked) => {
-      const earlier = this.run.story ? 'code-cause' : 'code-last-change';
-      const key = marked === this.run.events.length - 1 ? 'code-last-call' : earlier;
+      const key = marked === this.run.events.length - 1 ? 'code-last-call' : 'code-marked-call';
       return html('button', { onclick: () => this.showCall(marked) }, say(key, this.run.events[marked]));
     });
-    showCode(this.panel, this.run.listing, call, say('code-of-call', { number: call.number }), buttons);
+    this.#show(index, buttons);
   }
 }

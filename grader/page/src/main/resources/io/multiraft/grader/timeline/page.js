@@ -21,6 +21,8 @@ import { valueTable } from './values.js';
 const SHORT_RUN = 28;
 
 const MAX_BUCKET_LANES = 4;
+/** Further sentences of a finding are folded. */
+const SHOWN_DETAILS = 2;
 
 const byId = (id) => document.getElementById(id);
 const readJson = (id) => JSON.parse(byId(id).textContent);
@@ -47,7 +49,7 @@ function select(index, position) {
   showEvent(byId('panel'), run, index, select);
   byId('panel').prepend(...[logComparison(run, heading, index), bucketOwners(run, heading, index), scriptedLogs(run, heading, index)].filter(Boolean));
   code.showEvent(index);
-  byId('heading').querySelectorAll('[data-marked]').forEach((link) => (link.ariaCurrent = String(Number(link.dataset.marked) === index)));
+  byId('marked').querySelectorAll('[data-marked]').forEach((link) => (link.ariaCurrent = String(Number(link.dataset.marked) === index)));
   history.replaceState(null, '', `#event=${index}`);
 }
 
@@ -80,17 +82,13 @@ function find(step) {
 
 // ---- heading -----------------------------------------------------------------------------------------------------------
 
-/** Links to the events that the finding is about, and whether the run shows which event has violated the property. */
-function markedEvents() {
-  const end = run.events.at(-1);
-  if (end?.kind !== 'end') return undefined;
-  const links = (causes.length ? [...new Set([...causes, violation()])] : run.keyEvents).map((index) => {
-    const title = headline(run, index);
-    return html('button', { 'data-marked': index, class: index === end.cause || ((end.cause === undefined || run.story?.mistake) && index === run.story?.focus) || causes.includes(index) || run.operations.some(({ problem, to }) => problem && to === index) ? 'violation' : '', title, onclick: () => select(index) }, say('event-of', { actor: run.actorOf(index), words: title }));
+/** A button for each marked event, with the number that its row has in the diagram. */
+function showMarkedEvents() {
+  const buttons = run.keyEvents.map((index, position) => {
+    const title = say('event-of', { actor: run.actorOf(index), words: headline(run, index) });
+    return html('button', { 'data-marked': index, title, onclick: () => select(index) }, String(position + 1));
   });
-  if (run.story?.isComplete) return html('ol', { class: 'story' }, links.map((link) => html('li', {}, link)));
-  if (end.cause !== undefined || causes.length || run.story) return links;
-  return [...links, html('span', { class: 'remark' }, say(links.length ? 'no-cause' : 'no-events'))];
+  if (buttons.length) byId('marked').append(`${say('label-marked')} `, ...buttons);
 }
 
 /** Where the story points; else the event that has violated the property; else the wrong result; else the last one that the finding is about; else the end. */
@@ -106,17 +104,18 @@ function showHeading() {
   const hasEvents = !heading.hasSchedule;
   const isStoryInTable = !hasDiagram && heading.failed;
   const list = heading.story?.length && !isStoryInTable ? html('ul', { class: hasEvents ? 'events' : 'faults' }, ...heading.story.map((line) => html('li', {}, line))) : undefined;
-  const story = list && rows.lastSteps.size ? html('details', {}, html('summary', {}, say('steps', { count: heading.story.length })), list) : list;
   const earlier = run.earlierSimulationCount ? say('last-simulation', { count: run.earlierSimulationCount + 1 }) : undefined;
   const test = heading.step ? say('test-and-step', { title: heading.title, step: heading.step }) : heading.title;
   const facts = heading.facts?.split('\n') ?? [];
   const mistake = run.story?.mistake;
   const [title, ...details] = mistake?.sentences ?? facts;
-  const sentences = (lines) => (lines.length ? html('div', { class: 'sentences' }, ...lines.map((each) => html('div', {}, each))) : undefined);
+  const sentences = (lines) => (lines.length ? lines.map((each) => html('div', {}, each)) : undefined);
+  const shown = [...line('details', sentences(details.slice(0, SHOWN_DETAILS))), ...line('later', mistake && facts[0]), ...line('stuck', run.story?.question), ...line('note', run.listing?.problem)];
+  const more = [...line('details', sentences(details.slice(SHOWN_DETAILS))), ...line('later', mistake && sentences(facts.slice(1))), ...line('violated', heading.meaning), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', list), ...line('note', run.omission), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)];
   byId('heading').replaceChildren(
-    html('h1', { class: heading.failed ? 'failed' : 'passed' }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('small', {}, heading.meaning ?? '')),
-    html('p', { class: 'facts' }, title),
-    html('dl', {}, ...line('details', sentences(details)), ...line('later', mistake && sentences(facts)), ...line('stuck', run.story?.question), ...line('marked', markedEvents()), ...line('hint', heading.hint), ...line('note', run.omission), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', story), ...line('note', earlier), ...line('note', run.listing?.problem), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)),
+    html('h1', { class: heading.failed ? 'failed' : 'passed', title: heading.meaning }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('span', { class: 'facts' }, title)),
+    html('dl', {}, ...shown),
+    html('details', { open: heading.failed && hasDiagram ? undefined : '' }, html('summary', {}, say('more-facts')), html('dl', {}, ...more)),
   );
 }
 
@@ -200,7 +199,6 @@ function openAddress() {
   return target !== undefined;
 }
 
-document.body.classList.toggle('with-story', Boolean(run.story?.isComplete));
 showHeading();
 if (!hasDiagram) {
   document.body.classList.add('empty');
@@ -221,9 +219,11 @@ if (!hasDiagram) {
       byId('lanes').querySelector(`[data-group="${group}"]`)?.focus();
     },
     headline: (index) => headline(run, index),
-  }, run.story?.isComplete ? { rowHeight: 32, timeWidth: 54, networkWidth: 16 } : {});
+    numberOf: (index) => run.keyEvents.indexOf(index) + 1,
+  }, { rowHeight: 30, timeWidth: 54, networkWidth: 16 });
   lanes.buckets = concernedBuckets();
   fillFilters();
+  showMarkedEvents();
   byId('legend').append(...legend(['roles', 'faults', 'log', 'sessions', 'buckets', 'changes']));
   byId('level').addEventListener('change', (change) => setLevel(change.target.value));
   byId('bucket').addEventListener('change', (change) => {
@@ -237,6 +237,6 @@ if (!hasDiagram) {
   document.addEventListener('keydown', onKey);
   addEventListener('hashchange', openAddress);
   byId('diagram').scrollTop = byId('diagram').scrollHeight; // if there is room, the end of the run is visible, too
-  if (!openAddress()) select(causes[0] ?? violation(), causes.length ? 0.3 : 0.6);
+  if (!openAddress()) select(run.story?.focus ?? causes[0] ?? violation(), causes.length ? 0.3 : 0.6);
 }
 document.body.dataset.ready = 'true';

@@ -5,7 +5,7 @@ import { say } from './messages.js';
 import { Run } from './run.js';
 
 /** @typedef {{kind: string, text: string}} StoryMark */
-/** @typedef {{label?: string, method: string, text?: string, reply?: boolean, to: number}} StoryMessage */
+/** @typedef {{label?: string, method: string, text?: string, reply?: boolean, topic?: string, to: number}} StoryMessage */
 
 /** The first of these marks says best what an event has done. */
 const TELLING_MARKS = ['refusal', 'snapshot', 'config', 'apply', 'result', 'call', 'leader'];
@@ -43,7 +43,7 @@ function titleOf(message) {
 }
 
 /**
- * The last message that an event has sent and that belongs to the story.
+ * The last message that an event has sent, if possible one that belongs to the story.
  *
  * @param {Run} run
  * @param {number} index
@@ -51,23 +51,15 @@ function titleOf(message) {
 function sentMessage(run, index) {
   /** @type {StoryMessage[]} */
   const sent = run.serviceMessagesOf(index);
-  const message = sent.filter((each) => !run.isAside(each)).at(-1);
+  const message =
+    sent.filter((each) => !run.isAside(each)).at(-1) ?? sent.filter(({ topic }) => topic !== 'query').at(-1);
   if (!message) return undefined;
-  const words = titleOf(message);
+  const words = run.isAside(message) ? (message.label ?? message.method) : titleOf(message);
   return say(message.reply ? 'replies-to' : 'sends-to', {
     message: words,
     content: words,
     receiver: run.nameOf(message.to),
   });
-}
-
-/**
- * @param {Run} run
- * @param {number} index an event that has sent no message of the story
- */
-function wordsForSilence(run, index) {
-  if (!run.sentIn.has(index)) return say('story-sends-nothing');
-  return run.story.bucket === undefined ? undefined : say('story-sends-nothing-for', run.story);
 }
 
 /**
@@ -90,7 +82,7 @@ export function headline(run, index) {
     ? say(received.reply ? 'story-reply' : 'call-arrives', { content: titleOf(received) })
     : run.trigger(index);
   const action = event.kind === 'start' ? event.name : (TELLING_MARKS.map(markOf).find(Boolean) ?? trigger);
-  const silence = event.kind === 'timer' ? wordsForSilence(run, index) : undefined;
+  const silence = event.kind === 'timer' && !run.sentIn.has(index) ? say('story-sends-nothing') : undefined;
   const consequence = statusChange(run, index) ?? sentMessage(run, index) ?? markOf('append') ?? silence;
   return [action, consequence, count].filter(Boolean).join(' · ');
 }

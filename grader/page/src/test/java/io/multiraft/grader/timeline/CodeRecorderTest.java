@@ -63,11 +63,9 @@ class CodeRecorderTest {
         Timeline.Event focus = timeline.events().get(timeline.story().focus());
 
         assertThat(focus.repeats).isEqualTo(3);
-        assertThat(timeline.keyEvents()).contains(1);
         assertThat(focus.code.calls().stream().flatMap(call -> call.values().stream()))
                 .map(EventCode.Note::text)
-                .contains(
-                        "this condition skips line " + lineOf("send(); //"), "count = 8 since event 1", "returns true");
+                .contains("count = 8 since event 1", "returns true");
     }
 
     @Test

@@ -89,6 +89,6 @@ final class CounterRuns {
             }
             return Optional.ofNullable(catchThrowable(() -> simulation.runUntil(1_000_000)));
         });
-        return recorder.withCode(recorder.finish(thrown.or(() -> verdict)));
+        return recorder.withCode(recorder.finish(thrown.or(() -> verdict)), Optional.empty());
     }
 }

@@ -96,7 +96,7 @@ class GroupLanesTest {
     void aGroupIsOneLaneAndACommandOneRowUntilAClickOpensIt() throws IOException, InterruptedException {
         openTwoGroups(0);
         assertThat(textsOf(".lane")).as("the other group takes no part").containsExactly("g1");
-        assertThat(textsOf(".story li")).containsExactly("g1-1: " + COMMAND);
+        assertThat(textsOf("#marked button")).containsExactly("1");
         assertThat(String.join(" ", textsOf(".key .outcome"))).isEqualTo(COMMAND);
 
         browser.press("3");

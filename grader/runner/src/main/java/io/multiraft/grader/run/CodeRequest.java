@@ -15,8 +15,9 @@ import java.nio.file.Path;
  *
  * @param event the number of the event whose code is wanted; {@link #MARKED_EVENTS} for those of the finding
  * @param repository the folder whose skeleton tells which code is given
+ * @param showsTask whether the page of a failed check opens at its task. In a hunt, that would give away the bug
  */
-public record CodeRequest(ShownSource source, long event, Attempt attempt, String repository) {
+public record CodeRequest(ShownSource source, long event, Attempt attempt, String repository, boolean showsTask) {
     public static final long MARKED_EVENTS = Long.MAX_VALUE;
 
     /** No lines. */
@@ -36,12 +37,18 @@ public record CodeRequest(ShownSource source, long event, Attempt attempt, Strin
                 source,
                 event,
                 Attempt.FIRST,
-                LabHome.repositoryOf(LabHome.path()).toString());
+                LabHome.repositoryOf(LabHome.path()).toString(),
+                !LabHome.isHunt(LabHome.path()));
     }
 
     /** The same request for another attempt. */
     public CodeRequest as(Attempt other) {
-        return new CodeRequest(source, event, other, repository);
+        return new CodeRequest(source, event, other, repository, showsTask);
+    }
+
+    /** The same request as in a hunt. */
+    CodeRequest withoutTask() {
+        return new CodeRequest(source, event, attempt, repository, /* showsTask= */ false);
     }
 
     public GivenCode given() {

@@ -92,7 +92,7 @@ public final class QuickRuns implements AutoCloseable {
                     input,
                     trace.toString(),
                     Long.MAX_VALUE,
-                    CodeRequest.of(source, CodeRequest.MARKED_EVENTS)));
+                    CodeRequest.of(source, CodeRequest.MARKED_EVENTS).withoutTask()));
             return new Recording(
                     Files.exists(trace) ? TextFile.read(trace) : "",
                     CodeSummary.readBeside(trace).filter(code -> code.listing().problem() == null));

@@ -6,6 +6,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.code.CodeSummary;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.load.CodeUnderTest;
@@ -175,7 +176,10 @@ final class TestRunner {
         Path trace = Path.of(request.traceFile());
         Timeline shown = timeline;
         if (request.code().source() != ShownSource.NONE) {
-            shown = recorder.withCode(timeline);
+            shown = recorder.withCode(
+                    timeline,
+                    LabTask.checkedBy(request.test().name())
+                            .filter(task -> request.code().showsTask()));
             FileAccess.write(CodeSummary.fileBeside(trace), TimelinePage.embeddable(recorder.summaryOf(shown)));
         }
         TimelinePage.writeData(FailureReporter.timelineFileFor(trace), shown);
