@@ -89,7 +89,23 @@ class HostDurabilityTest extends HostTestBase {
     @Test
     void aReplyDoesNotWaitUntilRelaxedWritesAreSynced() throws Exception {
         AtomicInteger syncs = new AtomicInteger();
+        writeRelaxed(Duration.ofHours(1), syncs, new CountDownLatch(1));
+
+        assertThat(syncs).hasValue(0);
+    }
+
+    @Test
+    void relaxedWritesAreSyncedOnceAfterTheirDelay() throws Exception {
+        AtomicInteger syncs = new AtomicInteger();
         CountDownLatch relaxedCommitted = new CountDownLatch(1);
+        writeRelaxed(Duration.ofMillis(300), syncs, relaxedCommitted);
+
+        assertThat(relaxedCommitted.await(20, SECONDS)).isTrue();
+        assertThat(syncs).hasValue(1);
+    }
+
+    private void writeRelaxed(Duration relaxedDelay, AtomicInteger syncs, CountDownLatch relaxedCommitted)
+            throws Exception {
         DurableStorage disk = new CommitObservingStorage(levelDb(), new CommitObservingStorage.CommitListener() {
             @Override
             public void commitStarted() {
@@ -101,15 +117,11 @@ class HostDurabilityTest extends HostTestBase {
                 relaxedCommitted.countDown();
             }
         });
-        HostLimits withLongRelaxedDelay = new HostLimits(
-                1_024, 4 << 20, Duration.ofMillis(300), 1 << 20, 1_000, Duration.ZERO, TransportLimits.DEFAULT);
-        Host node = start(serverConfig().withLimits(withLongRelaxedDelay), disk, new Writer());
-        node.submit("relaxed", Keys.ofLong(1)).get(20, SECONDS);
-        assertThat(syncs).hasValue(0);
-        assertThat(relaxedCommitted.await(20, SECONDS))
-                .as("relaxed writes are committed after maxRelaxedDelay")
-                .isTrue();
-        assertThat(syncs).hasValue(1);
+        HostLimits limits =
+                new HostLimits(1_024, 4 << 20, relaxedDelay, 1 << 20, 1_000, Duration.ZERO, TransportLimits.DEFAULT);
+        start(serverConfig().withLimits(limits), disk, new Writer())
+                .submit("relaxed", Keys.ofLong(1))
+                .get(20, SECONDS);
     }
 
     @Test
