@@ -125,6 +125,13 @@ class CatalogueTest {
                 literalsOf(call.getArguments().get(0))
                         .filter(key -> key.contains(".") && Catalogue.find(key).isEmpty())
                         .forEach(key -> wrongUses.add(at(key)));
+            } else if (method.equals("List.of") || method.equals("Set.of")) {
+                List<String> items = call.getArguments().stream()
+                        .flatMap(Scanner::literalsOf)
+                        .toList();
+                if (items.stream().anyMatch(item -> item.contains(".") && CATALOGUE.containsKey(item))) {
+                    items.stream().filter(key -> !CATALOGUE.containsKey(key)).forEach(key -> wrongUses.add(at(key)));
+                }
             } else if (EXAMINES_WORDS.matcher(method).matches() && !isCalledOnReply(method)) {
                 examinedWords.add(at(call));
             }
@@ -198,6 +205,14 @@ class CatalogueTest {
         Scanner example = new Scanner(List.of(file));
         assertThat(List.of(example.sentences, example.examinedWords, example.wrongUses))
                 .allMatch(found -> found.size() == 1);
+    }
+
+    @Test
+    void aWrongKeyInAListOfKeysIsFound(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("Example.java");
+        FileAccess.write(file, "class Example { Object keys = List.of(\"run.too-slow\", \"run.too-fast\"); }");
+
+        assertThat(new Scanner(List.of(file)).wrongUses).containsExactly("Example.java: run.too-fast");
     }
 
     @Test

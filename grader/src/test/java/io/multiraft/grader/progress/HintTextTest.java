@@ -3,6 +3,7 @@ package io.multiraft.grader.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
@@ -15,6 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HintTextTest {
+    @Test
+    void aSlowRebalancerLeadsToTheRuleAboutItsTime() {
+        Finding slow = new Finding(Property.CRASH, Text.of("run.handler-loops", 10, ""));
+
+        assertThat(Hints.forFinding(slow, "3A", "manyBucketsAreBalancedOverManyGroups")
+                        .cites())
+                .containsExactly("3A.6");
+    }
+
     @Test
     void aHintNamesOnlyClassesAndMethodsThatTheStudentHas(@TempDir Path home) {
         Path folder = home.resolve("lab2-kv/src/main/java/io/multiraft/lab2");

@@ -174,7 +174,7 @@ final class PlantedBug {
     String report() {
         Grading.Tally tally = new Grading.Tally(planned);
         tally.add(0, outcome);
-        GradeReport report = new GradeReportBuilder(1, (any, failed) -> failure, new LayerCompiler(PatchFixture.home()))
+        GradeReport report = new GradeReportBuilder(1, (any, failed) -> failure, new LayerCompiler(home))
                 .build(List.of(tally), List.of());
         StringWriter printed = new StringWriter();
         new TextReport(new PrintWriter(printed), home, false).print(report, 1);

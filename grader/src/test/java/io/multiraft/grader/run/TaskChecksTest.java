@@ -13,12 +13,17 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.mutants.TaskStages;
+import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.PrimaryFailure;
+import io.multiraft.grader.report.TestKind;
 import io.multiraft.grader.report.TextReport;
+import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,6 +49,20 @@ class TaskChecksTest {
     }
 
     @Test
+    void aFailedCheckComesBeforeAClearerFailure() {
+        GradeReport.Test check = failed("aRestartNeitherLosesNorCreatesVersions", TestKind.SCENARIO, "two words");
+
+        assertThat(PrimaryFailure.among(List.of(failed("other", TestKind.MODEL_BASED, "word"), check)))
+                .contains(check);
+    }
+
+    private static GradeReport.Test failed(String name, TestKind kind, String facts) {
+        GradeReport.Failure failure = GradeReport.Failure.of(Text.verbatim(facts));
+        return new GradeReport.Test(
+                name, name, 1, 0, GradeReport.Status.FAILED, 1, 1, 1, 1, Map.of(), "", failure, "3C", kind, 0);
+    }
+
+    @Test
     void eachTaskOfTheSkeletonIsUntouched() {
         List<SourceMethods.UnwrittenMethod> gaps = SourceMethods.unwrittenMethods(HOME);
         for (LabStep step : LabStep.REQUIRED) {
@@ -64,7 +83,7 @@ class TaskChecksTest {
                 "curConfig.version() == 0 && next.version() > 0",
                 "next.version() > curConfig.version()");
 
-        assertThat(grade("4Btask1", "4Btask2")).contains("4B failed", "HANDOVER", "next is task 1 of 6", "Query(-1)");
+        assertThat(grade("4Btask1", "4Btask2")).contains("4B failed", "HANDOVER", "next is task 1 of 6");
     }
 
     @Test
@@ -77,25 +96,43 @@ class TaskChecksTest {
 
     @Test
     @Tag("ci")
-    void aWrittenTaskThatRunsIntoALaterGapHasFailed() {
+    void aRunThatReachesALaterGapNamesItAndBlamesNothingElse() {
         write("4A", 3, "ShardApplication", "group.serves(bucket) ? store.read", "bucket >= 0 ? store.read");
 
-        assertThat(grade("4Atask3")).contains("4A failed", "BucketKeys.of, which belongs to task 4");
+        assertThat(grade("4Atask3"))
+                .containsPattern("has reached a method that is not written yet: \\S+ BucketKeys.of")
+                .doesNotContain("failed", "Fix this first");
     }
 
     @Test
     @Tag("ci")
-    void aFailureNamesTheEarlierTasksWhoseCodeHasRun() {
-        PlantedBug bug = new PlantedBug(
-                repository, "aRoutingClientFindsTheNewOwnerOfABucket", "RoutingClient", "isRefreshing = false;", "");
+    void anEarlierTaskIsNamedIfItsOwnCheckFails() {
+        write("4B", 1, "GroupState", "BUCKET_PREFIX.size()", "0");
 
-        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("has used tasks 5, 6 of step 4A");
+        assertThat(grade("4Btask1")).contains("task step 4B, task 1 of 6", "Begin there: ./lab grade 4Atask2");
     }
 
     @Test
     @Tag("ci")
-    void aFailureNamesTheEarlierTaskThatStatesItsRule() {
+    void aFailedCheckHasNoSumOfFullPoints() {
+        write("4A", 4, "BucketKeys", "substring(CLIENT_KEY_OFFSET)", "substring(CLIENT_KEY_OFFSET - 1)");
+
+        assertThat(grade("4Atask4")).contains("4A failed").doesNotContainPattern("total (\\d+)/\\1");
+    }
+
+    @Test
+    @Tag("ci")
+    void anExceptionInStatusIsNotBlamedOnTheCurrentMessage() {
+        write("4A", 4, "BucketKeys", "substring(CLIENT_KEY_OFFSET)", "substring(CLIENT_KEY_OFFSET + 1)");
+
+        assertThat(grade("keysOfDifferentBucketsNeverCollide"))
+                .contains("was asked for its status")
+                .doesNotContain("AppendEntries");
+    }
+
+    @Test
+    @Tag("ci")
+    void aFailedCheckNamesOnlyItsOwnTaskAndTheSummaryOfItsRule() {
         PlantedBug bug = new PlantedBug(
                 repository,
                 "theRangeOfABucketHasExactlyItsKeys",
@@ -104,7 +141,8 @@ class TaskChecksTest {
                 "return 0;");
 
         assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("rule 4A.7", "./lab grade 4Atask3");
+                .contains("task step 4A, task 4 of 8", "rule 4A.7: ", "lab4-shardkv.md#4a-task-4-of-8")
+                .doesNotContain("earlier", "task 3");
     }
 
     @Test
@@ -113,7 +151,7 @@ class TaskChecksTest {
         write("4A", 8, "RoutingClient", "startAttempt(pending, true);", "context.cancelTimer(ATTEMPT_TIMER);");
 
         assertThat(grade(/* brief= */ false, "4Atask8"))
-                .contains("next is task 8", "layer client", "rule 4A.14")
+                .contains("next is task 8", "rule 4A.14")
                 .doesNotContain("2B.16", "4Atask6", "4Atask7");
     }
 
@@ -178,7 +216,10 @@ class TaskChecksTest {
         Grading grading = new Grading(HOME, choice, 1, 1, (completed, total, events) -> {});
         grading.findTasksIn(Set.of(tests.get(0).step()));
         StringWriter screen = new StringWriter();
-        new TextReport(new PrintWriter(screen), HOME, false).print(grading.grade(tests, 0, brief), 1);
+        GradeReport report = grading.grade(tests, 0, brief);
+        new TextReport(new PrintWriter(screen), HOME, false)
+                .withBrokenTask(grading.brokenTask())
+                .print(report, 1);
         return screen.toString().replaceAll("\\s+", " ");
     }
 }

@@ -104,7 +104,7 @@ class TasksTest {
             softly.assertThat(screen.toString())
                     .contains(done < tasks.size() ? "next is task " + (done + 1) + " of " + tasks.size() : "last task");
             if (nextHasNoGaps) {
-                softly.assertThat(screen.toString()).doesNotContain("This failure points to rule");
+                softly.assertThat(screen.toString()).doesNotContain("is from step", "fails too");
             }
             if (PRINTS) {
                 List<TestCase> all = RunFixture.CATALOGUE.select(List.of(step.name())).stream()

@@ -15,11 +15,14 @@ import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.run.RunFixture;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.skeleton.SkeletonFolder;
 import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,13 +90,35 @@ class WatchScreenTest {
     }
 
     @Test
+    @Tag("ci")
+    void aStepThatBreaksAnEarlierCheckIsNotLeft(@TempDir Path home) {
+        new SkeletonFolder(home).write(Skeleton.upTo("1B", HOME, "lab1"));
+        Path file = home.resolve("lab1-raft/src/main/java/io/multiraft/lab1/RaftNode.java");
+        FileAccess.write(file, FileAccess.read(file).replace("if (votedFor.isPresent() &&", "if (currentTerm < 0 &&"));
+        TestCatalogue catalogue = new TestCatalogue();
+        LabStep step = LabStep.named("1B");
+        List<TestCase> tests = catalogue.select(List.of("1B")).subList(0, 1);
+        WatchScreen watched = new WatchScreen(home, catalogue, step, tests, Optional.empty(), StepStart.WITHOUT_GAPS);
+        watched.expectEarlierChecks();
+
+        try (WorkersWithSpare workers = new WorkersWithSpare(1)) {
+            new StepRun(home, tests, catalogue.checksBefore(step), workers, watched, Runnable::run)
+                    .run(StepStart.WITHOUT_GAPS);
+        }
+
+        assertThat(String.join("\n", watched.lines(100)))
+                .contains("FAILED", "step 1A, task 2")
+                .doesNotContain("next step");
+    }
+
+    @Test
     void hintsAppearOneByOne() {
         screen.finished(failed(TESTS.get(0), "n1 voted twice"));
         assertThat(text()).contains("?").doesNotContain("rule 9 of");
         screen.showNextHint();
-        assertThat(text()).contains("rule 9 of").doesNotContain("Look at RaftNode.requestVote");
+        assertThat(text()).contains("rule 9 of").doesNotContain("RaftNode.requestVote");
         screen.showNextHint();
-        assertThat(text()).contains("Look at RaftNode.requestVote");
+        assertThat(text()).containsIgnoringWhitespaces("Look at RaftNode.requestVote");
     }
 
     @Test

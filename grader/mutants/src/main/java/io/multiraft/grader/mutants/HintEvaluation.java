@@ -184,8 +184,9 @@ public final class HintEvaluation {
             for (EvaluationPlan.Slice slice : EvaluationPlan.of(
                     tests.stream().filter(test -> test.kind() == kind).toList(), "")) {
                 if (slice.firstRun() > lastRound
-                        || (chosen.isPresent() && !PrimaryFailure.canReplace(kind, chosen.get()))) {
-                    break;
+                        || (chosen.isPresent()
+                                && !PrimaryFailure.canReplace(slice.test().name(), kind, chosen.get()))) {
+                    continue;
                 }
                 if (runner.run(slice.test(), slice.firstRun(), slice.endRunExclusive(), classes)
                         instanceof RunOutcome.Failure outcome) {

@@ -33,7 +33,8 @@ final class NextTaskText {
         if (task.isPresent()) {
             lines.addAll(describe(task.get(), step.unwrittenMethods()));
             List<UnwrittenMethod> reached = step.unwrittenMethods().stream()
-                    .filter(gap -> test.failure().message().equals(gap.step() + ": " + gap.instruction()))
+                    .filter(gap -> test.failure().arguments().stream()
+                            .anyMatch(argument -> argument.value().equals(gap.step() + ": " + gap.instruction())))
                     .toList();
             if (check.contains(test.name()) && task.get().gapsAmong(reached).isEmpty()) {
                 lines.add(reached.isEmpty() ? toDo : Text.format("tasks.check-reaches"));

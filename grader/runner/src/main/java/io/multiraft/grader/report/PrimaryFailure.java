@@ -18,6 +18,7 @@ import java.util.Optional;
  * the servers did.
  */
 public final class PrimaryFailure {
+    private static final int NO_TASK = Integer.MAX_VALUE;
     private static final Comparator<Test> CLEAREST_FIRST = Comparator.comparing(
                     (Test test) -> test.failure().wasSkipped())
             .thenComparing(test -> test.kind() == TestKind.RANDOMIZED)
@@ -67,15 +68,28 @@ public final class PrimaryFailure {
 
     /** Chooses among the failed tests of one step, which are in the order of a report. */
     public static Optional<Test> among(List<Test> failed) {
-        return failed.stream()
+        int firstTask = failed.stream().mapToInt(PrimaryFailure::taskOf).min().orElse(NO_TASK);
+        List<Test> ofTask =
+                failed.stream().filter(test -> taskOf(test) == firstTask).toList();
+        return ofTask.stream()
                 .filter(test -> test.kind() == TestKind.TASK && !test.failure().wasSkipped())
-                .min(Comparator.comparing(test ->
-                        LabTask.checkedBy(test.name()).map(LabTask::number).orElse(Integer.MAX_VALUE)))
-                .or(() -> failed.stream().min(CLEAREST_FIRST));
+                .findFirst()
+                .or(() -> ofTask.stream().min(CLEAREST_FIRST));
     }
 
-    /** Whether a later test of this {@code kind} can be chosen instead of {@code chosen}, if it fails. */
-    public static boolean canReplace(TestKind kind, Test chosen) {
+    private static int taskOf(Test test) {
+        return test.failure().wasSkipped() ? NO_TASK : taskOf(test.name());
+    }
+
+    private static int taskOf(String test) {
+        return LabTask.checkedBy(test).map(LabTask::number).orElse(NO_TASK);
+    }
+
+    /** Whether a later {@code test} of this {@code kind} can be chosen instead of {@code chosen}, if it fails. */
+    public static boolean canReplace(String test, TestKind kind, Test chosen) {
+        if (taskOf(test) != taskOf(chosen)) {
+            return taskOf(test) < taskOf(chosen);
+        }
         if (chosen.kind() == TestKind.TASK) {
             return false;
         }

@@ -70,7 +70,7 @@ final class StepRun {
         thread.start();
     }
 
-    private void run(StepStart start) {
+    void run(StepStart start) {
         try {
             runTests(start);
             screenThread.execute(screen::ended);

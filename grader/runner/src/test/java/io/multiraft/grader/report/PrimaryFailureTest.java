@@ -46,7 +46,8 @@ final class PrimaryFailureTest {
         for (String facts : List.of("a ".repeat(201), "term 4611686018427387902")) {
             GradeReport.Test unclear = explained("unclear", TestKind.MODEL_BASED, facts);
             assertThat(primaryFailure(unclear, brief)).isEqualTo("brief");
-            assertThat(PrimaryFailure.canReplace(TestKind.SCENARIO, unclear)).isTrue();
+            assertThat(PrimaryFailure.canReplace("brief", TestKind.SCENARIO, unclear))
+                    .isTrue();
         }
         assertThat(primaryFailure(explained("longer", TestKind.SCENARIO, "just three words"), brief))
                 .isEqualTo("brief");

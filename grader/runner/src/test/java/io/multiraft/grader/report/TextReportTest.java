@@ -59,7 +59,7 @@ class TextReportTest {
         assertThat(text)
                 .contains("all 2 tests failed for the same reason:")
                 .contains("all 2 tests failed for the same reason as in step 1A");
-        assertThat(text.substring(0, text.indexOf("Fix this first")).split("RaftLog.java:41", -1))
+        assertThat(text.substring(0, text.indexOf("Fix this first")).split("NullPointerException", -1))
                 .hasSize(2);
     }
 
@@ -87,7 +87,9 @@ class TextReportTest {
                         Property.VOTE_ONCE,
                         Text.verbatim("n1 voted twice. " + "And so on. ".repeat(100)))));
         assertThat(text).contains("PROTOCOL: n1 did not reply.\n").contains("VOTE_ONCE: n1 voted twice. And so on.");
-        assertThat(text.lines()).allMatch(line -> line.length() < 450).anyMatch(line -> line.endsWith("And so on. …"));
+        assertThat(text.lines())
+                .allMatch(line -> line.length() <= TextReport.WIDTH)
+                .anyMatch(line -> line.endsWith(" …"));
     }
 
     @Test
