@@ -105,7 +105,6 @@ final class AcknowledgementOracle extends RaftOracle {
         // cause is that it did not remove them.
         boolean conflicting = request.getLastLogIndex() >= acknowledged.index()
                 && !crashedSinceAcknowledgement.contains(message.from());
-        boolean hasOtherEntry = request.getLastLogIndex() >= acknowledged.index() && request.getLastLogTerm() > 0;
         Violation.require(
                 isUpToDate,
                 conflicting ? Property.LOG_MATCHING : Property.DURABILITY,
@@ -119,15 +118,12 @@ final class AcknowledgementOracle extends RaftOracle {
                                 acknowledged.leader(),
                                 entry(acknowledged.index(), acknowledged.entryTerm()),
                                 acknowledged.reply().sentEvent()),
-                        restartOf(message.from(), hasOtherEntry)));
+                        restartOf(message.from())));
     }
 
     /** Empty unless {@code server} has restarted since its acknowledgement. */
-    private Text restartOf(Address server, boolean hasConflictingEntry) {
-        if (!crashedSinceAcknowledgement.contains(server)) {
-            return Text.EMPTY;
-        }
-        return Text.of(hasConflictingEntry ? "raft.removed-entry-is-back" : "raft.restarted-since", server);
+    private Text restartOf(Address server) {
+        return crashedSinceAcknowledgement.contains(server) ? Text.of("raft.restarted-since", server) : Text.EMPTY;
     }
 
     @Override
@@ -187,7 +183,7 @@ final class AcknowledgementOracle extends RaftOracle {
         throw new Violation(
                 Property.DURABILITY,
                 Text.sentences(
-                        facts, restartOf(follower, /* hasConflictingEntry= */ false), compactionOf(follower, index)));
+                        facts, restartOf(follower), compactionOf(follower, index)));
     }
 
     /** Empty unless {@code index} is that of the last entry that {@code server} has compacted. */

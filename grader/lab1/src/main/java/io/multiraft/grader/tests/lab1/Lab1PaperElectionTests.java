@@ -171,6 +171,7 @@ final class Lab1PaperElectionTests {
             expectElectionTimeout(n1, timeouts.get(election), term);
         }
         expectDifferentTimeouts(n1, timeouts);
+        checkElectionsBeginInTime(trial);
         checkLeaderStepsDownForHigherTerm(trial.nodeWithScriptedPeers(3));
     }
 
@@ -183,6 +184,19 @@ final class Lab1PaperElectionTests {
                 Property.LIVENESS,
                 Text.of("raft-tests.must-draw-timeouts"),
                 facts);
+    }
+
+    /** Comes before each script that infers from a late election that another rule is broken. */
+    static void checkElectionsBeginInTime(RaftTrial trial) {
+        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
+        for (long term = 10; term <= 100; term += 10) {
+            n1.receive(peer(N2).inTerm(term).heartbeat());
+            Duration before = n1.now();
+            n1.awaitElection();
+            Duration waited = n1.now().minus(before);
+            Text facts = Text.of("raft-tests.election-late-after-heartbeat", waited.toMillis(), TIMEOUT_MAX.toMillis());
+            n1.require(waited.compareTo(LATEST_ELECTION) <= 0, Property.LIVENESS, Text.EMPTY, facts);
+        }
     }
 
     /** The higher term arrives in a reply; there is no other candidate or leader. */
@@ -213,6 +227,7 @@ final class Lab1PaperElectionTests {
 
     @Graded(step = "1A", points = 1, rules = "1A.11")
     void onlyGrantingAVoteAndTheCurrentLeaderResetTheElectionTimer(RaftTrial trial) {
+        checkElectionsBeginInTime(trial);
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         for (int term = 1; term <= 15; term++) {
             expectVoteGranted(n1, peer(2 + term % 2).inTerm(term));

@@ -157,7 +157,8 @@ final class Lab1PaperLeaderTests {
     private static void checkStaleRejections(RaftNodeUnderTest n1) {
         n1.fillLog(N2, logWithTerms(1, 1, 1));
         n1.becomeLeader(N3);
-        ScriptedFollower n2 = new ScriptedFollower(n1, N2); // completes the majority, because n3 replies late
+        // n2 completes the majority, because n3 replies late
+        ScriptedFollower n2 = new ScriptedFollower(n1, N2, logWithTerms(1, 1, 1));
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n3.holdReplies(any -> true);
         ScriptedFollower.respondFor(n1, Duration.ofMillis(400), n2, n3);
@@ -243,7 +244,7 @@ final class Lab1PaperLeaderTests {
         n1.require(caughtUp, Property.LIVENESS, LOG_REPAIR, lags);
         for (int index = 1; index <= log.length; index++) {
             n1.require(
-                    follower.entryAt(index).equals(Optional.of(log[index - 1])),
+                    follower.has(index, log[index - 1]),
                     Property.LOG_MATCHING,
                     LOG_REPAIR,
                     Text.of("raft-tests.figure7-differs", server, name, index));

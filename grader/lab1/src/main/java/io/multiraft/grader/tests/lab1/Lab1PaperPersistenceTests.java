@@ -150,7 +150,7 @@ final class Lab1PaperPersistenceTests {
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         Lab1PaperLeaderTests.commit(n1, "third", n3);
         n1.require(
-                n3.entryAt(second.index()).equals(Optional.of(entry(term, "second"))),
+                n3.has(second.index(), entry(term, "second")),
                 Property.DURABILITY,
                 LOG,
                 Text.of("raft-tests.entry-not-sent", second.index(), term));

@@ -42,6 +42,7 @@ final class Lab1PaperReplicationTests {
 
     @Graded(step = "1B", points = 1, rules = "1B.1")
     void aServerVotesOnlyForCandidatesWithAnUpToDateLog(RaftTrial trial) {
+        Lab1PaperElectionTests.checkElectionsBeginInTime(trial);
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(N2, logWithTerms(1, 1, 3));
         expectVoteDenied(n1, peer(N3).inTerm(10).voteRequest().lastEntry("2@3"));
@@ -248,7 +249,7 @@ final class Lab1PaperReplicationTests {
         return reply.getVoteGranted() ? Text.of("raft-tests.granted-vote") : Text.of("raft-tests.denied-vote");
     }
 
-    private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request) {
+    static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request) {
         long index = request.message().getPrevLogIndex();
         long term = request.message().getPrevLogTerm();
         if (request.message().getEntriesCount() == 0) {

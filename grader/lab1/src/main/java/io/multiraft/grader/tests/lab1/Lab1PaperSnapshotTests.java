@@ -3,6 +3,7 @@ package io.multiraft.grader.tests.lab1;
 
 import static io.multiraft.grader.spec.Peer.N2;
 import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.N4;
 import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
@@ -91,9 +92,7 @@ final class Lab1PaperSnapshotTests {
     private static void checkConflictInCompactedPart(RaftNodeUnderTest n1, boolean isLate) {
         int compacted = RaftDimensions.TRAILING_ENTRIES + 8;
         LogEntry[] log = logOfTerm(2, compacted + 2);
-        n1.fillLog(N2, log);
-        expectAccepted(n1, peer(N2).inTerm(2).heartbeat().after(log.length, 2).leaderCommit(compacted));
-        expectLastApplied(n1, compacted);
+        fillAndCommit(n1, log, compacted);
         n1.becomeLeader(N2);
         ScriptedFollower n3 = new ScriptedFollower(n1, N3, logOfTerm(1, 3 * compacted));
         n3.enableConflictHints();
@@ -270,30 +269,30 @@ final class Lab1PaperSnapshotTests {
         return last;
     }
 
-    /** Waits until n1 sends n3 a chunk with this offset. */
-    static Incoming<InstallSnapshotRequest> awaitChunk(RaftNodeUnderTest n1, long offset) {
-        return awaitChunk(n1, next -> next == offset, Text.of("raft-tests.chunk-at", offset));
+    /** Waits until n1 sends n3 a chunk with this offset. Meanwhile the {@code others} reply to its requests. */
+    static Incoming<InstallSnapshotRequest> awaitChunk(RaftNodeUnderTest n1, long offset, ScriptedFollower... others) {
+ return awaitChunk(n1, next -> next == offset, Text.of("raft-tests.chunk-at", offset), others);
     }
 
     private static Incoming<InstallSnapshotRequest> awaitChunk(
-            RaftNodeUnderTest n1, LongPredicate isExpected, Text description) {
+            RaftNodeUnderTest n1, LongPredicate isExpected, Text description, ScriptedFollower... others) {
         Duration end = n1.now().plus(RESEND_TIMEOUT);
         while (n1.now().compareTo(end) < 0) {
-            Optional<Incoming<InstallSnapshotRequest>> chunk = pollChunk(n1);
+            Optional<Incoming<InstallSnapshotRequest>> chunk = pollChunk(n1, others);
             if (chunk.filter(any -> isExpected.test(any.request().getOffset())).isPresent()) {
                 return chunk.get();
             }
         }
         throw new Violation(
-                Property.LIVENESS, Text.sentences(Text.of("raft-tests.chunk-not-sent", description), SEND_SNAPSHOT));
+                Property.LIVENESS, Text.of("raft-tests.chunk-not-sent", description));
     }
 
     /**
      * Runs for a millisecond, and takes the next chunk that has arrived at n3. Its log is empty, so it rejects each
      * AppendEntries with a prevLogIndex above 0.
      */
-    private static Optional<Incoming<InstallSnapshotRequest>> pollChunk(RaftNodeUnderTest n1) {
-        n1.run(Duration.ofMillis(1));
+    private static Optional<Incoming<InstallSnapshotRequest>> pollChunk(RaftNodeUnderTest n1, ScriptedFollower... others) {
+        ScriptedFollower.respondFor(n1, Duration.ofMillis(1), others);
         n1.pollAppendEntries(N3, any -> any.getPrevLogIndex() > 0 && any.getTerm() == n1.leaderTerm())
                 .ifPresent(entries -> n1.receiveRejection(entries, /* conflictTerm= */ 0, /* conflictIndex= */ 0));
         return n1.pollInstallSnapshot(N3);
@@ -324,9 +323,7 @@ final class Lab1PaperSnapshotTests {
     void entriesNextToTheCompactedPartAreNeitherLostNorRepeated(RaftTrial trial) {
         checkFollowerCompacts(nodeWithCompaction(trial));
         RaftNodeUnderTest n1 = nodeWithCompaction(trial);
-        n1.fillLog(N2, logWithTerms(1, 1, 1, 1, 1, 1));
-        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("6@1").leaderCommit(5));
-        expectLastApplied(n1, 5);
+        fillAndCommit(n1, logOfTerm(1, 6), 5);
         expectAccepted(
                 n1,
                 peer(N2).inTerm(1).entries("5@1", "6@1").after("4@1").leaderCommit(5),
@@ -367,9 +364,7 @@ final class Lab1PaperSnapshotTests {
     void votesTakeTheCompactedPartOfTheLogIntoAccount(RaftTrial trial) {
         checkFollowerCompacts(nodeWithCompaction(trial));
         RaftNodeUnderTest n1 = nodeWithCompaction(trial);
-        n1.fillLog(N2, logWithTerms(1, 1, 2, 2));
-        expectAccepted(n1, peer(N2).inTerm(2).heartbeat().after("4@2").leaderCommit(4));
-        expectLastApplied(n1, 4);
+        fillAndCommit(n1, logWithTerms(1, 1, 2, 2), 4);
         expectVotesOfNodeWhoseLogEndsAtIndex4(n1, 10);
         expectLastEntry(n1, "4@2", LAST_INCLUDED);
         n1.restart();
@@ -388,9 +383,7 @@ final class Lab1PaperSnapshotTests {
     static void checkFollowerCompacts(RaftNodeUnderTest n1) {
         LogEntry[] log = logOfTerm(1, RaftDimensions.TRAILING_ENTRIES + 8);
         log[0] = entry(1, "1@1 " + SimRandom.of(1).nextLetters(LARGE_ENTRY_BYTES));
-        n1.fillLog(N2, log);
-        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after(log.length, 1).leaderCommit(log.length));
-        expectLastApplied(n1, log.length);
+        fillAndCommit(n1, log, log.length);
         n1.require(
                 n1.raftStateBytes() < LARGE_ENTRY_BYTES / 2,
                 Property.SIZE_BUDGET,
@@ -431,9 +424,7 @@ final class Lab1PaperSnapshotTests {
     void snapshotsOfOlderTermsAndOfOlderStatesAreIgnored(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         LogEntry[] log = logWithTerms(1, 1, 1, 1, 1, 1);
-        n1.fillLog(N2, logWithTerms(1, 1, 1, 1, 1, 1));
-        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("6@1").leaderCommit(4));
-        expectLastApplied(n1, 4);
+        fillAndCommit(n1, log, 4);
         for (int index = 3; index <= 4; index++) {
             InstallSnapshotReply reply = n1.receive(
                     peer(N2).inTerm(1).snapshot(afterEntry(log, index).whole()));
@@ -536,7 +527,8 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.5 1D.6")
     void duplicatedMissingAndForeignChunksDoNotCorruptASnapshot(RaftTrial trial) {
-        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
+        // n2, n4 and n5 have committed the entries of both snapshots; the logs of n1 and n3 are empty
+        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         ScriptedSnapshot older = afterEntry(logWithTerms(1, 1, 1, 1, 1, 1, 1, 1, 1), 9);
         expectIncomplete(
                 n1, n1.receive(peer(N2).inTerm(1).snapshot(older.chunkAt(2 * RECORDS_PER_CHUNK))), /* nextOffset= */ 0);
@@ -551,28 +543,30 @@ final class Lab1PaperSnapshotTests {
 
         // n1 has already received the older snapshot's record for the entry at index 3. In the newer log, this entry
         // has no command, so the newer snapshot has no such record.
-        LogEntry[] log = logWithTerms(1, 1, 1, 1, 2, 2, 2, 2, 2, 2, 2);
+        LogEntry[] log = logWithTerms(1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2);
         log[2] = entry(1, "");
         ScriptedSnapshot newer = afterEntry(log, 11);
         InstallSnapshotReply replyToEarlyChunk =
-                n1.receive(peer(N3).inTerm(2).snapshot(newer.chunkAt(RECORDS_PER_CHUNK)));
+                n1.receive(peer(N4).inTerm(2).snapshot(newer.chunkAt(RECORDS_PER_CHUNK)));
         expectNotInstalled(n1, replyToEarlyChunk);
         InstallSnapshotReply reply = replyToEarlyChunk;
         for (int chunk = 0; !reply.getDone() && chunk < 10; chunk++) {
-            reply = n1.receive(peer(N3).inTerm(2).snapshot(newer.chunkAt((int) reply.getNextOffset())));
+            reply = n1.receive(peer(N4).inTerm(2).snapshot(newer.chunkAt((int) reply.getNextOffset())));
         }
         n1.require(reply.getDone(), Property.LIVENESS, CHUNKS, Text.of("raft-tests.never-done"));
         expectLastApplied(n1, 11);
 
-        long term = n1.becomeLeader(N2);
+        ScriptedFollower n4 = new ScriptedFollower(n1, N4);
+        n4.startAfterSnapshot(11, 2);
+        long term = n1.becomeLeader(N3, N4);
         n1.receiveReply(
-                awaitChunk(n1, /* offset= */ 0),
+                awaitChunk(n1, /* offset= */ 0, n4),
                 InstallSnapshotReply.newBuilder().setTerm(term + 10).build());
         expectSnapshotsClosed(n1, Text.of("raft-tests.higher-reply-to-chunk"));
-        n1.becomeLeader(N2); // it stepped down because of the higher term in the reply
+        n1.becomeLeader(N3, N4); // it stepped down because of the higher term in the reply
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n1.require(
-                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, n3),
+                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, n3, n4),
                 Property.LIVENESS,
                 SEND_SNAPSHOT,
                 Text.of("raft-tests.no-snapshot-after-install"));
@@ -621,6 +615,15 @@ final class Lab1PaperSnapshotTests {
         n1.setEntriesPerCompaction(4);
         n1.restart();
         return n1;
+    }
+
+    /** n2 sends {@code log} and commits a part of it. Nothing is compacted before, so the rules of step 1B apply. */
+    private static void fillAndCommit(RaftNodeUnderTest n1, LogEntry[] log, long commitIndex) {
+        long term = log[log.length - 1].getTerm();
+        n1.fillLog(N2, log);
+        Lab1PaperReplicationTests.expectAccepted(
+                n1, peer(N2).inTerm(term).heartbeat().after(log.length, term).leaderCommit(commitIndex));
+        expectLastApplied(n1, commitIndex);
     }
 
     private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request, Text description) {

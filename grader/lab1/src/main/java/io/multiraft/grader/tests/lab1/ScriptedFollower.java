@@ -90,16 +90,19 @@ final class ScriptedFollower {
         return lastIncludedIndex;
     }
 
-    /** The log entry at {@code index}; empty if there is none. */
-    Optional<LogEntry> entryAt(long index) {
-        return index > lastIncludedIndex && index <= lastLogIndex()
-                ? Optional.of(log.get((int) (index - lastIncludedIndex - 1)))
-                : Optional.empty();
+    /** Whether the log has this entry at {@code index}, or a snapshot has replaced the entry at this index. */
+    boolean has(long index, LogEntry entry) {
+        return has(index, entry::equals);
     }
 
-    /** Whether the log has an entry with this index and term. */
+    /** The same for any entry of this term. */
     boolean has(long index, long term) {
-        return entryAt(index).filter(entry -> entry.getTerm() == term).isPresent();
+        return has(index, entry -> entry.getTerm() == term);
+    }
+
+    private boolean has(long index, Predicate<LogEntry> isExpected) {
+        return index <= lastIncludedIndex
+                || (index <= lastLogIndex() && isExpected.test(log.get((int) (index - lastIncludedIndex - 1))));
     }
 
     /** Number of requests rejected so far because the log did not match. */
