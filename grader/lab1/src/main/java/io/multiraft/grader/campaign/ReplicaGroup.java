@@ -35,15 +35,9 @@ public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
         return servers.size() == 1 ? Optional.of(servers.get(0)) : monitor.leader();
     }
 
-    /**
-     * The {@link #leader}, if neither it nor half of the group has moved on to a higher term. Elections in a minority
-     * that is cut off do not depose it.
-     */
+    /** The leader, unless it or at least half of the servers have sent a message with a newer term. */
     public Optional<Address> leaderOfMajority() {
-        List<Address> inTerm = servers.stream()
-                .filter(server -> monitor.highestTermOf(server) <= monitor.leaderTerm())
-                .toList();
-        return leader().filter(leader -> inTerm.contains(leader) && inTerm.size() > servers.size() / 2);
+        return servers.size() == 1 ? leader() : monitor.leaderOfMajority();
     }
 
     /** All servers except the leader; none if the leader is not known. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
+import java.util.function.Predicate;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +28,11 @@ final class PerServer<T> {
             }
         }
         return add(server);
+    }
+
+    /** Those of the servers seen so far whose value meets {@code condition}. */
+    List<Address> matching(Predicate<T> condition) {
+        return Arrays.stream(servers).filter(server -> condition.test(of(server))).toList();
     }
 
     private T add(Address server) {

@@ -99,19 +99,25 @@ public final class RaftMonitor implements Observer {
         return group.leader();
     }
 
+    /** The leader, unless it or at least half of the servers have sent a message with a newer term. */
+    public Optional<Address> leaderOfMajority() {
+        List<Address> inNewerTerm = terms.serversAfter(leaderTerm());
+        return leader().filter(leader -> !inNewerTerm.contains(leader) && group.size() - inNewerTerm.size() >= group.majority());
+    }
+
     /** The words of {@link #leadership}. */
     public String describeLeader() {
         return leadership().toString();
     }
 
-    /** Who leads the group now, as a sentence. A leader is deposed as soon as a higher term has begun. */
+    /** Who leads the group now, as a sentence. Elections in a minority do not depose a leader. */
     public Text leadership() {
         if (group.size() == 1) {
             // terms and leaders are known only from the messages between servers
             return Text.of("raft.only-one-server");
         } else if (leaderTerm() == 0) {
             return Text.of("raft.no-leader-yet", highestTerm());
-        } else if (highestTerm() > leaderTerm()) {
+        } else if (highestTerm() > leaderTerm() && leaderOfMajority().isEmpty()) {
             return Text.of("raft.election-without-leader", leaderTerm(), highestTerm());
         }
         return leader().map(leader -> Text.of("raft.latest-leader", leader, leaderTerm()))
@@ -166,11 +172,6 @@ public final class RaftMonitor implements Observer {
     /** The highest term that had a candidate or a leader. */
     public long highestTerm() {
         return group.highestTerm();
-    }
-
-    /** The highest term in a message of {@code node}. */
-    public long highestTermOf(Address node) {
-        return terms.highestTermOf(node);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
+import java.util.List;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
@@ -44,9 +45,9 @@ final class TermOracle extends RaftOracle {
         this.group = group;
     }
 
-    long highestTermOf(Address node) {
-        Server server = servers.of(node);
-        return Math.max(server.highestTerm, server.highestTermBeforeFsync);
+    /** The servers that have sent a message with a term newer than {@code term}. */
+    List<Address> serversAfter(long term) {
+        return servers.matching(server -> Math.max(server.highestTerm, server.highestTermBeforeFsync) > term);
     }
 
     @Override
