@@ -95,7 +95,8 @@ final class ReadJudge implements Observer {
     Read recordArrival() {
         // A leader may commit an entry later than it could. Until then, no client has got a reply for it.
         long reported = n1.server().status().map(RaftStatus::commitIndex).orElse(0L);
-        ServerState state = n1.state().withCommitIndex(Math.min(n1.commitIndex(), reported));
+        long committed = Math.max(reported, n1.server().appliedCommands().size());
+        ServerState state = n1.state().withCommitIndex(Math.min(n1.commitIndex(), committed));
         Read read = new Read(++readCount, state, sendOrder.size());
         pending.add(read);
         return read;
