@@ -88,6 +88,25 @@ class FailureCausesTest {
     }
 
     @Test
+    void aFailureOfAGroupDoesNotListTheEventsOfAnEarlierScript() {
+        Implementations code = studentsCode(Layer.RAFT, Map.of("prevLogIndex >= log.compactedIndex() && ", ""));
+        timelineOf("entriesNextToTheCompactedPartAreNeitherLostNorRepeated", code);
+        assertThat(outcome.finding().kind()).isEqualTo("raft-tests.compacting-follower-lags");
+        assertThat(outcome.lastRun().orElseThrow().transcript()).isEmpty();
+    }
+
+    @Test
+    void aFollowerWhoseLogIsSaidToBeEmptyHasSentNoSnapshot() {
+        Implementations code = studentsCode(Layer.RAFT, Map.of("nextIndex() > log.comp", "nextIndex() >= log.comp"));
+        timelineOf("duplicatedMissingAndForeignChunksDoNotCorruptASnapshot", code);
+        assertThat(outcome.message()).contains("n3, whose log is empty");
+        assertThat(home.resolve("run.trace.txt"))
+                .content()
+                .contains("InstallSnapshot n4 -> ")
+                .doesNotContain("InstallSnapshot n3 -> ");
+    }
+
+    @Test
     void aCommandArrivesBeforeItsGroupLosesTheBucket() {
         JsonNode timeline = timelineOf(
                 "theOwnerIsCheckedWhenACommandIsExecuted",

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -55,15 +56,14 @@ public final class RaftHarness implements Node {
 
     private final RaftFactory factory;
     private final RaftConfig config;
-    private final long entriesPerCompaction;
+    private final LongPredicate compactsAt;
     private final Consumer<NodeEffect> report;
     private int openSnapshots;
 
-    private RaftHarness(
-            RaftFactory factory, RaftConfig config, long entriesPerCompaction, Consumer<NodeEffect> report) {
+    private RaftHarness(RaftFactory factory, RaftConfig config, LongPredicate compactsAt, Consumer<NodeEffect> report) {
         this.factory = factory;
         this.config = config;
-        this.entriesPerCompaction = entriesPerCompaction;
+        this.compactsAt = compactsAt;
         this.report = report;
     }
 
@@ -74,7 +74,21 @@ public final class RaftHarness implements Node {
      */
     public static NodeRuntime.NodeFactory nodeFactory(
             RaftFactory factory, RaftConfig config, long entriesPerCompaction) {
-        return report -> new RaftHarness(factory, config, entriesPerCompaction, report);
+        return nodeFactory(
+                factory, config, entriesPerCompaction, config.members().get(0));
+    }
+
+    /**
+     * The same for a {@code member} that compacts at other indices than the other members, as real servers do. So a
+     * follower can have compacted more entries than its leader.
+     */
+    public static NodeRuntime.NodeFactory nodeFactory(
+            RaftFactory factory, RaftConfig config, long entriesPerCompaction, Address member) {
+        long offset = entriesPerCompaction
+                * config.members().indexOf(member)
+                / config.members().size();
+        LongPredicate compactsAt = index -> entriesPerCompaction > 0 && (index + offset) % entriesPerCompaction == 0;
+        return report -> new RaftHarness(factory, config, compactsAt, report);
     }
 
     /** Index and term of the entry of an accepted command. */
@@ -205,7 +219,7 @@ public final class RaftHarness implements Node {
             }
             storage.write(Durability.RELAXED, batch.build());
             report.accept(new NodeEffect.Applied(index, command));
-            if (entriesPerCompaction > 0 && index % entriesPerCompaction == 0) {
+            if (compactsAt.test(index)) {
                 raft.compact(index);
                 report.accept(new NodeEffect.Report("compacted", index));
             }

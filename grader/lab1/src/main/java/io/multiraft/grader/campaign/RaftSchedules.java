@@ -102,6 +102,7 @@ public final class RaftSchedules {
         workload.put(RaftRun.COMMAND_BYTES, (long) situation.get(RaftDimensions.COMMAND_BYTES));
         workload.put(RaftRun.BINARY, situation.get(RaftDimensions.BINARY) ? 1L : 0L);
         workload.put(RaftRun.ENTRIES_PER_COMPACTION, (long) situation.get(RaftDimensions.ENTRIES_PER_COMPACTION));
+        workload.put(RaftRun.STAGGERS_COMPACTIONS, 1L);
         workload.put(RaftRun.HEARTBEAT_MILLIS, (long) situation.get(RaftDimensions.HEARTBEAT_MILLIS));
         workload.put(RaftRun.PAYLOAD_BYTES, (long) situation.get(RaftDimensions.PAYLOAD_BYTES));
         workload.put(RaftRun.BATCHES, situation.get(RaftDimensions.BATCHES) ? 1L : 0L);

@@ -33,6 +33,8 @@ final class RaftCases {
     private static final RaftStep PROPOSE = new Propose(CommandSize.SHORT);
     private static final RaftStep READ = new Read(/* hasFollowUp= */ false);
     private static final Reply REPLY = new Reply(Pick.FIRST, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ false);
+    private static final Reply OLDEST_REPLY =
+            new Reply(Pick.FIRST, QueuePosition.OLDEST, RaftStep.ALL, /* isLate= */ false);
     private static final Reply LATE_REPLY =
             new Reply(Pick.FIRST, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ true);
     private static final List<RaftStep> ELECTION = List.of(Wait.LONGEST, ALL_REPLY);
@@ -72,6 +74,8 @@ final class RaftCases {
         inUsualSituation(profile).forEach(steps -> cases.add(new Case(steps, Situation.EMPTY)));
         if (profile == RaftTestProfile.ELECTION) {
             cases.addAll(votesAfterDefeat());
+        } else if (profile == RaftTestProfile.REPLICATION) {
+            cases.addAll(lateHints());
         } else if (profile == RaftTestProfile.COMPACTION) {
             cases.addAll(chunkRepliesInEachRole());
             cases.addAll(longLossOfChunks());
@@ -128,6 +132,16 @@ final class RaftCases {
         return cases;
     }
 
+    /** A rejection arrives when the follower has acknowledged some entries, and its hint leads back to them. */
+    private static List<Case> lateHints() {
+        List<RaftStep> start = Cases.concat(List.of(FILL_LOG), ELECTION, List.of(new Wait(60), LATE_REPLY, ALL_REPLY));
+        List<RaftStep> end = List.of(OLDEST_REPLY, new RaftStep.DeliverLateReply(Pick.FIRST), new Wait(60));
+        Situation smallRequests = Situation.EMPTY.with(RaftDimensions.PAYLOAD_BYTES, 64);
+        return Stream.of(new Wait(2), new Wait(60), Wait.LONGEST)
+                .map(delay -> new Case(Cases.concat(start, List.of(delay), end), smallRequests))
+                .toList();
+    }
+
     /** The callback of a read begins the next one. A single server confirms both without any message. */
     private static List<Case> readsFromCallbacks() {
         List<RaftStep> steps = Cases.concat(
@@ -167,11 +181,7 @@ final class RaftCases {
                 List.of(deposition, higherTerm),
                 List.of(LATE_REPLY, PROPOSE, deposition, delivery),
                 List.of(LATE_REPLY, deposition, Wait.LONGEST, delivery),
-                List.of(
-                        deposition,
-                        Wait.LONGEST,
-                        new RaftStep.ReplyInHigherTerm(
-                                new Reply(Pick.FIRST, QueuePosition.OLDEST, RaftStep.ALL, /* isLate= */ false))));
+                List.of(deposition, Wait.LONGEST, new RaftStep.ReplyInHigherTerm(OLDEST_REPLY)));
         List<Case> cases = new ArrayList<>();
         for (int rounds = 1; rounds <= 3; rounds++) {
             for (List<RaftStep> ending : endings) {

@@ -47,6 +47,9 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     /** The heartbeat interval to which the times of the steps refer. */
     private static final int USUAL_HEARTBEAT_MILLIS = 50;
 
+    /** With this interval, timeouts are 6 to 8 intervals instead of 4 to 8, so no limit follows from another option. */
+    private static final int NARROW_RANGE_HEARTBEAT_MILLIS = 100;
+
     private static final int MAX_COMMAND_BYTES = 2_000;
     private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
 
@@ -83,11 +86,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         this.situation = situation;
         this.simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
         this.commandBytes = situation.get(RaftDimensions.COMMAND_BYTES);
-        RaftOptions times = RaftOptions.DEFAULT.withHeartbeatInterval(
-                Duration.ofMillis(situation.get(RaftDimensions.HEARTBEAT_MILLIS)));
+        int heartbeatMillis = situation.get(RaftDimensions.HEARTBEAT_MILLIS);
+        RaftOptions times = RaftOptions.DEFAULT.withHeartbeatInterval(Duration.ofMillis(heartbeatMillis));
         RaftOptions options = new RaftOptions(
                 times.heartbeatInterval(),
-                times.electionTimeoutMin(),
+                heartbeatMillis == NARROW_RANGE_HEARTBEAT_MILLIS
+                        ? times.heartbeatInterval().multipliedBy(6)
+                        : times.electionTimeoutMin(),
                 times.electionTimeoutMax(),
                 situation.get(RaftDimensions.PAYLOAD_BYTES),
                 MAX_COMMAND_BYTES,
@@ -133,6 +138,19 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(RaftTestProfile profile, RaftFactory factory, long seed) {
         return RaftCases.ofRun(profile, seed).map(each -> ofCase(profile, factory, seed, each));
+    }
+
+    /**
+     * The random steps of a {@link RaftStage} of this profile, in some of the runs. They reach situations that other
+     * random steps rarely reach, so a bug could otherwise fail the check of a task and cost no point.
+     */
+    public static Stream<RandomSteps<?>> stages(RaftTestProfile profile, RaftFactory factory, long seed) {
+        List<RaftStage> stages = Stream.of(RaftStage.values())
+                .filter(stage -> stage.profile() == profile)
+                .toList();
+        // the low bits of the seed choose the stage, so they must not choose its situation, too
+        return Cases.ofRun(stages, profile.hasSnapshots() ? 32 : 8, seed)
+                .map(stage -> random(stage, factory, SimRandom.mix(seed, stage.name())));
     }
 
     static RandomSteps<RaftStep> ofCase(

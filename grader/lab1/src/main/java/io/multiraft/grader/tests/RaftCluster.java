@@ -8,13 +8,16 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.storage.MemoryStorage.Image;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,6 +25,7 @@ import java.util.function.Consumer;
 
 /** A group of Raft servers under the control of a scenario. Commands are proposed directly to the servers. */
 public class RaftCluster extends ServerGroup {
+    private final Map<Address, Long> compactionIntervals = new HashMap<>();
     private int commandCount;
 
     /** Boots {@code size} servers. */
@@ -33,13 +37,27 @@ public class RaftCluster extends ServerGroup {
             boolean persistenceRequired) {
         super(simulation, size, persistenceRequired);
         RaftConfig config = new RaftConfig(members, RaftOptions.DEFAULT);
-        members.forEach(
-                member -> simulation.addNode(member, RaftHarness.nodeFactory(factory, config, entriesPerCompaction)));
+        for (Address member : members) {
+            // creates the factory at each boot, because a test may have changed the interval
+            simulation.addNode(
+                    member,
+                    report -> RaftHarness.nodeFactory(
+                                    factory,
+                                    config,
+                                    compactionIntervals.getOrDefault(member, entriesPerCompaction),
+                                    member)
+                            .create(report));
+        }
     }
 
     /** A group whose servers the subclass boots. */
     RaftCluster(Simulation simulation, int size) {
         super(simulation, size, true);
+    }
+
+    /** From its next boot on, {@code n<node>} compacts its log every {@code entries} entries. */
+    public void setEntriesPerCompaction(int node, long entries) {
+        compactionIntervals.put(address(node), entries);
     }
 
     // ---- commands -------------------------------------------------------------------------------------------------

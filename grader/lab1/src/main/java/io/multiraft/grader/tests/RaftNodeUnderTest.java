@@ -63,6 +63,9 @@ import java.util.stream.IntStream;
  * shows how to write their requests.
  */
 public final class RaftNodeUnderTest extends SystemUnderTest {
+    /** 1B 7: how long a server may take to apply an entry that it could commit. */
+    public static final Duration APPLY_TIMEOUT = Duration.ofMillis(200);
+
     private static final Address NODE = RaftHarness.address(1);
     private static final long REPLY_TIMEOUT_MICROS = 500_000;
     private static final long VOTE_REQUEST_TIMEOUT_MICROS = 3_000_000;
@@ -461,6 +464,16 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     /** The highest index that the node has applied. */
     public long lastApplied() {
         return monitor.appliedIndex(NODE);
+    }
+
+    /**
+     * Waits until the node has applied {@code index}, for as long as rule 1B.7 allows. It waits for at least half of this
+     * time, so that a test can also see whether the node applies more.
+     */
+    public void awaitApplied(long index) {
+        Duration half = APPLY_TIMEOUT.dividedBy(2);
+        run(half);
+        await(half, () -> lastApplied() >= index);
     }
 
     /** The command that the node applied at {@code index}; the empty string if there is none. */

@@ -20,6 +20,7 @@ import io.multiraft.grader.spec.Script;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,8 +48,7 @@ public final class RaftTrial extends Trial {
      * entries.
      */
     public RaftCluster cluster(int size, long entriesPerCompaction) {
-        return new RaftCluster(
-                newSimulation(NetworkModel.RELIABLE), raft, size, entriesPerCompaction, isPersistenceRequired());
+        return cluster(NetworkModel.RELIABLE, size, entriesPerCompaction);
     }
 
     /**
@@ -56,8 +56,12 @@ public final class RaftTrial extends Trial {
      * {@code entriesPerCompaction} is 0, logs are not compacted.
      */
     public RaftCluster unreliableCluster(int size, long entriesPerCompaction) {
-        return new RaftCluster(
-                newSimulation(NetworkModel.UNRELIABLE), raft, size, entriesPerCompaction, isPersistenceRequired());
+        return cluster(NetworkModel.UNRELIABLE, size, entriesPerCompaction);
+    }
+
+    private RaftCluster cluster(NetworkModel network, int size, long entriesPerCompaction) {
+        metrics.setTranscript(List.of()); // the events of an earlier script do not explain a failure of this group
+        return new RaftCluster(newSimulation(network), raft, size, entriesPerCompaction, isPersistenceRequired());
     }
 
     @Override
@@ -114,6 +118,7 @@ public final class RaftTrial extends Trial {
     public void runRandomEvents(RaftTestProfile profile) {
         execute(RaftModelTest.random(profile, raft, seed()));
         RaftModelTest.cases(profile, raft, seed()).forEach(this::execute);
+        RaftModelTest.stages(profile, raft, seed()).forEach(this::execute);
     }
 
     /** Like {@link #runRandomEvents(RaftTestProfile)}, with those events that a server can handle at {@code stage}. */

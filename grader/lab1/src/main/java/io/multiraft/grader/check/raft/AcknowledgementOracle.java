@@ -181,9 +181,7 @@ final class AcknowledgementOracle extends RaftOracle {
                 reply.sentEvent());
 
         throw new Violation(
-                Property.DURABILITY,
-                Text.sentences(
-                        facts, restartOf(follower), compactionOf(follower, index)));
+                Property.DURABILITY, Text.sentences(facts, restartOf(follower), compactionOf(follower, index)));
     }
 
     /** Empty unless {@code index} is that of the last entry that {@code server} has compacted. */

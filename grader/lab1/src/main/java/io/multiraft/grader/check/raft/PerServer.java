@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
-import java.util.function.Predicate;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** What an oracle knows about each server. A group is small, so a linear search is faster than a hash table. */
@@ -32,7 +32,9 @@ final class PerServer<T> {
 
     /** Those of the servers seen so far whose value meets {@code condition}. */
     List<Address> matching(Predicate<T> condition) {
-        return Arrays.stream(servers).filter(server -> condition.test(of(server))).toList();
+        return Arrays.stream(servers)
+                .filter(server -> condition.test(of(server)))
+                .toList();
     }
 
     private T add(Address server) {

@@ -102,7 +102,8 @@ public final class RaftMonitor implements Observer {
     /** The leader, unless it or at least half of the servers have sent a message with a newer term. */
     public Optional<Address> leaderOfMajority() {
         List<Address> inNewerTerm = terms.serversAfter(leaderTerm());
-        return leader().filter(leader -> !inNewerTerm.contains(leader) && group.size() - inNewerTerm.size() >= group.majority());
+        return leader().filter(leader ->
+                !inNewerTerm.contains(leader) && group.size() - inNewerTerm.size() >= group.majority());
     }
 
     /** The words of {@link #leadership}. */

@@ -21,7 +21,6 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.LogEntry;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
@@ -64,8 +63,11 @@ final class Lab1PaperLeaderTests {
                 .toArray(ScriptedFollower[]::new);
         ScriptedFollower last = followers[repliesNeeded - 1];
         last.acceptOnly(request -> lastEntryIndex(request) < entry.index());
-        ScriptedFollower.respondFor(n1, SHORT_TIME, followers);
-        expectNotCommitted(n1, entry, MAJORITY, Text.of("raft-tests.only-minority-has-it", repliesNeeded, groupSize));
+        if (repliesNeeded > 1) {
+            replicate(n1, entry, followers);
+        }
+        Text situation = Text.of("raft-tests.only-minority-has-it", repliesNeeded, groupSize);
+        expectNotCommitted(n1, entry, MAJORITY, situation, followers);
         last.acceptOnly(request -> true);
         expectCommitted(n1, entry, "x", followers);
         n1.awaitAppendEntries(
@@ -73,25 +75,24 @@ final class Lab1PaperLeaderTests {
     }
 
     /**
-     * Only n2 acknowledges the entry. n3 rejects requests, and late replies of n5 acknowledge earlier entries. At the
+     * Only n2 acknowledges the entry. n3 answers only heartbeats, and late replies of n5 acknowledge earlier entries. At the
      * end, n4 completes the majority.
      */
     private static void checkOtherRepliesDoNotCommitTheEntry(RaftNodeUnderTest n1) {
         expectProposalRejected(n1, Text.of("raft-tests.while-follower"));
         long term = n1.becomeLeader();
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
-        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3).withoutNewEntries();
         ScriptedFollower n4 = new ScriptedFollower(n1, N4);
         ScriptedFollower n5 = new ScriptedFollower(n1, N5);
         n5.holdReplies(any -> true);
         commit(n1, "first", n2, n4, n5);
 
         ProposedEntry second = propose(n1, "second");
-        n3.acceptOnly(any -> false);
         n5.acceptOnly(any -> false);
-        ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3, n5);
+        replicate(n1, second, n2, n3, n5);
         n5.releaseReplies();
-        expectNotCommitted(n1, second, MATCH_INDEX, Text.of("raft-tests.only-n2-acknowledged"));
+        expectNotCommitted(n1, second, MATCH_INDEX, Text.of("raft-tests.only-n2-acknowledged"), n2, n3);
         expectCommitted(n1, second, "second", n4);
 
         n1.receive(peer(N3).inTerm(term + 1).heartbeat());
@@ -107,49 +108,36 @@ final class Lab1PaperLeaderTests {
 
     @Graded(step = "1B", points = 1, rules = "1B.11 1B.15")
     void staleRepliesChangeNeitherCommitIndexNorMatchIndex(RaftTrial trial) {
-        checkReplyFromEarlierTerm(trial.nodeWithScriptedPeers(5));
-        checkMatchIndexIsReset(trial.nodeWithScriptedPeers(5));
+        checkReplyFromEarlierTerm(trial.nodeWithScriptedPeers(5), /* isLate= */ true);
+        checkReplyFromEarlierTerm(trial.nodeWithScriptedPeers(5), /* isLate= */ false);
         checkStaleRejections(trial.nodeWithScriptedPeers(3));
         checkStaleHints(trial.nodeWithScriptedPeers(3));
     }
 
-    /** n2 acknowledges three entries. Its reply arrives after n1 has lost these entries and has been re-elected. */
-    private static void checkReplyFromEarlierTerm(RaftNodeUnderTest n1) {
+    /**
+     * n2 acknowledges three entries. Then n1 loses them and is elected again. If the reply of n2 {@code isLate}, it
+     * arrives only now.
+     */
+    private static void checkReplyFromEarlierTerm(RaftNodeUnderTest n1, boolean isLate) {
         long firstTerm = n1.becomeLeader(N2, N3);
         propose(n1, "lost 1");
         propose(n1, "lost 2");
         ProposedEntry last = propose(n1, "lost 3");
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         // n2 answers earlier requests, because a leader may wait for each reply before it sends more entries
-        n2.holdReplies(request -> lastEntryIndex(request) >= last.index());
-        ScriptedFollower.respondFor(n1, SHORT_TIME, n2);
+        n2.holdReplies(request -> isLate && lastEntryIndex(request) >= last.index());
+        replicate(n1, last, n2, new ScriptedFollower(n1, N5).withoutNewEntries());
         LogEntry newerEntry = entry(firstTerm + 1, "of n3");
         n1.receive(peer(N3).inTerm(firstTerm + 1).entries(newerEntry));
 
         long secondTerm = n1.becomeLeader(N4, N5);
         ProposedEntry entry = propose(n1, "kept");
-        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, N4, newerEntry));
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3, newerEntry).withoutNewEntries();
+        ScriptedFollower n4 = new ScriptedFollower(n1, N4, newerEntry);
+        replicate(n1, entry, n4, n3);
         n2.releaseReplies();
         Text situation = Text.of("raft-tests.reply-of-older-term", secondTerm, n2.lastLogIndex(), firstTerm);
-        expectNotCommitted(n1, entry, MATCH_INDEX, situation);
-        expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, N5, newerEntry));
-    }
-
-    /** n2 acknowledges three entries. Then n1 loses them and is elected again. */
-    private static void checkMatchIndexIsReset(RaftNodeUnderTest n1) {
-        long firstTerm = n1.becomeLeader(N2, N3);
-        ProposedEntry lost = propose(n1, "lost 1");
-        propose(n1, "lost 2");
-        propose(n1, "lost 3");
-        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, N2));
-        LogEntry newerEntry = entry(firstTerm + 1, "of n3");
-        n1.receive(peer(N3).inTerm(firstTerm + 1).entries(newerEntry));
-
-        long secondTerm = n1.becomeLeader(N4, N5);
-        ProposedEntry entry = propose(n1, "kept");
-        ScriptedFollower.respondFor(n1, SHORT_TIME, new ScriptedFollower(n1, N4, newerEntry));
-        expectNotCommitted(
-                n1, entry, MATCH_INDEX, Text.of("raft-tests.match-of-older-term", secondTerm, lost.index(), firstTerm));
+        expectNotCommitted(n1, entry, MATCH_INDEX, situation, n3, n4);
         expectCommitted(n1, entry, "kept", new ScriptedFollower(n1, N5, newerEntry));
     }
 
@@ -163,10 +151,10 @@ final class Lab1PaperLeaderTests {
         n3.holdReplies(any -> true);
         ScriptedFollower.respondFor(n1, Duration.ofMillis(400), n2, n3);
         n3.holdReplies(any -> false);
-        commit(n1, "x", n2, n3);
+        commit(n1, "x", n3);
         n3.releaseReplies();
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
-        commit(n1, "y", n2, n3);
+        commit(n1, "y", n3);
 
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
         int requestsBefore = n3.requestsWithEntries();
@@ -265,7 +253,7 @@ final class Lab1PaperLeaderTests {
         n1.receive(peer(N5).inTerm(term + 1)
                 .entries(entry(3, "by n5"), entry(term + 1, "by n5, too"))
                 .leaderCommit(2));
-        n1.run(SHORT_TIME);
+        n1.awaitApplied(2);
         long applied = n1.lastApplied();
         Text facts = applied == 0
                 ? Text.of("raft-tests.figure8-nothing-applied", term + 1)
@@ -307,8 +295,7 @@ final class Lab1PaperLeaderTests {
                 n1, TIMEOUT, () -> Math.min(n2.lastLogIndex(), n3.lastLogIndex()) == oldEntry.index(), n2, n3);
         Text facts = Text.of("raft-tests.figure8-not-replicated", term, firstTerm, TIMEOUT.toSeconds());
         n1.require(replicated, Property.LIVENESS, LOG_REPAIR, facts);
-        ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(3), n2, n3);
-        expectNotCommitted(n1, oldEntry, CURRENT_TERM, Text.of("raft-tests.no-entry-of-own-term", term));
+        expectNotCommitted(n1, oldEntry, CURRENT_TERM, Text.of("raft-tests.no-entry-of-own-term", term), n2, n3);
         return new Figure8(term, n2, n3);
     }
 
@@ -352,9 +339,15 @@ final class Lab1PaperLeaderTests {
                 facts);
     }
 
-    /** Expects that n1 has not applied the entry; {@code situation} completes "although …". */
-    private static void expectNotCommitted(RaftNodeUnderTest n1, ProposedEntry entry, Text rule, Text situation) {
-        n1.run(SHORT_TIME);
+    /** The {@code followers} reply until the first of them has the entry. If it never does, a later commit fails. */
+    private static void replicate(RaftNodeUnderTest n1, ProposedEntry entry, ScriptedFollower... followers) {
+        ScriptedFollower.respondUntil(n1, TIMEOUT, () -> followers[0].has(entry.index(), entry.term()), followers);
+    }
+
+    /** Expects that n1 does not apply the entry while {@code followers} reply; {@code situation} completes "although …". */
+    private static void expectNotCommitted(
+            RaftNodeUnderTest n1, ProposedEntry entry, Text rule, Text situation, ScriptedFollower... followers) {
+        ScriptedFollower.respondFor(n1, RaftNodeUnderTest.APPLY_TIMEOUT.plus(SHORT_TIME), followers);
         Text facts = Text.of("raft-tests.applied-too-early", entry.index(), entry.term(), situation);
         n1.require(n1.lastApplied() < entry.index(), Property.LEADER_COMPLETENESS, rule, facts);
     }

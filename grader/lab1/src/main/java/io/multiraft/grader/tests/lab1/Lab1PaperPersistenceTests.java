@@ -21,7 +21,6 @@ import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Order;
 
 /**
@@ -238,7 +237,7 @@ final class Lab1PaperPersistenceTests {
 
     /** Checks that n1 applies {@code commands}, the first of them at {@code firstIndex}. */
     private static void expectApplied(RaftNodeUnderTest n1, long firstIndex, String... commands) {
-        n1.run(SHORT_TIME);
+        n1.awaitApplied(firstIndex + commands.length - 1);
         n1.require(
                 n1.lastApplied() >= firstIndex + commands.length - 1,
                 Property.LIVENESS,

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Order;
  */
 @Order(2)
 final class Lab1PaperReplicationTests {
-    private static final Duration SHORT_TIME = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MAX = RaftOptions.DEFAULT.electionTimeoutMax();
 
     private static final Text UP_TO_DATE = Text.of("raft-tests.must-compare-logs");
@@ -283,7 +282,7 @@ final class Lab1PaperReplicationTests {
 
     /** Checks that n1 has applied exactly {@code commands}, from index 1 on. */
     private static void expectApplied(RaftNodeUnderTest n1, Text rule, String... commands) {
-        n1.run(SHORT_TIME);
+        n1.awaitApplied(commands.length);
         Text appliedTooMany = Text.of("raft-tests.applied-too-many", n1.lastApplied(), commands.length);
         n1.require(n1.lastApplied() <= commands.length, Property.STATE_MACHINE_SAFETY, rule, appliedTooMany);
         n1.require(
@@ -301,7 +300,7 @@ final class Lab1PaperReplicationTests {
     }
 
     /** Checks that n1's next vote request names this last log entry. */
-    private static void expectLastEntry(RaftNodeUnderTest n1, String entry, Text rule) {
+    static void expectLastEntry(RaftNodeUnderTest n1, String entry, Text rule) {
         long index = Peer.indexOf(entry);
         long term = Peer.termOf(entry);
         RequestVoteRequest vote = n1.awaitElection().request();

@@ -7,6 +7,7 @@ import static io.multiraft.grader.spec.Peer.N4;
 import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
+import static io.multiraft.grader.tests.lab1.Lab1PaperReplicationTests.expectLastEntry;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.RECORDS_PER_CHUNK;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.afterEntry;
 
@@ -18,6 +19,7 @@ import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.tests.Graded;
+import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
@@ -27,7 +29,6 @@ import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteReply;
-import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.raft.rpc.SnapshotRecord;
 import io.multiraft.storage.Keys;
 import java.time.Duration;
@@ -47,7 +48,7 @@ final class Lab1PaperSnapshotTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** 1D 9: within this time, a leader must send a chunk again. */
+    /** 1D 9: within this time, a leader must send a chunk again, and a follower must catch up. */
     private static final Duration RESEND_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Text SEND_SNAPSHOT = Text.of("raft-tests.must-send-snapshot");
@@ -255,6 +256,7 @@ final class Lab1PaperSnapshotTests {
         RaftNodeUnderTest leader = nodeWithCompaction(trial);
         checkRepliesToHeartbeatsRepeatNoChunk(leader);
         checkRepliesToCopiesRepeatNoChunk(leader);
+        new Lab1TaskRuleTests().aLargeRecordIsSentAgainAfterASilence(trial);
     }
 
     /** Commits more short commands than a compacted log may keep, and ten commands of 200 kB on n1 and n2; returns the last one. */
@@ -271,7 +273,7 @@ final class Lab1PaperSnapshotTests {
 
     /** Waits until n1 sends n3 a chunk with this offset. Meanwhile the {@code others} reply to its requests. */
     static Incoming<InstallSnapshotRequest> awaitChunk(RaftNodeUnderTest n1, long offset, ScriptedFollower... others) {
- return awaitChunk(n1, next -> next == offset, Text.of("raft-tests.chunk-at", offset), others);
+        return awaitChunk(n1, next -> next == offset, Text.of("raft-tests.chunk-at", offset), others);
     }
 
     private static Incoming<InstallSnapshotRequest> awaitChunk(
@@ -283,15 +285,15 @@ final class Lab1PaperSnapshotTests {
                 return chunk.get();
             }
         }
-        throw new Violation(
-                Property.LIVENESS, Text.of("raft-tests.chunk-not-sent", description));
+        throw new Violation(Property.LIVENESS, Text.of("raft-tests.chunk-not-sent", description));
     }
 
     /**
      * Runs for a millisecond, and takes the next chunk that has arrived at n3. Its log is empty, so it rejects each
      * AppendEntries with a prevLogIndex above 0.
      */
-    private static Optional<Incoming<InstallSnapshotRequest>> pollChunk(RaftNodeUnderTest n1, ScriptedFollower... others) {
+    private static Optional<Incoming<InstallSnapshotRequest>> pollChunk(
+            RaftNodeUnderTest n1, ScriptedFollower... others) {
         ScriptedFollower.respondFor(n1, Duration.ofMillis(1), others);
         n1.pollAppendEntries(N3, any -> any.getPrevLogIndex() > 0 && any.getTerm() == n1.leaderTerm())
                 .ifPresent(entries -> n1.receiveRejection(entries, /* conflictTerm= */ 0, /* conflictIndex= */ 0));
@@ -358,6 +360,37 @@ final class Lab1PaperSnapshotTests {
                 peer(N3).inTerm(2).entries("9@1", "10@2").after("8@1").leaderCommit(8),
                 Text.of("raft-tests.entry-of-new-leader"));
         expectLastEntry(n1, "10@2", LAST_INCLUDED);
+
+        checkFollowerCompactsBeforeItsLeader(trial.cluster(3));
+    }
+
+    /**
+     * A follower catches up and compacts its log, but its replies are lost. So the leader's next request may begin in the
+     * compacted part. The leader has no reason to send a snapshot, because its own log is complete.
+     */
+    private static void checkFollowerCompactsBeforeItsLeader(RaftCluster cluster) {
+        long first = cluster.commit(1).onServers(3);
+        int follower = cluster.nodeAfter(cluster.awaitLeader());
+        cluster.crash(follower);
+        long stored = cluster.raftStateBytes(follower);
+        cluster.commit(2 * RaftDimensions.TRAILING_ENTRIES)
+                .ofBytes(LARGE_ENTRY_BYTES)
+                .onServers(2);
+        cluster.setEntriesPerCompaction(follower, 1);
+        cluster.restart(follower);
+        cluster.await(
+                RESEND_TIMEOUT,
+                () -> cluster.lastApplied(follower) > first
+                        || cluster.raftStateBytes(follower) > stored + LARGE_ENTRY_BYTES / 2);
+        cluster.dropMessagesFrom(follower);
+        cluster.run(RaftNodeUnderTest.APPLY_TIMEOUT);
+        cluster.healNetwork();
+
+        long index = cluster.commit(1).onServers(2);
+        boolean hasCaughtUp = cluster.await(RESEND_TIMEOUT, () -> cluster.lastApplied(follower) >= index);
+        Text facts = Text.of(
+                "raft-tests.compacting-follower-lags", cluster.address(follower), cluster.lastApplied(follower), index);
+        cluster.require(hasCaughtUp, Property.LIVENESS, facts);
     }
 
     @Graded(step = "1D", points = 1, rules = "1D.2")
@@ -638,7 +671,7 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void expectLastApplied(RaftNodeUnderTest n1, long index) {
-        n1.run(SHORT_TIME);
+        n1.awaitApplied(index);
         n1.require(
                 n1.lastApplied() <= index,
                 Property.STATE_MACHINE_SAFETY,
@@ -649,17 +682,5 @@ final class Lab1PaperSnapshotTests {
                 Property.LIVENESS,
                 Text.of("raft-tests.must-apply-snapshot"),
                 Text.of("raft-tests.applied-below-commit", n1.lastApplied(), index));
-    }
-
-    /** Checks that n1's next vote request names this last log entry. */
-    private static void expectLastEntry(RaftNodeUnderTest n1, String entry, Text rule) {
-        long index = Peer.indexOf(entry);
-        long term = Peer.termOf(entry);
-        RequestVoteRequest vote = n1.awaitElection().request();
-        long lastIndex = vote.getLastLogIndex();
-        long lastTerm = vote.getLastLogTerm();
-        Text facts = Text.of("raft-tests.wrong-last-entry-after-compaction", index, term, lastIndex, lastTerm);
-        boolean isCorrect = lastIndex == index && lastTerm == term;
-        n1.require(isCorrect, Property.LOG_MATCHING, RaftNodeUnderTest.ruleForWrongLastEntry(vote, rule), facts);
     }
 }

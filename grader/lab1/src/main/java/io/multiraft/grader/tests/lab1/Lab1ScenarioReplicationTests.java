@@ -292,6 +292,7 @@ final class Lab1ScenarioReplicationTests {
             cluster.heal();
             cluster.awaitAllCaughtUp();
         }
+        new Lab1TaskRuleTests().aSilentFollowerGetsFewEntries(trial);
     }
 
     private static void expectHeartbeatsOnly(RaftCluster cluster, int follower, long requests, long bytes) {

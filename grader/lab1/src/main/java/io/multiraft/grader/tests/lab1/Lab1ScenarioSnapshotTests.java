@@ -9,7 +9,7 @@ import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
 import java.time.Duration;
 
-/** Scenarios for log compaction. Each server compacts its log every 10 entries. */
+/** Scenarios for log compaction. Each server compacts its log every 10 entries, at other indices than the others. */
 final class Lab1ScenarioSnapshotTests {
     private static final int COMPACT_EVERY = 10;
 
@@ -36,6 +36,7 @@ final class Lab1ScenarioSnapshotTests {
         cluster.commit(1).onServers(3);
         expectSmallLogs(cluster);
         checkCompactionAfterCrashDuringSnapshot(cluster);
+        new Lab1TaskRuleTests().aLeaderCompactsItsLogWhileAFollowerIsSilent(trial);
         for (int size = 1; size <= 2; size++) {
             RaftCluster small = trial.cluster(size, COMPACT_EVERY);
             small.commit(20 * COMPACT_EVERY).onServers(size);
@@ -122,7 +123,7 @@ final class Lab1ScenarioSnapshotTests {
         cluster.commit(80).ofBytes(20_000).onServers(2);
         cluster.rejoin(laggingServer);
         Duration begin = cluster.now();
-        cluster.commit(20).onServers(2);
+        cluster.commit(20).onServers(1);
         Duration taken = cluster.now().minus(begin);
         Text snapshotSlowsCommits = Text.of("raft-tests.snapshot-slows-commits", "n" + laggingServer, taken.toMillis());
         cluster.require(taken.compareTo(Duration.ofSeconds(5)) <= 0, Property.LIVENESS, snapshotSlowsCommits);

@@ -13,7 +13,6 @@ import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteRequest;
-import java.time.Duration;
 import java.util.stream.LongStream;
 
 /**
@@ -61,7 +60,7 @@ final class LargeIndices {
                                     .leaderCommit(index))
                             .getSuccess(),
                     start + 4);
-            n1.run(Duration.ofMillis(100));
+            n1.awaitApplied(index);
             expect(n1.lastApplied() == index, index);
             restartAndExpectLastEntry(start + 4, second);
         }

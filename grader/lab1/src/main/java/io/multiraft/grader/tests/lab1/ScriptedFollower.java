@@ -64,6 +64,12 @@ final class ScriptedFollower {
         requestFilter = filter;
     }
 
+    /** From now on, the follower accepts no entries. It still answers heartbeats, so the leader need not step down. */
+    ScriptedFollower withoutNewEntries() {
+        acceptOnly(request -> request.getEntriesCount() == 0);
+        return this;
+    }
+
     /** From now on, replies to requests that match {@code filter} are held back until {@link #releaseReplies}. */
     void holdReplies(Predicate<AppendEntriesRequest> filter) {
         heldRequestFilter = filter;
