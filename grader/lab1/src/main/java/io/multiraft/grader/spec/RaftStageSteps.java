@@ -85,15 +85,16 @@ final class RaftStageSteps {
         if (stage != RaftStage.ACKNOWLEDGEMENTS || random.nextBoolean()) {
             return List.of();
         }
-        // the followers acknowledge only the first of two entries, or only the heartbeat after an entry
+        // the followers acknowledge only the first of two entries, or only the heartbeat after an entry; a leader may
+        // send the entry as late as with its next heartbeat, so each follower answers two requests
         List<RaftStep> replies = random.nextBoolean()
                 ? Cases.concat(List.of(PROPOSE), firstReplies(followers, /* areLate= */ false))
                 : Cases.concat(firstReplies(followers, /* areLate= */ true), List.of(NEXT_HEARTBEAT, ALL_REPLY));
-        return Cases.concat(List.of(ALL_REPLY, PROPOSE), replies, List.of(RaftStep.Wait.LONGEST));
+        return Cases.concat(List.of(ALL_REPLY, PROPOSE, NEXT_HEARTBEAT), replies, List.of(RaftStep.Wait.LONGEST));
     }
 
     private static List<RaftStep> firstReplies(int followers, boolean areLate) {
-        return IntStream.range(0, followers)
+        return IntStream.range(0, 2 * followers)
                 .<RaftStep>mapToObj(
                         peer -> new RaftStep.Reply(new Pick(peer), QueuePosition.OLDEST, RaftStep.ALL, areLate))
                 .toList();

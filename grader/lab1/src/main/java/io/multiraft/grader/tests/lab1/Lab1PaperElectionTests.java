@@ -162,7 +162,7 @@ final class Lab1PaperElectionTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         List<Duration> timeouts = new ArrayList<>();
         long term = 0;
-        for (int election = 0; election < 12; election++) {
+        for (int election = 0; election < 25; election++) {
             Duration before = n1.now();
             expectElectionAfter(n1, term);
             timeouts.add(n1.now().minus(before));
@@ -175,9 +175,10 @@ final class Lab1PaperElectionTests {
         checkLeaderStepsDownForHigherTerm(trial.nodeWithScriptedPeers(3));
     }
 
+    /** The first timeout does not count: on a server that counts ticks, it also depends on when they begin. */
     static void expectDifferentTimeouts(RaftNodeUnderTest n1, List<Duration> timeouts) {
-        Duration shortest = Collections.min(timeouts);
-        Duration longest = Collections.max(timeouts);
+        Duration shortest = Collections.min(timeouts.subList(1, timeouts.size()));
+        Duration longest = Collections.max(timeouts.subList(1, timeouts.size()));
         Text facts = Text.of("raft-tests.similar-timeouts", shortest.toMillis(), longest.toMillis());
         n1.require(
                 longest.minus(shortest).toMillis() >= 10,

@@ -41,7 +41,7 @@ final class Lab1TaskRuleTests {
     void eachElectionHasANewRandomTimeout(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         List<Duration> timeouts = new ArrayList<>();
-        for (int election = 0; election < 12; election++) {
+        for (int election = 0; election < 25; election++) {
             Duration before = n1.now();
             n1.awaitElection();
             timeouts.add(n1.now().minus(before));
