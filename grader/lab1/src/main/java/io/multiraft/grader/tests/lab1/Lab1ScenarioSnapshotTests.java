@@ -123,7 +123,7 @@ final class Lab1ScenarioSnapshotTests {
         cluster.commit(80).ofBytes(20_000).onServers(2);
         cluster.rejoin(laggingServer);
         Duration begin = cluster.now();
-        cluster.commit(20).onServers(1);
+        cluster.commit(20).ofBytes(20_000).onServers(1); // short commands would make the state smaller
         Duration taken = cluster.now().minus(begin);
         Text snapshotSlowsCommits = Text.of("raft-tests.snapshot-slows-commits", "n" + laggingServer, taken.toMillis());
         cluster.require(taken.compareTo(Duration.ofSeconds(5)) <= 0, Property.LIVENESS, snapshotSlowsCommits);

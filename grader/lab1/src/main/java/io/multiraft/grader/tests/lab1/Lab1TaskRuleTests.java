@@ -23,10 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 
-/**
- * Tests that need only what a task knows, mostly model-based. They run only in its check, and have no points.
- * The tests with points use the same scripts and the same {@link RaftStage}s.
- */
+/** Tests that need only what a task knows, mostly model-based. They run only in its check, and have no points. */
 final class Lab1TaskRuleTests {
     private static final int MORE_THAN_PAYLOAD_BYTES = RaftOptions.DEFAULT.maxPayloadBytes() + 1;
 
