@@ -89,7 +89,8 @@ class FailureCausesTest {
 
     @Test
     void aFailureOfAGroupDoesNotListTheEventsOfAnEarlierScript() {
-        Implementations code = studentsCode(Layer.RAFT, Map.of("prevLogIndex >= log.compactedIndex() && ", ""));
+        String bug = "if (prevLogIndex < log.compactedIndex()) return Replies.appendEntries(currentTerm, false);";
+        Implementations code = studentsCode(Layer.RAFT, Map.of("// a compacted entry is", bug + " //"));
         timelineOf("entriesNextToTheCompactedPartAreNeitherLostNorRepeated", code);
         assertThat(outcome.finding().kind()).isEqualTo("raft-tests.compacting-follower-lags");
         assertThat(outcome.lastRun().orElseThrow().transcript()).isEmpty();
