@@ -84,7 +84,8 @@ class FailureCausesTest {
                 .map(Text::toString)
                 .containsSubsequence("n1 accepts entry 2@4 after 1@1 from n3 (term 4).", "n1 crashes and restarts.");
         assertThat(outcome.facts().has("raft.restarted-since")).isTrue();
-        assertThat(timeline.findValuesAsText("text")).contains("has the removed entry 3 in its log again");
+        assertThat(timeline.findValuesAsText("text"))
+                .contains("reports entry 3 in its log after the restart, but not before it");
     }
 
     @Test
