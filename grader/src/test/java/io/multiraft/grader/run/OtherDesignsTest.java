@@ -65,7 +65,7 @@ class OtherDesignsTest {
                 .compileIn(home)
                 .run("aPreviousOwnerSendsItsFrozenCopy", 1, 1);
 
-        assertThat(outcome.message()).contains("has not frozen the bucket with this version");
+        assertThat(outcome.message()).contains("has not lost the bucket with this version");
     }
 
     @Test

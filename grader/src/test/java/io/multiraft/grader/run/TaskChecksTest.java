@@ -171,7 +171,7 @@ class TaskChecksTest {
     void aBucketNumberThatIsLoadedWronglyIsNotBlamedOnTheMissingKeys() {
         write("4A", 2, "GroupState", "BUCKET_PREFIX.size()", "0");
 
-        assertThat(grade("4Atask2")).contains("4A failed", "stored and loaded").doesNotContain("task 4");
+        assertThat(grade("4Atask2")).contains("4A failed", "whose number is above").doesNotContain("task 4");
     }
 
     @Test

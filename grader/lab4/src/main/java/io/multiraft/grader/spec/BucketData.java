@@ -41,7 +41,7 @@ record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessi
     /** A value as messages show it. */
     static Text abbreviate(String value) {
         return value.length() <= MAX_SHOWN_CHARACTERS
-                ? Text.verbatim(value)
+                ? Text.of("shard-spec.value", value)
                 : Text.of("shard-spec.long-value", value.substring(0, 20), value.length());
     }
 
@@ -103,7 +103,7 @@ record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessi
     /** A command of a client on a key of this bucket. */
     record BucketCommand(long clientId, long sequence, Operation operation, String key, String value) {
         Text text() {
-            Object shownKey = key.isEmpty() ? Text.of("shard-spec.empty-key") : showKey(key);
+            String shownKey = showKey(key);
             return value.isEmpty()
                     ? Text.of("shard-spec.command", sequence, clientId, operation, shownKey)
                     : Text.of("shard-spec.write", sequence, clientId, operation, shownKey, abbreviate(value));

@@ -240,16 +240,22 @@ record ShardHandoverChecks(
                 && !hasAppliedLog()
                 && neighbours.repeatedChunks().loop().isEmpty()) {
             long last = group.log().lastIndex();
-            for (GroupUnderTest.Server server : group.servers()) {
-                long applied = server.replica().appliedIndex();
-                if (!server.isLagging() && applied < last) {
-                    facts.add(Text.of("shard-spec.log-not-applied", server, applied, last));
-                }
+            group.servers().stream()
+                    .filter(server -> !server.isLagging() && server.replica().appliedIndex() < last)
+                    .findFirst()
+                    .ifPresent(server -> facts.add(Text.of(
+                            "shard-spec.log-not-applied",
+                            server,
+                            server.replica().appliedIndex(),
+                            last)));
+            if (group.log().commitIndex() < last
+                    && group.log().entry(last).term() < group.log().term()) {
+                facts.add(Text.of("shard-spec.needs-own-entry"));
             }
-            facts.add(Text.of("shard-spec.needs-own-entry"));
         }
         for (NeighbourGroup neighbour : neighbours.groups()) {
-            for (Handover handover : neighbour.state().awaitedHandovers().values()) {
+            for (Handover handover :
+                    Iterables.limit(neighbour.state().awaitedHandovers().values(), MAX_NAMED_BUCKETS)) {
                 facts.add(
                         Text.of("shard-spec.neighbour-waits", neighbour.gid(), handover.bucket(), handover.version()));
             }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -200,9 +201,9 @@ final class HandoverRun extends ModelBasedTest<Void> {
             system.queryStatus();
             return isServing(gid);
         };
-        Text problem = Text.of("shard.not-settled", SERVING_TIMEOUT.toSeconds(), why);
-        if (!holdsWithin(SERVING_TIMEOUT, system.loops().guard(serves, () -> problem))) {
-            throw system.stallViolation(problem);
+        Supplier<Text> problem = cluster.notSettledFromNow(why);
+        if (!holdsWithin(SERVING_TIMEOUT, system.loops().guard(serves, problem))) {
+            throw system.stallViolation(problem.get());
         }
     }
 

@@ -46,6 +46,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -375,10 +376,16 @@ public final class ShardCluster extends SystemUnderTest {
 
     /** Waits until all groups serve what they own in the latest configuration; {@code why} completes "because …". */
     public void awaitSettled(Text why) {
-        Text problem = Text.of("shard.not-settled", SETTLE_TIMEOUT.toSeconds(), why);
-        if (!awaitStatus(SETTLE_TIMEOUT, system.loops().guard(system::isMigrationComplete, () -> problem))) {
-            throw system.stallViolation(problem);
+        Supplier<Text> problem = notSettledFromNow(why);
+        if (!awaitStatus(SETTLE_TIMEOUT, system.loops().guard(system::isMigrationComplete, problem))) {
+            throw system.stallViolation(problem.get());
         }
+    }
+
+    /** The message names the time that has really passed, because a wait can end before its timeout. */
+    Supplier<Text> notSettledFromNow(Text why) {
+        Duration start = now();
+        return () -> Text.of("shard.not-settled", now().minus(start).toSeconds(), why);
     }
 
     /** Like the method above, with words that are not in the catalogue. */
@@ -401,6 +408,14 @@ public final class ShardCluster extends SystemUnderTest {
         return awaitStatus(
                 timeout,
                 () -> system.status(gid).map(StatusReply::getConfigVersion).orElse(0L) >= version);
+    }
+
+    /** Fails the run unless the group adopts the latest version, which the rest of the test takes for granted. */
+    public void prepareWithLatestVersion(long gid) {
+        long version = latestConfig().version();
+        if (!awaitVersion(gid, version, SETTLE_TIMEOUT)) {
+            throw system.stallViolation(Text.of("shard-tests.not-prepared", gid, version, SETTLE_TIMEOUT.toSeconds()));
+        }
     }
 
     private boolean awaitStatus(Duration timeout, BooleanSupplier condition) {

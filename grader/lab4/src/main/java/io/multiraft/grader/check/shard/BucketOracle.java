@@ -326,13 +326,14 @@ public final class BucketOracle implements Observer {
                 ? Optional.of(lastVersion)
                 : configs.firstVersionWithOwner(Math.max(lastVersion, sentVersion), bucketId, write.gid());
         if (version.isEmpty()) {
+            long since = Math.max(1, Math.max(lastVersion, sentVersion));
             throw new Violation(
                     SINGLE_OWNER,
                     LINEARIZABILITY,
                     Text.sentences(
-                            Text.of("shard.executed-by-other-group", write.text(), describe(command), bucketId),
+                            Text.of("shard.executed-by-other-group", write.text(), describe(command), bucketId, since),
                             explainLostOwnership(write, bucket, sentVersion),
-                            configs.describeOwners(bucketId, Math.max(lastVersion, sentVersion))));
+                            configs.describeOwners(bucketId, since)));
         }
         handovers += bucket.lastWriteOutside(write.gid()).isPresent() ? 1 : 0;
         return new AppliedWrite(write.gid(), write.server(), write.index(), version.get());

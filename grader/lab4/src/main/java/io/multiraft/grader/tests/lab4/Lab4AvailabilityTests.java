@@ -120,9 +120,8 @@ final class Lab4AvailabilityTests {
         List<Integer> awaitedBuckets = cluster.bucketsOf(downGid);
         cluster.leave(1, 2);
         cluster.awaitSettled();
-        long version = cluster.latestConfig().version();
-        cluster.awaitVersion(1, version, Duration.ofSeconds(5));
-        cluster.awaitVersion(2, version, Duration.ofSeconds(5));
+        cluster.prepareWithLatestVersion(1);
+        cluster.prepareWithLatestVersion(2);
         cluster.group(downGid).crashAll();
         cluster.join(3);
         Text why = Text.of("shard-tests.other-owner-runs", 3 - downGid, downGid);

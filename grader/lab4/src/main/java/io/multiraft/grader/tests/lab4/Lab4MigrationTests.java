@@ -27,12 +27,14 @@ import io.multiraft.grader.tests.StoreClient;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -177,16 +179,22 @@ final class Lab4MigrationTests {
         cluster.append(client, cluster.keyOf(5));
         cluster.runMillis(1_000);
         GraderClient<ShardRequest> graderClient = cluster.graderClient(2_999);
-        String found = cluster.call(
-                        graderClient, cluster.awaitLeader(2), graderClient.request(1, command(Operation.GET, key, "")))
-                .map(reply -> reply.getValue().toStringUtf8())
-                .orElse("");
+        Optional<KvReply> read = cluster.call(
+                graderClient, cluster.awaitLeader(2), graderClient.request(1, command(Operation.GET, key, "")));
+        String found = read.map(reply -> reply.getValue().toStringUtf8()).orElse("");
         Set<String> missing = new TreeSet<>(acknowledged);
         missing.removeIf(found::contains);
         cluster.require(
                 missing.isEmpty(),
                 HANDOVER,
-                Text.of("shard-tests.appends-lost", key, cluster.latestConfig().version(), missing));
+                Text.of(
+                        "shard-tests.appends-lost",
+                        key,
+                        cluster.latestConfig().version(),
+                        Text.list(missing.stream()
+                                .map(value -> Text.of("shard-spec.value", value))
+                                .toList()),
+                        Lab4RoutingTests.errorOf(read)));
         cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
         expectBucketsMoved(cluster);
     }
@@ -239,7 +247,7 @@ final class Lab4MigrationTests {
         long delayMicros = trial.random().nextLong(2_500 * MS, 4_000 * MS);
         cluster.disconnectFromConfigServers(2); // so that group 1 has a frozen copy when it receives the first Pull
         cluster.move(5, 2);
-        cluster.awaitVersion(1, cluster.latestConfig().version(), Duration.ofSeconds(5));
+        cluster.prepareWithLatestVersion(1);
         cluster.injectFault(2_000 * MS, Effect.Delay.ofReplies(List.of("all"), List.of("all"), "Pull", 1, delayMicros));
         cluster.injectFault(
                 2_000 * MS,

@@ -17,6 +17,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ShardHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimRandom;
@@ -258,12 +259,11 @@ final class Lab4RoutingTests {
         cluster.runMillis(500);
         cluster.join(1);
         cluster.await(Duration.ofSeconds(3), waiting::isDone);
-        cluster.require(
-                StoreClient.isExecuted(waiting),
-                LIVENESS,
-                Text.of(
-                        "shard-tests.still-waits-after-join",
-                        waiting.isDone() ? waiting.text() : Text.of("shard-tests.no-result")));
+        if (!StoreClient.isExecuted(waiting)) {
+            Text problem = Text.of("shard-tests.still-waits-after-join", waiting.text());
+            cluster.awaitSettled(); // a group that does not serve its buckets is no fault of the client
+            throw new Violation(LIVENESS, problem);
+        }
     }
 
     @Graded(step = "4A", points = 1, rules = "4A.14 4A.one-query", runs = 2)
@@ -379,7 +379,7 @@ final class Lab4RoutingTests {
             cluster.require(
                     earlier == null || earlier.getCommand().equals(request.getCommand()),
                     EXACTLY_ONCE,
-                    Text.of("shard-tests.number-reused", client.address(), number));
+                    Text.of("shard-tests.number-reused", client.address(), sequence));
             cluster.require(
                     sequence >= last && sequence >= 1,
                     EXACTLY_ONCE,

@@ -51,7 +51,6 @@ class LastHandoverMessagesTest {
         assertThat(lastMessages.explainDelay(waitingFor(0)))
                 .hasToString("g1-1 last asked g2-1 at 0.000 s, and the reply was NOT_YET");
         assertThat(lastMessages.explainDelay(waitingFor(5)))
-                .hasToString(
-                        "nobody has asked group 2 for the data of this handover, and that group has not sent the data on its own");
+                .hasToString("no server has sent a Pull or Push request for this handover");
     }
 }
