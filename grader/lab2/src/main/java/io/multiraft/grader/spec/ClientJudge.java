@@ -260,6 +260,9 @@ final class ClientJudge implements Observer {
     private void checkNextServer(ClientCommand command, Attempt attempt) {
         Optional<ErrorCode> uselessReply = command.lastAttempt()
                 .filter(last -> last.server().equals(attempt.server()))
+                // a newer configuration may have ended that attempt before its reply arrived
+                .filter(last ->
+                        totalConfigCount() - cluster.countConfigsSince(last.repliedMicros() + 1) == last.configCount())
                 .flatMap(last -> last.reply().filter(reply -> reactionTo(last, reply) == Reaction.RETRY))
                 .map(KvReply::getError)
                 .filter(error -> error == ErrorCode.NOT_LEADER
