@@ -4,6 +4,8 @@ package io.multiraft.grader.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.course.Warning;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.PatchFixture;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ class OtherDesignsTest {
     @ParameterizedTest
     @ValueSource(strings = {"push", "outbox"})
     void aDesignGetsFullMarks(String name) {
-        assertThat(Design.named(name).compileIn(home).failures("lab4", 2, Integer.MAX_VALUE))
+        assertThat(Design.named(name).compileIn(home).failures("lab4", seedOfRelease(), Integer.MAX_VALUE))
                 .isEmpty();
     }
 
@@ -54,7 +56,7 @@ class OtherDesignsTest {
                 .run("theStorageDoesNotGrowHoweverOftenBucketsMove", 1, 1);
 
         assertThat(outcome.message())
-                .contains("still stores", "last sent a chunk")
+                .contains("still stores \"", "last sent a chunk")
                 .doesNotContain("Delete request");
     }
 
@@ -110,6 +112,13 @@ class OtherDesignsTest {
 
         assertThat(outcome.message()).isEmpty();
         assertThat(Warning.in(outcome.totals().coverage())).containsExactly(Warning.TRANSFER_KEEPS_OLD_ADDRESSES);
+    }
+
+    /** As in {@code .ci/release}, each version has its own seed, such as 10700 for 1.7.0. */
+    private static long seedOfRelease() {
+        String pom = FileAccess.read(PatchFixture.home().resolve("pom.xml"));
+        String[] parts = pom.substring(pom.indexOf("\n  <version>")).split("[<>.-]", 6);
+        return Long.parseLong(parts[2]) * 10_000 + Long.parseLong(parts[3]) * 100 + Long.parseLong(parts[4]);
     }
 
     private void assertPasses(Design design, String... tests) {
