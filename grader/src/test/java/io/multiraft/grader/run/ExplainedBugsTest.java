@@ -73,6 +73,7 @@ class ExplainedBugsTest {
 
         assertThat(bug.outcome.property()).isEqualTo(Property.LIVENESS);
         assertThat(bug.outcome.facts().has("shard.same-chunk-again")).isTrue();
+        assertThat(bug.outcome.message()).containsPattern("After \\d s");
         assertThat(bug.outcome.run().events()).isLessThan(60_000);
         assertThat(bug.timeline.path("events").size()).isLessThan(4_000);
         assertThat(bug.timeline.path("omission").asText()).contains("left out");

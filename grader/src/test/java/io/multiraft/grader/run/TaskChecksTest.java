@@ -171,7 +171,9 @@ class TaskChecksTest {
     void aBucketNumberThatIsLoadedWronglyIsNotBlamedOnTheMissingKeys() {
         write("4A", 2, "GroupState", "BUCKET_PREFIX.size()", "0");
 
-        assertThat(grade("4Atask2")).contains("4A failed", "whose number is above").doesNotContain("task 4");
+        assertThat(grade("4Atask2"))
+                .contains("4A failed", "whose number is above")
+                .doesNotContain("task 4");
     }
 
     @Test
@@ -197,8 +199,26 @@ class TaskChecksTest {
     }
 
     /** Writes the first tasks of a step of lab 4, with one change. */
+    @Test
+    @Tag("ci")
+    void theChecksFindAKeptCopyAlthoughTheLeaderActsOnlyWhenItPolls() {
+        write(
+                "4D",
+                1,
+                "BucketMetadata",
+                "Optional.empty(), previousOwner, chunk",
+                "frozenCopyInfo, previousOwner, chunk");
+        edit("ShardKv", "traceAdoption(next.version());\n            runBackgroundTasksNow();", "");
+
+        assertThat(List.of(grade("4Btask4"), grade("4Dtask1"))).allMatch(report -> report.contains("HANDOVER"));
+    }
+
     private void write(String step, int done, String type, String correct, String wrong) {
         new TaskStages(HOME, LabStep.named(step)).write(done, repository);
+        edit(type, correct, wrong);
+    }
+
+    private void edit(String type, String correct, String wrong) {
         Path file = SourceTree.ofStudent(repository, Layer.SHARD).folder().resolve(type + ".java");
         assertThat(FileAccess.read(file)).contains(correct);
         FileAccess.write(file, FileAccess.read(file).replace(correct, wrong));

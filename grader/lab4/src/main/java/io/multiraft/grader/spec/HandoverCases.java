@@ -109,8 +109,8 @@ final class HandoverCases {
             case ROUTING, AVAILABILITY -> List.of();
             case MIGRATION, GARBAGE ->
                 Cases.concat(
-                        withConfigChanges(incoming(profile), profile),
-                        withConfigChanges(outgoing(profile), profile),
+                        withConfigChanges(incoming(profile), checks(profile)),
+                        withConfigChanges(outgoing(profile), checks(profile)),
                         withLongOutages(profile),
                         withLargeSizes(profile));
         };
@@ -135,8 +135,22 @@ final class HandoverCases {
         return new Script(0, 1, 2, APPEND, profile.hasDeletion() ? stages : stages.subList(0, 3));
     }
 
+    /**
+     * The configuration changes while group 2 refuses a deletion. If the bucket moves on to group 3, that handover ends
+     * first. The requests in flight are lost, so the group must still know what to ask for.
+     */
+    static List<Case> withPendingDeletion() {
+        Pick group3 = new Pick(1);
+        List<ShardStep> end = List.of(
+                new Pull(group3, Pick.FIRST, 6),
+                new AwaitDeletions(group3),
+                LOSE_REQUESTS,
+                new AwaitDeletions(GROUP_2));
+        return withConfigChanges(new Script(1, 2, 1, FILL, List.of(List.of(ADOPT, SEND_CHUNKS_ONLY))), end);
+    }
+
     /** Each cause of a handover meets each change at each stage. The failovers take turns, so that all pairs occur. */
-    private static List<Case> withConfigChanges(Script script, ShardTestProfile profile) {
+    private static List<Case> withConfigChanges(Script script, List<ShardStep> end) {
         List<List<ShardStep>> causes = List.of(
                 List.of(move(script.bucket(), script.toGid())),
                 List.of(new KeepOnly(script.toGid())),
@@ -155,8 +169,7 @@ final class HandoverCases {
             for (int stage = 1; stage <= script.stages().size(); stage++) {
                 for (int change = 0; change < changes.size(); change++) {
                     List<ShardStep> fault = withFailover(changes.get(change), new Pick(cause + stage + change));
-                    cases.add(new Case(
-                            SMALL, Cases.concat(script.upTo(stage, causes.get(cause)), fault, checks(profile))));
+                    cases.add(new Case(SMALL, Cases.concat(script.upTo(stage, causes.get(cause)), fault, end)));
                 }
             }
         }

@@ -30,6 +30,7 @@ record OutdatedChunkScript(
         clients.fill(neighbour, bucket, 4);
         administrator.move(bucket, GroupUnderTest.GID);
         neighbours.advance(neighbour, 1);
+        handovers.awaitVersion(administrator.latest().version());
         test.waitFor(Wait.FOR_CONFIG_POLL.millis());
 
         test.record(Text.of("shard-spec.lags", follower));
@@ -57,6 +58,7 @@ record OutdatedChunkScript(
     }
 
     private void reply(NeighbourGroup neighbour, int maxItems) {
+        neighbours.awaitRequest("Pull");
         neighbours.replyToRequests(neighbour, Answer.chunksOf(maxItems));
         test.run(3 * MILLI);
     }

@@ -345,6 +345,21 @@ final class ScriptedNeighbours implements Observer {
 
     // ==== Replies to the group =======================================================================================
 
+    /**
+     * Gives the leader time to send a request with this method, because it may act only when it polls. A group that
+     * accepts pushed chunks sends none.
+     */
+    void awaitRequest(String method) {
+        if (pushes.lastReply().isEmpty()) {
+            test.await(
+                    ShardHandoverChecks.REPLY_TIMEOUT,
+                    () -> neighbours.stream()
+                            .flatMap(neighbour -> neighbour.requests().stream())
+                            .anyMatch(request -> request.methodName().equals(method)
+                                    && request.from().equals(group.leader().address())));
+        }
+    }
+
     void reply(Reply step) {
         NeighbourGroup neighbour = step.neighbour().from(neighbours);
         if (!neighbour.requests().isEmpty()) {

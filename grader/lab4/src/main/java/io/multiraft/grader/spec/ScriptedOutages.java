@@ -33,7 +33,7 @@ record ScriptedOutages(
     /** The rules state these rates for groups of this size. A design may send each request to every server. */
     private static final int USUAL_SERVERS = 3;
 
-    private static final int STALL_SECONDS = 20;
+    private static final int STALL_SECONDS = 40;
 
     /** What the group may need to complete the work that it began before the outage. */
     private static final int ALLOWANCE = 100;

@@ -36,8 +36,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The servers of lab 4: three groups whose buckets move, and config servers that may be down. The third group may leave
- * and join again with another server. The client under test queries the config servers with a scripted
+ * The servers of lab 4: three groups whose buckets move, and config servers that may be down. The second group may leave
+ * and join again, with one new server instead of its three. The client under test queries the config servers with a scripted
  * {@link ConfigClient}, so that the test knows which configurations the client has received.
  */
 final class ScriptedShardedCluster implements ScriptedCluster {
@@ -63,7 +63,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     private final List<Config> history = new ArrayList<>();
     private final List<Received> received = new ArrayList<>();
     private final int bucketCount;
-    private final long lastGid;
+    private final long replacedGid;
     private final SortedMap<Long, List<Address>> firstGroups;
     private final List<Address> replacementServers;
 
@@ -83,13 +83,13 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         this.bucketCount = situation.get(ShardDimensions.BUCKETS);
         long base = situation.get(ShardDimensions.GID_BASE);
         int size = situation.get(ShardDimensions.SERVERS);
-        this.lastGid = base + 3;
+        this.replacedGid = base + 2;
         this.firstGroups = new TreeMap<>(Map.of(
                 1L,
                 addresses(1, size),
-                base + 2,
+                replacedGid,
                 addresses(size + 1, size + 3),
-                lastGid,
+                base + 3,
                 addresses(size + 4, size + 4)));
         this.replacementServers = addresses(size + 5, size + 5);
         this.groups = firstGroups;
@@ -246,7 +246,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
     private SortedMap<Long, List<Address>> withReplacementServers() {
         SortedMap<Long, List<Address>> changed = new TreeMap<>(firstGroups);
-        changed.put(lastGid, replacementServers);
+        changed.put(replacedGid, replacementServers);
         return changed;
     }
 
@@ -262,11 +262,8 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         if (change instanceof ClientStep.ReplaceServers) {
             groups = groups.equals(firstGroups) ? withReplacementServers() : firstGroups;
             long version = addVersion(latest().buckets());
-            return Optional.of(Text.of(
-                    "shard-spec.servers-replaced",
-                    version,
-                    lastGid,
-                    groups.get(lastGid).get(0)));
+            return Optional.of(
+                    Text.of("shard-spec.servers-replaced", version, replacedGid, Text.list(groups.get(replacedGid))));
         }
         List<Long> gids = new ArrayList<>(groups.keySet());
         if (change instanceof ClientStep.OutdatedQueries) {

@@ -20,6 +20,7 @@ import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusRequest;
+import java.util.Collections;
 import java.util.List;
 
 /** Executes the steps of one of the {@link ShardCases}. Unlike random steps, they say what the group must achieve. */
@@ -109,8 +110,38 @@ final class ShardCaseSteps {
         } else if (step instanceof ShardStep.AddVersions versions) {
             administrator.addVersionsWithoutMoves(versions.count());
             extraTime += versions.count() * ShardHandoverChecks.TIME_PER_VERSION;
+        } else if (step instanceof ShardStep.Reply || step instanceof ShardStep.ReplyToAll) {
+            awaitDueRequest();
+            test.execute(step);
         } else {
             test.execute(step);
+            if (step.equals(ShardStep.Wait.FOR_CONFIG_POLL)) {
+                test.await(ShardHandoverChecks.REPLY_TIMEOUT, () -> !isVersionDue());
+            }
+        }
+    }
+
+    /** Whether the group can adopt another version, and waits for no commit. */
+    private boolean isVersionDue() {
+        return judge.state().version() < administrator.latest().version()
+                && judge.state().awaitedHandovers().isEmpty()
+                && !isConfigServerDown
+                && isLogCommitted();
+    }
+
+    private boolean isLogCommitted() {
+        return group.log().commitIndex() == group.log().lastIndex();
+    }
+
+    /** A step that answers or loses a request would do nothing if the group has not sent that request yet. */
+    private void awaitDueRequest() {
+        GroupModel state = judge.state();
+        boolean isDeletionDue = neighbours.groups().stream()
+                .anyMatch(each -> !Collections.disjoint(each.state().copies().keySet(), state.pendingDeletions()));
+        if (isLogCommitted() && !state.awaitedHandovers().isEmpty()) {
+            neighbours.awaitRequest("Pull");
+        } else if (isLogCommitted() && isDeletionDue && administrator.profile().hasDeletion()) {
+            neighbours.awaitRequest("Delete");
         }
     }
 
@@ -127,6 +158,7 @@ final class ShardCaseSteps {
                 handovers.awaitSettled(extraTime);
             }
             case LOSE_REQUESTS -> {
+                awaitDueRequest();
                 test.record(Text.of("shard-spec.requests-lost"));
                 neighbours.turnDownRequests(/* replies= */ false);
             }
@@ -192,6 +224,7 @@ final class ShardCaseSteps {
     }
 
     private void limitRequests(ShardStep.LimitRequests limit) {
+        neighbours.countConfirmations();
         long before = neighbours.requestCount();
         long deletesBefore = neighbours.deleteCount();
         long end = test.nowMicros() + limit.seconds() * SECOND;

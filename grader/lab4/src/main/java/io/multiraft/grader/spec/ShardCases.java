@@ -34,7 +34,6 @@ import io.multiraft.grader.spec.ShardStep.Traffic;
 import io.multiraft.grader.spec.ShardStep.Wait;
 import io.multiraft.kv.rpc.Operation;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,7 +98,6 @@ final class ShardCases {
                         withLateReplies(profile),
                         withLateConfigs(),
                         withReelections(),
-                        withCommandsInEachStatus(),
                         withNewAddresses(profile));
             case AVAILABILITY -> withFaultsElsewhere(profile);
             case GARBAGE ->
@@ -109,7 +107,6 @@ final class ShardCases {
                         withLateReplies(profile),
                         withFaultsElsewhere(profile),
                         overlapping(),
-                        withDeleteDuringReturn(),
                         withLastingErrors(),
                         withNewAddresses(profile));
         };
@@ -247,37 +244,11 @@ final class ShardCases {
         return List.of(Cases.concat(START, keeps, keeps), Cases.concat(START, loses, keeps));
     }
 
-    /** Bucket 0 gets a read and a write while it is frozen, while it is pulled, and when it is served again. */
-    private static List<List<ShardStep>> withCommandsInEachStatus() {
-        return List.of(Cases.concat(
-                START,
-                List.of(APPEND, move(0, 2), ADOPT, GET, APPEND, SETTLE),
-                List.of(move(0, 1), ADOPT, GET, APPEND, SETTLE, GET, APPEND)));
-    }
-
-    /**
-     * A leader must pause after each error, within the limits of rules 4D.8 and 4B.13. Only a leader that has been deposed
-     * and does not know it gets GONE, when its successor has pulled the bucket and has had the copy deleted.
-     */
+    /** A leader that has been deposed and does not know it gets GONE, and must pause as rule 4B.13 demands. */
     private static List<List<ShardStep>> withLastingErrors() {
-        List<ShardStep> gain = Cases.concat(START, List.of(move(1, 1), ADOPT));
-        ShardStep refusals = new ShardStep.LimitRequests(new Answer(100, /* refusesDelete= */ true), 3, 900);
+        List<ShardStep> successorPulls = List.of(move(1, 1), ADOPT, DEPOSE, SETTLE, new AwaitDeletions(GROUP_2));
         ShardStep gone = new ShardStep.LimitRequests(Answer.chunksOf(100), 4, 180);
-        return List.of(
-                Cases.concat(gain, List.of(refusals)),
-                Cases.concat(gain, List.of(DEPOSE, SETTLE, new AwaitDeletions(GROUP_2), gone)));
-    }
-
-    /** Bucket 0 returns in chunks of one record. The Delete for its old copy arrives before, between or after them. */
-    private static List<List<ShardStep>> withDeleteDuringReturn() {
-        ShardStep chunk = new Reply(GROUP_2, QueuePosition.LATEST, Answer.chunksOf(1), /* isLate= */ false);
-        return IntStream.rangeClosed(0, 2)
-                .<List<ShardStep>>mapToObj(chunks -> Cases.concat(
-                        START,
-                        List.of(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT),
-                        Collections.nCopies(chunks, chunk),
-                        List.of(DELETE, SETTLE, GET)))
-                .toList();
+        return List.of(Cases.concat(START, successorPulls, List.of(gone)));
     }
 
     /** Group 2 joins again with other addresses, while it has a copy that group 1 must pull, or must have deleted. */

@@ -36,7 +36,7 @@ record ShardHandoverChecks(
     private static final long MOVED_BUCKET_TIMEOUT = 4 * SECOND;
 
     /** How soon a server must reply to each request. A command can take 2 s to fail. */
-    private static final long REPLY_TIMEOUT = 3 * SECOND;
+    static final long REPLY_TIMEOUT = 3 * SECOND;
 
     /** How long each chunk of a large bucket may take. */
     static final long TIME_PER_CHUNK = 70 * MILLI;
@@ -81,7 +81,8 @@ record ShardHandoverChecks(
         String key = profile.hasAvailability()
                 ? "shard-spec.available-buckets-not-served"
                 : "shard-spec.buckets-not-received";
-        while (test.nowMicros() < start + CONFIG_TIME || isWaitingFor(neighbour)) {
+        while (test.nowMicros() < start + CONFIG_TIME
+                || !bucketsAwaitedFrom(neighbour).isEmpty()) {
             require(
                     test.nowMicros() < start + timeout,
                     profile.hasAvailability() ? AVAILABILITY : LIVENESS,
@@ -92,10 +93,6 @@ record ShardHandoverChecks(
             neighbours.pushes().pushFrom(neighbour);
             test.run(2 * MILLI);
         }
-    }
-
-    private boolean isWaitingFor(NeighbourGroup neighbour) {
-        return !bucketsAwaitedFrom(neighbour).isEmpty();
     }
 
     private List<Integer> bucketsAwaitedFrom(NeighbourGroup neighbour) {

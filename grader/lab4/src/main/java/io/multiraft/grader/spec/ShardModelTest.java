@@ -171,16 +171,6 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return of(ShardTestProfile.AVAILABILITY, input.situation(), input.steps(), implementations, seed);
     }
 
-    /** The {@link Cases} of a client of lab 4 that belong to the run with this seed. */
-    public static Stream<RandomSteps<?>> casesForClient(ShardClientFactory factory, long seed) {
-        return ClientModelTest.cases(ClientCases.OF_SHARDS, seed, simulation -> {
-            ScriptedCluster cluster = new ScriptedShardedCluster(
-                    factory, simulation, ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 1), SimRandom.of(seed));
-            cluster.recover();
-            return cluster;
-        });
-    }
-
     /** Each {@link ClientPartitionTest}, for a client of lab 4 whose only group has all keys. */
     public static List<RandomSteps<?>> partitionsForClient(ShardClientFactory factory, long seed) {
         return ClientPartitionTest.all(
@@ -384,12 +374,22 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         run(MILLI);
         scriptedNeighbours.repeatDeleteRequests(server);
         if (mayPull) {
-            waitFor(ShardStep.Wait.FOR_CONFIG_POLL.millis());
+            awaitPoll();
             neighbours.forEach(neighbour -> scriptedNeighbours.replyToOutdatedPulls(neighbour, server));
         }
         record(Text.of("shard-spec.catches-up", server));
         group.setLagging(server, false);
         run(2 * MILLI);
+    }
+
+    /** Waits until the leader has sent a query or another request, and a query has had its reply. */
+    private void awaitPoll() {
+        long before = scriptedNeighbours.queryCount() + scriptedNeighbours.requestCount();
+        BooleanSupplier hasPolled = () -> scriptedNeighbours.queryCount() + scriptedNeighbours.requestCount() > before;
+        waitFor(ShardStep.Wait.FOR_CONFIG_POLL.millis());
+        if (!hasPolled.getAsBoolean() && await(ShardHandoverChecks.REPLY_TIMEOUT, hasPolled)) {
+            run(2 * MILLI);
+        }
     }
 
     private void delayCommits() {

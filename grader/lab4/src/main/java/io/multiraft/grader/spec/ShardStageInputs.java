@@ -37,14 +37,17 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.shard.ShardClientFactory;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * The inputs of the {@link ShardModelTest} with which the rules of a task are checked, simplest first. None needs a later
  * task. As in the {@link ShardCases}, version 1 usually gives the buckets to the groups 1, 2 and 3 in turn.
+ *
+ * <p>The graded tests of a step also execute the fixed inputs of its checks, so that code with all points passes them.
  */
 public final class ShardStageInputs {
     private static final Situation USUAL = ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 5);
@@ -68,55 +71,93 @@ public final class ShardStageInputs {
     private final long seed;
     private final List<RandomSteps<?>> inputs = new ArrayList<>();
 
-    private ShardStageInputs(ShardStage stage, Implementations implementations, long seed) {
+    /** Whether to omit the random inputs, and the long ones with one server, which the handover cases cover. */
+    private final boolean isGraded;
+
+    private ShardStageInputs(ShardStage stage, Implementations implementations, long seed, boolean isGraded) {
         this.stage = stage;
         this.implementations = implementations;
         this.seed = seed;
+        this.isGraded = isGraded;
+        switch (stage) {
+            case POLLING -> addPolling();
+            case FIRST_CONFIG -> addFirstConfig();
+            case OWNERSHIP -> addOwnership();
+            case KEYS -> addKeys();
+            case VERSIONS -> addVersions();
+            case SENDING -> addSending();
+            case REQUESTING -> addRequesting();
+            case INSTALLING -> addInstalling();
+            case STORING -> addStoring();
+            case UNASSIGNED -> addUnassigned();
+            case NO_OP -> addNoOp();
+            case SERVING -> addServing();
+            case INDEPENDENT_HANDOVERS -> addIndependentHandovers();
+            case DELETING -> addDeleting();
+            case ASKING_TO_DELETE -> addAskingToDelete();
+        }
     }
 
     /** The inputs for a group. */
     public static List<RandomSteps<?>> of(ShardStage stage, Implementations implementations, long seed) {
-        ShardStageInputs all = new ShardStageInputs(stage, implementations, seed);
-        switch (stage) {
-            case POLLING -> all.addPolling();
-            case FIRST_CONFIG -> all.addFirstConfig();
-            case OWNERSHIP -> all.addOwnership();
-            case KEYS -> all.addKeys();
-            case VERSIONS -> all.addVersions();
-            case SENDING -> all.addSending();
-            case REQUESTING -> all.addRequesting();
-            case INSTALLING -> all.addInstalling();
-            case STORING -> all.addStoring();
-            case UNASSIGNED -> all.addUnassigned();
-            case NO_OP -> all.addNoOp();
-            case SERVING -> all.addServing();
-            case INDEPENDENT_HANDOVERS -> all.addIndependentHandovers();
-            case DELETING -> all.addDeleting();
-            case ASKING_TO_DELETE -> all.addAskingToDelete();
-        }
-        return all.inputs;
+        return new ShardStageInputs(stage, implementations, seed, /* isGraded= */ false).inputs;
+    }
+
+    /** The inputs for a group that belong to the run of a graded test with this seed. */
+    public static Stream<RandomSteps<?>> ofRun(ShardTestProfile profile, Implementations implementations, long seed) {
+        List<RandomSteps<?>> all = Stream.of(ShardStage.values())
+                .filter(stage -> stage.profile() == profile)
+                .flatMap(stage ->
+                        new ShardStageInputs(stage, implementations, seed, /* isGraded= */ true).inputs.stream())
+                .toList();
+        return Cases.ofRun(all, ShardCases.runsForAllCases(profile), seed);
     }
 
     /** The inputs for a client. */
     public static List<RandomSteps<?>> of(ClientStage stage, ShardClientFactory factory, long seed) {
-        IntFunction<Function<Simulation, ScriptedCluster>> withBuckets = buckets -> simulation -> {
+        return Cases.concat(
+                casesOf(stage, factory, seed),
+                ClientStageInputs.random(
+                        stage, ClientStepGenerator.SHARD_CLIENT_KINDS, seed, cluster(3, factory, seed)));
+    }
+
+    /** The inputs for a client that belong to the run of a graded test with this seed. */
+    public static Stream<RandomSteps<?>> ofRun(ShardClientFactory factory, long seed) {
+        List<RandomSteps<?>> all = EnumSet.range(ClientStage.ROUTING_QUEUE, ClientStage.COMPLETE).stream()
+                .flatMap(stage -> casesOf(stage, factory, seed).stream())
+                .toList();
+        return Cases.ofRun(all, ClientCases.RUNS, seed);
+    }
+
+    private static List<RandomSteps<?>> casesOf(ClientStage stage, ShardClientFactory factory, long seed) {
+        List<List<ClientStep>> cases = Cases.concat(ClientStageInputs.WITHOUT_OWNER, ClientCases.OF_SHARDS);
+        // group 2 joins again with fewer servers, whichever of them the client has tried last
+        for (long millis : List.of(10, 400, 700)) {
+            cases.add(List.of(
+                    new ClientStep.MoveBucket(Pick.FIRST, new Pick(1)),
+                    new ClientStep.Execute(0),
+                    new ClientStep.Wait(millis),
+                    new ClientStep.ReplaceServers(),
+                    new ClientStep.Traffic(List.of())));
+        }
+        return Cases.concat(
+                ClientStageInputs.cases(stage, cases, seed, cluster(1, factory, seed)),
+                List.of(ClientStageInputs.withNewServer(stage, seed, cluster(3, factory, seed))));
+    }
+
+    private static Function<Simulation, ScriptedCluster> cluster(int buckets, ShardClientFactory factory, long seed) {
+        return simulation -> {
             ScriptedCluster cluster = new ScriptedShardedCluster(
                     factory, simulation, USUAL.with(ShardDimensions.BUCKETS, buckets), SimRandom.of(seed));
             cluster.recover();
             return cluster;
         };
-        return Cases.concat(
-                ClientStageInputs.cases(
-                        stage,
-                        Cases.concat(ClientStageInputs.WITHOUT_OWNER, ClientCases.OF_SHARDS),
-                        seed,
-                        withBuckets.apply(1)),
-                List.of(ClientStageInputs.withNewServer(stage, seed, withBuckets.apply(3))),
-                ClientStageInputs.random(stage, ClientStepGenerator.SHARD_CLIENT_KINDS, seed, withBuckets.apply(3)));
     }
 
     private void add(Situation situation, List<ShardStep> steps) {
-        inputs.add(ShardModelTest.of(stage.profile(), situation, steps, implementations, seed + inputs.size()));
+        if (!isGraded || situation.get(ShardDimensions.SERVERS) > 1) {
+            inputs.add(ShardModelTest.of(stage.profile(), situation, steps, implementations, seed + inputs.size()));
+        }
     }
 
     private void add(ShardStep... steps) {
@@ -130,7 +171,7 @@ public final class ShardStageInputs {
 
     /** Adds inputs with the permitted random steps of the model-based test, and then with the steps {@code end}. */
     private void addRandom(int count, ShardStep... end) {
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < count && !isGraded; i++) {
             Situation situation = USUAL.with(ShardDimensions.BUCKETS, 2 + i % 2)
                     .with(ShardDimensions.KEYS, KeyShape.SHORT)
                     .with(ShardDimensions.CHUNK_BYTES, new Pick(i).from(List.of(40, 1, 500)))
@@ -339,7 +380,7 @@ public final class ShardStageInputs {
                 add(USUAL.with(ShardDimensions.BUCKETS, 1), steps);
             }
         }
-        addAfterStart(ALL_LEAVE, ADOPT, new ShardStep.Rejoin(2, 3), ADOPT, Configure.NEXT_JOIN, SETTLE);
+        addAfterStart(ALL_LEAVE, ADOPT, new ShardStep.Rejoin(2, 1), ADOPT, Configure.NEXT_JOIN, SETTLE);
         addAfterStart(APPEND, move(0, 2), move(0, 3), ALL_LEAVE, new KeepOnly(1), SETTLE, USE_BUCKETS);
         addRandom(6, new KeepOnly(1), SETTLE, USE_BUCKETS);
     }
@@ -386,8 +427,14 @@ public final class ShardStageInputs {
         addAfterStart(USE_BUCKETS, move(0, 2), SETTLE, atFollower, deleted, Kind.REPEAT_DELETE.step(), USE_BUCKETS);
         addAfterStart(APPEND, TOGGLE_LAG, move(0, 2), SETTLE, atFollower);
         addAfterStart(APPEND, move(0, 2), SETTLE, TOGGLE_COMMITS, DELETE, Wait.FOR_TIMEOUT, DELETE, ELECT_OTHER);
-        addAfterStart(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT, DELETE, SETTLE, USE_BUCKETS);
-        addAfterStart(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT, ONE_CHUNK, DELETE, SETTLE, USE_BUCKETS);
+        List<ShardStep> start = Cases.concat(ShardCases.START, List.of(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT));
+        List<ShardStep> end = List.of(DELETE, SETTLE, USE_BUCKETS);
+        for (int chunks = 0; chunks <= 2; chunks++) { // the Delete arrives before, between or after the two chunks
+            add(USUAL, Cases.concat(start, Collections.nCopies(chunks, ONE_CHUNK), end));
+        }
+        // the bucket returns from group 3, which sends no chunk that could replace the copy for group 2
+        ShardStep ofGroup2 = new ShardStep.AwaitDeletions(GROUP_2);
+        addAfterStart(APPEND, move(0, 2), SETTLE, move(0, 3), move(0, 1), ADOPT, ofGroup2, SETTLE, USE_BUCKETS);
         addAfterStart(
                 USE_BUCKETS,
                 move(0, 2),
@@ -416,12 +463,11 @@ public final class ShardStageInputs {
         ShardStep ofGroup3 = new ShardStep.AwaitDeletions(new Pick(1));
         ShardStep idle = new ShardStep.LimitRequests(Answer.chunksOf(1), 3, 20);
         addAfterStart(new Fill(1, 3, 0), move(1, 1), SETTLE, ofGroup2, idle, RESTART, idle);
+        addAfterStart(new Fill(1, 3, 0), move(1, 1), ADOPT, ONE_CHUNK, Wait.FOR_TIMEOUT);
         addAfterStart(
                 TOGGLE_LAG, move(1, 1), ADOPT, SEND_CHUNKS_ONLY, TOGGLE_LAG, ELECT_OTHER, LOSE_REQUESTS, ofGroup2);
         addAfterStart(TOGGLE_LAG, move(0, 2), SETTLE, ofGroup2, TOGGLE_LAG);
         addAfterStart(move(1, 1), ADOPT, new ShardStep.LimitRequests(new Answer(100, true), 3, 900), ofGroup2);
-        addAfterStart(
-                new KeepOnly(1), ADOPT, SEND_CHUNKS_ONLY, new ShardStep.Rejoin(2, 3), ADOPT, LOSE_REQUESTS, ofGroup2);
         addAfterStart(
                 move(1, 1),
                 ADOPT,
@@ -445,6 +491,7 @@ public final class ShardStageInputs {
                 Wait.FOR_RETRY,
                 LOSE_REQUESTS,
                 ofGroup2);
+        HandoverCases.withPendingDeletion().forEach(each -> add(each.situation(), each.steps()));
         addRandom(6, new KeepOnly(1), SETTLE, ofGroup2, ofGroup3);
         add(
                 HandoverCases.ONE_SERVER,

@@ -96,6 +96,7 @@ public final class ShardTrial extends Trial {
         ShardModelTest.cases(profile, implementations(), seed()).forEach(this::execute);
         ShardModelTest.handoverCases(profile, implementations(), seed(), this::warn)
                 .forEach(this::execute);
+        ShardStageInputs.ofRun(profile, implementations(), seed()).forEach(this::execute);
     }
 
     /** Checks that a group receives a bucket although the config servers crash during the handover. */
@@ -126,7 +127,7 @@ public final class ShardTrial extends Trial {
     /** Like {@link #runRandomEvents}, but tests the client with scripted groups and config servers. */
     public void runRandomClientSteps() {
         execute(ShardModelTest.randomForClient(implementations().shardClient(), seed()));
-        ShardModelTest.casesForClient(implementations().shardClient(), seed()).forEach(this::execute);
+        ShardStageInputs.ofRun(implementations().shardClient(), seed()).forEach(this::execute);
         for (int sequence = 1; sequence < CLIENT_SEQUENCES; sequence++) {
             execute(ShardModelTest.randomForClient(implementations().shardClient(), random.nextLong(Long.MAX_VALUE)));
         }

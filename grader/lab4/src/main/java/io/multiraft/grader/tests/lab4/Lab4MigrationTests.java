@@ -184,6 +184,7 @@ final class Lab4MigrationTests {
         String found = read.map(reply -> reply.getValue().toStringUtf8()).orElse("");
         Set<String> missing = new TreeSet<>(acknowledged);
         missing.removeIf(found::contains);
+        String quoted = '"' + String.join("\", \"", missing) + '"';
         cluster.require(
                 missing.isEmpty(),
                 HANDOVER,
@@ -191,9 +192,7 @@ final class Lab4MigrationTests {
                         "shard-tests.appends-lost",
                         key,
                         cluster.latestConfig().version(),
-                        Text.list(missing.stream()
-                                .map(value -> Text.of("shard-spec.value", value))
-                                .toList()),
+                        quoted,
                         Lab4RoutingTests.errorOf(read)));
         cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
         expectBucketsMoved(cluster);

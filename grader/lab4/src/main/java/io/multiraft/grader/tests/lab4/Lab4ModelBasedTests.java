@@ -18,7 +18,12 @@ final class Lab4ModelBasedTests {
         trial.checkCommandAfterLossOfItsBucket();
     }
 
-    @Graded(step = "4A", points = 1, rules = "4A.4 4A.5 4A.6 4A.7 4A.8 4A.one-query", runs = 128, hasRandomRuns = true)
+    @Graded(
+            step = "4A",
+            points = 1,
+            rules = "4A.2 4A.3 4A.4 4A.5 4A.6 4A.7 4A.8 4A.9 4A.one-query",
+            runs = 128,
+            hasRandomRuns = true)
     void aGroupExecutesExactlyTheCommandsOnItsBuckets(ShardTrial trial) {
         trial.runRandomEvents(ShardTestProfile.ROUTING);
     }

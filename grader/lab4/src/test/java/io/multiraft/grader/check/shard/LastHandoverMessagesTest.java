@@ -7,6 +7,8 @@ import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Language;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.shard.group.Handover;
@@ -25,6 +27,12 @@ class LastHandoverMessagesTest {
 
     private static Transfer waitingFor(int bucket) {
         return new Transfer(new Handover(bucket, 4), 2, 1);
+    }
+
+    @Test
+    void theChineseMessageSaysThatOnlyTheDifferentSessionsAreListed() {
+        assertThat(Text.of("shard-spec.sessions-differ", 0, 2, "{101=1}", "{}").in(Language.CHINESE))
+                .contains("{101=1}", "只列出有差异的会话");
     }
 
     @Test
