@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
@@ -114,7 +115,8 @@ final class ClientCommand {
      */
     void complete(KvResult newResult, long nowMicros) {
         if (result.isPresent()) {
-            throw CallbackFailure.of(Text.of("kv-spec.client-second-result", name, result.get(), newResult));
+            throw CallbackFailure.of(Text.of(
+                    "kv-spec.client-second-result", name, ResultText.of(result.get()), ResultText.of(newResult)));
         }
         result = Optional.of(newResult);
         completedMicros = nowMicros;

@@ -163,8 +163,9 @@ final class ClientJudge implements Observer {
         ClientCommand command = commands.stream()
                 .filter(each -> each.command().equals(request.getCommand()))
                 .findFirst()
-                .orElseThrow(
-                        () -> new Violation(PROTOCOL, Text.of("kv-spec.client-invents-command", request.getCommand())));
+                .orElseThrow(() -> new Violation(
+                        PROTOCOL,
+                        Text.of("kv-spec.client-invents-command", ScriptedClients.describe(request.getCommand()))));
         checkOrder(command);
         checkNumbers(command, request);
         Attempt attempt = new Attempt(message, request.getSequence(), totalConfigCount());
@@ -192,7 +193,8 @@ final class ClientJudge implements Observer {
     /** 2B 14: one command at a time, in order. */
     private void checkOrder(ClientCommand command) {
         command.result().ifPresent(result -> {
-            throw new Violation(RPC_BUDGET, Text.of("kv-spec.client-sends-after-result", command.name(), result));
+            throw new Violation(
+                    RPC_BUDGET, Text.of("kv-spec.client-sends-after-result", command.name(), ResultText.of(result)));
         });
         ClientCommand current = pendingCommand().orElseThrow();
         require(

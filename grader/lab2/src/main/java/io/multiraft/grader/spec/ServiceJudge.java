@@ -272,8 +272,7 @@ final class ServiceJudge {
         Address server = request.member().address();
         Text actual = describe(request, outcome);
         String change = lastScopeChange(request.member());
-        Text facts =
-                Text.of("kv-spec.wrong-outcome", request.text(), actual, demand, server, entriesUpTo(applied), change);
+        Text facts = Text.of("kv-spec.wrong-outcome", request.text(), actual, demand, server, applied, change);
         if (permitted.isEmpty()
                 && request.method() == Method.READ
                 && request.entry().isEmpty()) {
@@ -292,8 +291,7 @@ final class ServiceJudge {
                 request.member().group().state(request.arrival().commitIndex());
         Outcome correct = specification.read(committed, request.command().command());
         return isSame(Operation.GET, correct, outcome)
-                ? new Violation(
-                        PROTOCOL, LINEARIZABILITY, Text.sentences(facts, Text.of("kv-spec.read-could-be-stale")))
+                ? new Violation(PROTOCOL, LINEARIZABILITY, facts)
                 : new Violation(
                         LINEARIZABILITY,
                         EXACTLY_ONCE,
@@ -308,10 +306,6 @@ final class ServiceJudge {
                 .filter(ScopedStore::changesScope)
                 .map(command -> ScopedStore.change(command).name())
                 .reduce("NONE", (earlier, later) -> later);
-    }
-
-    private static Text entriesUpTo(long index) {
-        return index == 0 ? Text.of("kv-spec.no-entry") : Text.of("kv-spec.entries-up-to", index);
     }
 
     /** All results that are correct, depending on what the member had applied when the request completed. */
@@ -357,7 +351,7 @@ final class ServiceJudge {
         try {
             return KvReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
-            throw new Violation(PROTOCOL, Text.of("kv-spec.reply-not-encoded", reply));
+            throw new Violation(PROTOCOL, Text.of("kv-spec.reply-not-encoded", FieldText.describe(reply)));
         }
     }
 
@@ -392,18 +386,17 @@ final class ServiceJudge {
     /** Compares the data of a member with the specification, in a {@code situation} such as "has restarted". */
     void inspect(ServiceNode node, GroupMember member, Text situation, Property property) {
         Address server = member.address();
-        Text applied = entriesUpTo(member.appliedIndex());
         ServiceState expected = member.group().state(member.appliedIndex());
         for (KvCommand get : inspections) {
             KvReply actual = ServiceSpecification.relevantFields(Operation.GET, decode(node.inspect(get)));
             KvReply correct = decode(((Outcome.Replied) specification.read(expected, get)).reply());
             require(actual.equals(correct), property, property == EXACTLY_ONCE ? LINEARIZABILITY : EXACTLY_ONCE, () -> {
-                String key = FieldText.of(get.getKey());
+                String key = FieldText.ofData(get.getKey());
                 Text facts = Text.of(
                         "kv-spec.wrong-state",
                         server,
                         situation,
-                        applied,
+                        member.appliedIndex(),
                         key,
                         describeValue(correct),
                         describeValue(actual));
@@ -437,7 +430,7 @@ final class ServiceJudge {
                 Text facts = Text.of(
                                 "kv-spec.wrong-session-count",
                                 member.address(),
-                                entriesUpTo(member.appliedIndex()),
+                                member.appliedIndex(),
                                 scope,
                                 correct,
                                 actual,
@@ -445,9 +438,7 @@ final class ServiceJudge {
                         .asSentence();
                 throw actual > correct
                         ? new Violation(PROTOCOL, EXACTLY_ONCE, facts)
-                        : new Violation(
-                                EXACTLY_ONCE,
-                                Text.sentences(facts, Text.of("kv-spec.session-is-needed"), describeUnrecorded()));
+                        : new Violation(EXACTLY_ONCE, Text.sentences(facts, describeUnrecorded()));
             }
         }
     }

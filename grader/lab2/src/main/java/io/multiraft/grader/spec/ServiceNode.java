@@ -95,7 +95,7 @@ final class ServiceNode implements Node {
         ByteString encoded = command.command().toByteString();
         Consumer<Outcome> onOutcome = outcome -> {
             simulation.addToHash(number);
-            simulation.recordScripted(() -> new Scripted.Result(request, request.text(), describe(request, outcome)));
+            simulation.recordScripted(() -> new Scripted.Result(request, request.text(), request.describe(outcome)));
             request.complete(outcome, simulation.nowMicros());
             if (request.followUps() > 0) {
                 send(followUp.apply(request));
@@ -116,15 +116,6 @@ final class ServiceNode implements Node {
         return request.method() == ServiceRequest.Method.PROPOSE
                 ? "app"
                 : "c" + request.command().clientId();
-    }
-
-    /** Does not throw if the outcome is invalid, because recording must not change the run. */
-    private static Text describe(ServiceRequest request, Outcome outcome) {
-        try {
-            return ServiceJudge.describe(request.command().command().getOperation(), outcome);
-        } catch (RuntimeException e) {
-            return Text.verbatim(outcome == null ? "null" : "?");
-        }
     }
 
     /** The mistakes that the service has made in its use of the application; empty if there are none. */

@@ -94,9 +94,18 @@ final class ServiceRequest {
     void complete(Outcome outcome, long nowMicros) {
         if (completion.isPresent()) {
             Outcome first = completion.get().outcome();
-            throw CallbackFailure.of(Text.of("kv-spec.second-outcome", text, first, outcome));
+            throw CallbackFailure.of(Text.of("kv-spec.second-outcome", text, describe(first), describe(outcome)));
         }
         completion = Optional.of(new Completion(outcome, nowMicros, member.appliedIndex(), member.isLeader()));
+    }
+
+    /** Does not throw if the outcome is invalid, because describing it must not change the run. */
+    Text describe(Outcome outcome) {
+        try {
+            return ServiceJudge.describe(command.command().getOperation(), outcome);
+        } catch (RuntimeException e) {
+            return Text.verbatim(outcome == null ? "null" : "?");
+        }
     }
 
     Method method() {

@@ -17,6 +17,7 @@ import io.multiraft.grader.check.config.VersionOracle;
 import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.harness.ConfigHarness;
+import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScriptedPeer;
@@ -167,7 +168,10 @@ public final class ConfigRun extends ReplicatedRun {
             require(
                     results.size() <= 1 || results.stream().allMatch(ConfigResult.Refused.class::isInstance),
                     Property.EXACTLY_ONCE,
-                    () -> Text.of("config.copies-differ", results, CommandRules.describe(command)));
+                    () -> Text.of(
+                            "config.copies-differ",
+                            Text.list(results.stream().map(ResultText::of).toList()),
+                            CommandRules.describe(command)));
             return results.stream().findFirst();
         }
 
@@ -229,7 +233,8 @@ public final class ConfigRun extends ReplicatedRun {
         require(
                 result instanceof ConfigResult.Found,
                 Property.CONFIG_HISTORY,
-                () -> Text.of("config.final-query-failed", CommandRules.describeVersion(version), result));
+                () -> Text.of(
+                        "config.final-query-failed", CommandRules.describeVersion(version), ResultText.of(result)));
     }
 
     @Override

@@ -118,7 +118,7 @@ public final class ConfigCluster extends ServerGroup {
             require(
                     result instanceof ConfigResult.Changed,
                     Property.PROTOCOL,
-                    Text.of("config.valid-command-failed", ResultText.of(result)));
+                    Text.of("config.valid-command-failed", CommandRules.describe(command), ResultText.of(result)));
             return ((ConfigResult.Changed) result).version();
         }
 

@@ -9,6 +9,7 @@ import static io.multiraft.grader.harness.RaftHarness.address;
 import static io.multiraft.kv.KvCommands.command;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.tests.ClientUnderTest;
 import io.multiraft.grader.tests.ClientUnderTest.ReceivedRequest;
 import io.multiraft.grader.tests.Graded;
@@ -60,7 +61,10 @@ final class Lab2ClientTests {
             client.require(
                     request.getCommand().equals(APPEND),
                     EXACTLY_ONCE,
-                    Text.of("kv-tests.other-command-sent", describe(APPEND), describe(request.getCommand())));
+                    Text.of(
+                            "kv-tests.other-command-sent",
+                            Requests.describe(APPEND),
+                            Requests.describe(request.getCommand())));
             client.require(
                     request.getSequence() > lastSequence,
                     EXACTLY_ONCE,
@@ -100,12 +104,10 @@ final class Lab2ClientTests {
 
     private static Text describe(KvRequest request) {
         return Text.of(
-                "kv-tests.request", request.getClientId(), request.getSequence(), describe(request.getCommand()));
-    }
-
-    private static String describe(KvCommand command) {
-        return command.getOperation() + " \"" + command.getKey().toStringUtf8() + "\" \""
-                + command.getValue().toStringUtf8() + "\"";
+                "kv-tests.request",
+                request.getClientId(),
+                request.getSequence(),
+                Requests.describe(request.getCommand()));
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.12", runs = 2)
@@ -141,7 +143,7 @@ final class Lab2ClientTests {
                     EXACTLY_ONCE,
                     () -> Text.of(
                             "kv-spec.client-reuses-session",
-                            describe(APPEND),
+                            Requests.describe(APPEND),
                             request.getClientId(),
                             request.getSequence(),
                             earlier));
@@ -180,7 +182,8 @@ final class Lab2ClientTests {
                             .isPresent());
         }
         Text why = withHint ? Text.of("kv-tests.named-leader-is-silent") : Text.of("kv-tests.all-are-silent");
-        Text facts = Text.of("kv-tests.servers-not-tried", limit.toMillis(), why, asked);
+        Text tried = Text.verbatim(asked.stream().map(RaftHarness::address).toList());
+        Text facts = Text.of("kv-tests.servers-not-tried", limit.toMillis(), why, tried);
         client.require(asked.size() == 5, LIVENESS, facts);
     }
 
@@ -281,7 +284,7 @@ final class Lab2ClientTests {
         expectResult(client, second, Text.of("kv-tests.reply-to-command"));
         KvResult result = second.result().get();
         boolean isRight = result.equals(new KvResult.Found(ByteString.copyFromUtf8("second")));
-        client.require(isRight, LINEARIZABILITY, Text.of("kv-tests.wrong-second-read", result));
+        client.require(isRight, LINEARIZABILITY, Text.of("kv-tests.wrong-second-read", second.text()));
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.14", runs = 2)
@@ -332,13 +335,13 @@ final class Lab2ClientTests {
         client.require(
                 next.result().get() instanceof KvResult.TooLarge tooLarge && tooLarge.limitBytes() == 5,
                 LIVENESS,
-                Text.of("kv-tests.too-large-not-reported", next.result().get()));
+                Text.of("kv-tests.too-large-not-reported", next.text()));
         PendingResult<KvResult> missing = client.submit(GET);
         client.receiveReply(client.awaitRequest(), error(ErrorCode.NO_SUCH_KEY, 0));
         expectResult(client, missing, Text.of("kv-tests.error-no-such-key"));
         client.require(
                 missing.result().get() instanceof KvResult.NoSuchKey,
                 LINEARIZABILITY,
-                Text.of("kv-tests.no-such-key-not-reported", missing.result().get()));
+                Text.of("kv-tests.no-such-key-not-reported", missing.text()));
     }
 }

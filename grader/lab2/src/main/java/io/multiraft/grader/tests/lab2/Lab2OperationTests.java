@@ -10,6 +10,7 @@ import static io.multiraft.grader.tests.lab2.Requests.REPLY_TIMEOUT;
 import static io.multiraft.grader.tests.lab2.Requests.awaitAll;
 import static io.multiraft.grader.tests.lab2.Requests.call;
 import static io.multiraft.grader.tests.lab2.Requests.describe;
+import static io.multiraft.grader.tests.lab2.Requests.prepare;
 import static io.multiraft.kv.KvCommands.command;
 import static io.multiraft.kv.rpc.Operation.APPEND;
 import static io.multiraft.kv.rpc.Operation.DELETE;
@@ -104,7 +105,7 @@ final class Lab2OperationTests {
         int leader = cluster.awaitLeader();
         long sequence = 0;
         for (KvCommand put : puts) {
-            call(cluster, graderClient, leader, ++sequence, put);
+            prepare(cluster, graderClient, leader, graderClient.request(++sequence, put));
         }
         for (KvCommand put : puts) {
             KvCommand get = command(GET, put.getKey(), ByteString.EMPTY);

@@ -9,6 +9,7 @@ import static io.multiraft.grader.tests.lab2.Requests.REPLY_TIMEOUT;
 import static io.multiraft.grader.tests.lab2.Requests.call;
 import static io.multiraft.grader.tests.lab2.Requests.describe;
 import static io.multiraft.grader.tests.lab2.Requests.hasValue;
+import static io.multiraft.grader.tests.lab2.Requests.prepare;
 import static io.multiraft.kv.KvCommands.command;
 import static io.multiraft.kv.rpc.Operation.APPEND;
 import static io.multiraft.kv.rpc.Operation.DELETE;
@@ -80,30 +81,34 @@ final class Lab2SessionTests {
         expectOk(cluster, call(cluster, client, leader, delete), Text.of("kv-tests.duplicate-delete"));
 
         KvRequest put = client.request(3, command(PUT, "k", "mine"));
-        call(cluster, client, leader, put);
+        prepare(cluster, client, leader, put);
         GraderClient<KvRequest> other = cluster.graderClient(22);
-        call(cluster, other, leader, 1, command(PUT, "k", "theirs"));
+        prepare(cluster, other, leader, other.request(1, command(PUT, "k", "theirs")));
         call(cluster, client, leader, put);
         expectValue(cluster, leader, "k", "theirs", Text.of("kv-tests.duplicate-put"));
 
         // a duplicate of a command that has failed gets the same error again
         KvRequest earlyDelete = client.request(4, command(DELETE, "late", ""));
-        expectErrorAlsoForDuplicate(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY);
-        call(cluster, other, leader, 2, command(PUT, "late", "here"));
-        expectErrorAlsoForDuplicate(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY);
+        expectError(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY, describe(earlyDelete));
+        prepare(cluster, other, leader, other.request(2, command(PUT, "late", "here")));
+        expectError(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY, copyOf(earlyDelete));
         expectValue(cluster, leader, "late", "here", Text.of("kv-tests.failed-delete-repeated"));
         String moreThanHalf = "v".repeat(KvLimits.DEFAULT.maxValueBytes() / 2 + 1);
-        call(cluster, other, leader, 3, command(PUT, "big", moreThanHalf));
+        prepare(cluster, other, leader, other.request(3, command(PUT, "big", moreThanHalf)));
         KvRequest tooMuch = client.request(5, command(APPEND, "big", moreThanHalf));
-        expectErrorAlsoForDuplicate(cluster, call(cluster, client, leader, tooMuch), ErrorCode.TOO_LARGE);
-        call(cluster, other, leader, 4, command(PUT, "big", "short"));
-        expectErrorAlsoForDuplicate(cluster, call(cluster, client, leader, tooMuch), ErrorCode.TOO_LARGE);
+        expectError(cluster, call(cluster, client, leader, tooMuch), ErrorCode.TOO_LARGE, describe(tooMuch));
+        prepare(cluster, other, leader, other.request(4, command(PUT, "big", "short")));
+        expectError(cluster, call(cluster, client, leader, tooMuch), ErrorCode.TOO_LARGE, copyOf(tooMuch));
         expectValue(cluster, leader, "big", "short", Text.of("kv-tests.failed-append-repeated"));
     }
 
-    private static void expectErrorAlsoForDuplicate(KvCluster cluster, KvReply reply, ErrorCode error) {
+    private static Text copyOf(KvRequest request) {
+        return Text.of("kv-spec.copy-of", describe(request));
+    }
+
+    private static void expectError(KvCluster cluster, KvReply reply, ErrorCode error, Text request) {
         ErrorCode actual = reply.getError();
-        cluster.require(actual == error, EXACTLY_ONCE, Text.of("kv-tests.error-not-repeated", error, actual));
+        cluster.require(actual == error, EXACTLY_ONCE, Text.of("kv-tests.error-not-repeated", request, error, actual));
     }
 
     @Graded(step = "2B", points = 2, rules = "2B.2", runs = 10)
@@ -157,7 +162,7 @@ final class Lab2SessionTests {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         GraderClient<KvRequest> client = cluster.graderClient(27);
-        call(cluster, client, leader, 5, command(PUT, "k", "five"));
+        prepare(cluster, client, leader, client.request(5, command(PUT, "k", "five")));
         KvReply late = call(cluster, client, leader, 4, command(PUT, "k", "four"));
         cluster.require(late.getError() != ErrorCode.OK, EXACTLY_ONCE, Text.of("kv-tests.older-command-acknowledged"));
         expectValue(cluster, leader, "k", "five", Text.of("kv-tests.older-command-executed"));
@@ -190,7 +195,7 @@ final class Lab2SessionTests {
         expectValue(cluster, leader, "k", expected.toString(), Text.of("kv-tests.once-with-long-numbers"));
         GraderClient<KvRequest> client = cluster.graderClient(2);
         KvRequest append = client.request(1, command(APPEND, "other", "a"));
-        call(cluster, client, leader, append);
+        prepare(cluster, client, leader, append);
         expectEqualCommandTakesEffect(cluster, client, append, "a");
     }
 
@@ -200,7 +205,7 @@ final class Lab2SessionTests {
         int leader = cluster.awaitLeader();
         GraderClient<KvRequest> client = cluster.graderClient(31);
         KvRequest append = client.request(1, command(APPEND, "k", "a"));
-        call(cluster, client, leader, append);
+        prepare(cluster, client, leader, append);
         List<KvReply> replies = new ArrayList<>();
         int otherClients = 2_500;
         for (int i = 0; i < otherClients; i++) {

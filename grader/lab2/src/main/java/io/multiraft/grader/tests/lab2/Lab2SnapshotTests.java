@@ -9,6 +9,7 @@ import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.harness.RaftHarness.address;
 import static io.multiraft.grader.tests.lab2.Requests.awaitAll;
+import static io.multiraft.grader.tests.lab2.Requests.prepare;
 import static io.multiraft.kv.KvCommands.command;
 import static io.multiraft.kv.rpc.Operation.APPEND;
 import static io.multiraft.kv.rpc.Operation.GET;
@@ -16,6 +17,7 @@ import static io.multiraft.kv.rpc.Operation.PUT;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.GraderClient;
+import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;
@@ -31,7 +33,6 @@ import io.multiraft.service.ServiceOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Tests for restarts, log compaction and snapshots of the replicated store. */
 final class Lab2SnapshotTests {
@@ -83,14 +84,11 @@ final class Lab2SnapshotTests {
         int laggingServer = cluster.nodeAfter(leader);
         GraderClient<KvRequest> graderClient = cluster.graderClient(41);
         // the client's first command creates its session on all servers; the lagging server misses the second command
-        cluster.call(graderClient, leader, graderClient.request(1, command(PUT, "k", "a")), Duration.ofSeconds(3));
+        prepare(cluster, graderClient, leader, graderClient.request(1, command(PUT, "k", "a")));
         cluster.awaitAllCaughtUp();
         cluster.isolate(laggingServer);
         KvRequest append = graderClient.request(2, command(APPEND, "k", "a"));
-        Optional<KvReply> first = cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
-        Text observed = first.map(reply -> Text.verbatim(reply.getError())).orElse(Text.of("kv-tests.missing"));
-        boolean isOk = first.isPresent() && first.get().getError() == ErrorCode.OK;
-        cluster.require(isOk, LIVENESS, Text.of("kv-tests.append-not-acknowledged", observed));
+        prepare(cluster, graderClient, cluster.awaitLeader(), append);
         fillLog(client);
         cluster.rejoin(laggingServer);
         cluster.awaitAllCaughtUp();
@@ -212,7 +210,7 @@ final class Lab2SnapshotTests {
         GraderClient<KvRequest> graderClient = cluster.graderClient(45);
         client.put("k", "a");
         KvRequest append = graderClient.request(1, command(APPEND, "k", "a"));
-        cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
+        prepare(cluster, graderClient, cluster.awaitLeader(), append);
         reader.expectValue("k", "aa", EXACTLY_ONCE, Text.of("kv-tests.put-and-appended"));
         cluster.awaitAllCaughtUp();
         List<ByteString> storedKeys = cluster.dataKeys(cluster.awaitLeader());
@@ -235,7 +233,7 @@ final class Lab2SnapshotTests {
             cluster.require(
                     found.equals(new KvResult.Found(value)),
                     LINEARIZABILITY,
-                    Text.of("kv-tests.internal-key-read", value.toStringUtf8(), why, found));
+                    Text.of("kv-tests.internal-key-read", value.toStringUtf8(), why, ResultText.of(found)));
         }
     }
 

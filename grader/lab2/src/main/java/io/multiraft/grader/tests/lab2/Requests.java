@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
+import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 
 import io.multiraft.grader.campaign.GraderClient;
+import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.StoreClient;
@@ -36,6 +38,15 @@ final class Requests {
         return reply.get();
     }
 
+    /** Sends a write that a test needs as its preparation, and fails the run unless it succeeds. */
+    static void prepare(KvCluster cluster, GraderClient<KvRequest> client, int server, KvRequest request) {
+        ErrorCode error = call(cluster, client, server, request).getError();
+        cluster.require(
+                error == ErrorCode.OK,
+                error == ErrorCode.TIMEOUT || error == ErrorCode.NOT_LEADER ? LIVENESS : LINEARIZABILITY,
+                () -> Text.of("kv-tests.preparation-failed", cluster.address(server), describe(request), error));
+    }
+
     /** Fails the run unless all commands are executed within {@code timeout}. */
     static void awaitAll(KvCluster cluster, List<PendingResult<KvResult>> pending, Duration timeout, Text facts) {
         cluster.await(timeout, () -> pending.stream().allMatch(PendingResult::isDone));
@@ -45,6 +56,19 @@ final class Requests {
     static boolean hasValue(KvReply reply, String value) {
         return reply.getError() == ErrorCode.OK
                 && reply.getValue().toStringUtf8().equals(value);
+    }
+
+    static Text describe(KvRequest request) {
+        return Text.of(
+                "kv-spec.command-of-client",
+                request.getSequence(),
+                request.getClientId(),
+                describe(request.getCommand()));
+    }
+
+    static Text describe(KvCommand command) {
+        String value = command.getValue().isEmpty() ? "" : " " + FieldText.ofData(command.getValue());
+        return Text.of("kv-spec.command", command.getOperation(), FieldText.ofData(command.getKey()), value);
     }
 
     static String describe(KvReply reply) {

@@ -87,7 +87,11 @@ final class ApplicationUnderTest {
         require(
                 reply.getError() == ErrorCode.OK,
                 Property.PROTOCOL,
-                () -> Text.of("config.valid-command-rejected", reply.getError(), reply.getMessage()));
+                () -> Text.of(
+                        "config.valid-command-rejected",
+                        CommandRules.describe(command),
+                        reply.getError(),
+                        reply.getMessage()));
         return reply.getVersion();
     }
 
@@ -124,7 +128,7 @@ final class ApplicationUnderTest {
         try {
             return ConfigReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
-            throw new Violation(Property.PROTOCOL, Text.of("config.undecodable-result", reply));
+            throw new Violation(Property.PROTOCOL, Text.of("config.undecodable-result", FieldText.describe(reply)));
         }
     }
 }

@@ -20,6 +20,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.ConfigReplies;
+import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.MeasuredState;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Folding;
@@ -317,11 +318,11 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
                 reply.getError() == ErrorCode.OK ? Property.CONFIG_HISTORY : Property.PROTOCOL,
                 () -> Text.of(key, description, version, describe(reply)));
         Config after = ConfigReplies.configIn(n1.query(ConfigCommands.LATEST));
-        ConfigHistoryChecker.checkTransition(before, command, after);
         require(
                 after.version() == version,
                 Property.CONFIG_HISTORY,
                 () -> Text.of("config.reply-and-latest-differ", description, version, after.version()));
+        ConfigHistoryChecker.checkTransition(before, command, after);
         versions.add(after);
     }
 
@@ -415,7 +416,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         try {
             return ConfigReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
-            throw new Violation(Property.PROTOCOL, Text.of("config.undecodable-reply", reply));
+            throw new Violation(Property.PROTOCOL, Text.of("config.undecodable-reply", FieldText.describe(reply)));
         }
     }
 }

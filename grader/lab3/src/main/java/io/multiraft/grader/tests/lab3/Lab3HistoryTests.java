@@ -260,7 +260,7 @@ final class Lab3HistoryTests {
         require(
                 written <= MAX_WRITE_AMPLIFICATION * versionBytes,
                 Property.SIZE_BUDGET,
-                () -> Text.of("config.wrote-too-much", written, versions, versionBytes));
+                () -> Text.of("config.wrote-too-much", written, versions, versionBytes, MAX_WRITE_AMPLIFICATION));
     }
 
     private static void expectAllVersions(List<Config> created, ApplicationUnderTest server, Text description) {
