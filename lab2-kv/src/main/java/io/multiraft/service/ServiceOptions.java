@@ -5,7 +5,8 @@ import io.multiraft.raft.RaftOptions;
 import java.time.Duration;
 
 /**
- * Timeouts and limits of a replicated service. All members of a group use the same options.
+ * Timeouts and limits of a replicated service. All members of a group use the same options, except that each may
+ * have its own {@code compactAfterBytes}.
  *
  * @param raft the options of the group's Raft nodes
  * @param requestTimeout a request that has not completed after this time gets {@link Outcome.TimedOut}

@@ -75,6 +75,9 @@ class ServiceDimensionsTest {
         for (long seed = 0; seed < 100; seed++) {
             Situation situation = dimensions.draw(seed);
             Schedule schedule = schedules.scheduleFor(seed);
+            KvRun run = new KvRun(schedule, /* implementations= */ null);
+            assertThat(KvRun.optionsOf(run, 0).equals(KvRun.optionsOf(run, 1)))
+                    .isEqualTo(schedule.workload(KvRun.UNEVEN_COMPACTION, 0) == 0);
             long graderClients = schedule.workload(KvRun.GRADER_CLIENTS);
             assertThat(schedule.nodes()).isEqualTo(situation.get(KvDimensions.SERVERS));
             if (situation.get(KvDimensions.CLIENT_RESTARTS)) {

@@ -20,7 +20,7 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
-import io.multiraft.node.port.NodeRuntime;
+import io.multiraft.service.ServiceOptions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +48,9 @@ public final class KvRun extends StoreRun {
 
     /** Name of the optional workload parameter that says how long the servers are idle before the final reads. */
     public static final String IDLE_TIME = "idleMicros";
+
+    /** Name of the optional workload parameter that is 1 if each server has its own {@code compactAfterBytes}. */
+    public static final String UNEVEN_COMPACTION = "unevenCompaction";
 
     private final ReadChecker reads;
     private final Implementations implementations;
@@ -87,11 +90,18 @@ public final class KvRun extends StoreRun {
 
     @Override
     void bootServers() {
-        NodeRuntime.NodeFactory factory =
-                KvHarness.serverFactory(implementations, group.servers(), serviceOptions(), KvLimits.DEFAULT);
+        var factories = KvHarness.serverFactories(implementations, group.servers(), KvLimits.DEFAULT);
         for (Address server : group.servers()) {
-            simulation.addNode(server, factory);
+            simulation.addNode(
+                    server, factories.apply(optionsOf(this, group.servers().indexOf(server))));
         }
+    }
+
+    /** The options of a server of {@code run}. If the limits differ, two servers rarely compact at the same index. */
+    static ServiceOptions optionsOf(ReplicatedRun run, int position) {
+        int percent =
+                List.of(100, 61, 173, 79, 131).get(run.schedule.workload(UNEVEN_COMPACTION, 0) == 0 ? 0 : position % 5);
+        return run.serviceOptions().withCompactAfterBytes(run.schedule.workload(COMPACT_BYTES) * percent / 100);
     }
 
     /** Adds a client. It retries its commands if the schedule says so, or if it is added after the last fault. */

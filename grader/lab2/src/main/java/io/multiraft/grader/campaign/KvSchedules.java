@@ -141,6 +141,9 @@ public final class KvSchedules {
                 workload.put(KvRun.READ_PERMILLE, 900L);
             }
         }
+        if (profile.hasCrashes() && random.chancePermille(500)) {
+            workload.put(KvRun.UNEVEN_COMPACTION, 1L);
+        }
         return workload;
     }
 }

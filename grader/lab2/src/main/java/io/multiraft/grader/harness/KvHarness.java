@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -55,8 +56,14 @@ public final class KvHarness {
     /** Returns a factory for servers. */
     public static NodeRuntime.NodeFactory serverFactory(
             Implementations implementations, List<Address> members, ServiceOptions options, KvLimits limits) {
+        return serverFactories(implementations, members, limits).apply(options);
+    }
+
+    /** The same for servers with different options. */
+    public static Function<ServiceOptions, NodeRuntime.NodeFactory> serverFactories(
+            Implementations implementations, List<Address> members, KvLimits limits) {
         ReplyHashes hashes = new ReplyHashes();
-        return report -> {
+        return options -> report -> {
             Application<KvCommand> store = implementations.kvStore().create(limits);
             StateProbe probe = new StateProbe(store, report, hashes);
             ChangeRecorder changes = new ChangeRecorder(report);

@@ -23,6 +23,7 @@ import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.service.ServiceOptions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -83,10 +84,11 @@ public final class ConfigRun extends ReplicatedRun {
     @Override
     void bootServers() {
         for (Address server : group.servers()) {
+            ServiceOptions options = KvRun.optionsOf(this, group.servers().indexOf(server));
             simulation.addNode(
                     server,
                     ConfigHarness.sampledServerFactory(
-                            implementations, group.servers(), serviceOptions(), nBuckets, keepsHistory));
+                            implementations, group.servers(), options, nBuckets, keepsHistory));
         }
     }
 
@@ -165,13 +167,11 @@ public final class ConfigRun extends ReplicatedRun {
                     .flatMap(reply -> toResult(reply).stream())
                     .distinct()
                     .toList();
+            Text described = Text.list(results.stream().map(ResultText::of).toList());
             require(
                     results.size() <= 1 || results.stream().allMatch(ConfigResult.Refused.class::isInstance),
                     Property.EXACTLY_ONCE,
-                    () -> Text.of(
-                            "config.copies-differ",
-                            Text.list(results.stream().map(ResultText::of).toList()),
-                            CommandRules.describe(command)));
+                    () -> Text.of("config.copies-differ", described, CommandRules.describe(command)));
             return results.stream().findFirst();
         }
 

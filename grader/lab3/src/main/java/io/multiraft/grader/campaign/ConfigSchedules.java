@@ -2,7 +2,9 @@
 package io.multiraft.grader.campaign;
 
 import io.multiraft.grader.campaign.ConfigDimensions.Addresses;
+import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Fault;
+import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
 import java.util.LinkedHashMap;
@@ -66,14 +68,12 @@ public final class ConfigSchedules {
         workload.put(RaftRun.HEARTBEAT_MILLIS, random.chancePermille(300) ? 50L : 80L);
         workload.put(RaftRun.PAYLOAD_BYTES, situation.get(KvDimensions.SMALL_CHUNKS) ? 300L : 512L << 10);
         workload.put(RaftRun.CHECK_DURABILITY, hasCrashesAndCompaction ? 1L : 0L);
-        Schedule schedule = new Schedule(
-                seed,
-                nodes,
-                KvSchedules.FAULTS_END_MICROS,
-                FaultGenerator.randomNetwork(random),
-                FaultGenerator.randomDisk(random),
-                faults,
-                workload);
+        NetworkModel network = FaultGenerator.randomNetwork(random);
+        DiskModel disk = FaultGenerator.randomDisk(random);
+        if (hasCrashesAndCompaction && random.chancePermille(500)) {
+            workload.put(KvRun.UNEVEN_COMPACTION, 1L);
+        }
+        Schedule schedule = new Schedule(seed, nodes, KvSchedules.FAULTS_END_MICROS, network, disk, faults, workload);
         return situation.get(KvDimensions.SILENCE) ? schedule : LastingFaults.sometimesAddTo(schedule);
     }
 }
