@@ -76,6 +76,15 @@ class StoredStateMistakeTest {
     }
 
     @Test
+    void aRestoredIndexIsReportedAsWhatTheServerReturns() {
+        PlantedBug bug =
+                new PlantedBug(home, TESTS.get("restart"), "AppliedState", "ofLong.appliedIndex.", "ofLong(0)");
+
+        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
+                .contains("Its method appliedIndex returns 0.", "At its applied index 0, the key \"");
+    }
+
+    @Test
     void thePageAndTheReportShowTheWrongCall() {
         PlantedBug bug = new PlantedBug(
                         home,

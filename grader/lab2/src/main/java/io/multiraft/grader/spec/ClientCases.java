@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.spec.ClientStep.AwaitAttempts;
 import io.multiraft.grader.spec.ClientStep.Execute;
 import io.multiraft.grader.spec.ClientStep.Hint;
 import io.multiraft.grader.spec.ClientStep.ReplaceServers;
@@ -17,6 +18,7 @@ final class ClientCases {
     static final int RUNS = 128;
 
     private static final ClientStep EXECUTE = new Execute(0);
+    static final ClientStep FIRST_ATTEMPT = new AwaitAttempts(1);
     private static final ClientStep OK = reply(ErrorCode.OK, Hint.NOBODY);
     private static final ClientStep WRONG_GROUP = reply(ErrorCode.WRONG_GROUP, Hint.NOBODY);
 
@@ -50,7 +52,7 @@ final class ClientCases {
     private ClientCases() {}
 
     private static List<ClientStep> under(ClientStep... traffic) {
-        return List.of(EXECUTE, new Wait(10), new Traffic(List.of(traffic)));
+        return List.of(EXECUTE, new Wait(10), FIRST_ATTEMPT, new Traffic(List.of(traffic)));
     }
 
     /** The replies belong to the attempts of the previous command, and then to earlier ones of the current command. */
@@ -62,9 +64,8 @@ final class ClientCases {
     /** An error for the first attempt arrives just after the second one has begun. It must not start a third one. */
     static List<ClientStep> errorAfterTimeout(ErrorCode error) {
         ClientStep late = new Reply(Optional.of(Pick.FIRST), error, Hint.NOBODY, Pick.FIRST, false);
-        long timeoutMillis = ClientModelTest.USUAL_OPTIONS.attemptTimeout().toMillis();
         // the first command lets a client of lab 4 get its configuration
-        return List.of(EXECUTE, new Wait(10), OK, EXECUTE, new Wait(timeoutMillis + 10), late, new Wait(100));
+        return List.of(EXECUTE, new Wait(10), FIRST_ATTEMPT, OK, EXECUTE, new AwaitAttempts(2), late, new Wait(100));
     }
 
     private static ClientStep reply(ErrorCode error, Hint hint) {

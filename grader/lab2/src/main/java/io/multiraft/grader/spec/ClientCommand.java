@@ -122,6 +122,13 @@ final class ClientCommand {
         completedMicros = nowMicros;
     }
 
+    /** Whether the command has got its result at this moment, at which no reply to it has arrived. */
+    boolean hasCompletedOnTimer(long nowMicros) {
+        return result.isPresent()
+                && completedMicros == nowMicros
+                && attempts.stream().noneMatch(each -> each.repliedMicros == nowMicros);
+    }
+
     /** The time from the start of the command to its result. */
     long latencyMicros() {
         return completedMicros - startMicros;

@@ -26,7 +26,6 @@ import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +165,11 @@ final class ClientJudge implements Observer {
                 .orElseThrow(() -> new Violation(
                         PROTOCOL,
                         Text.of("kv-spec.client-invents-command", ScriptedClients.describe(request.getCommand()))));
+        if (command.hasCompletedOnTimer(simulation.nowMicros())) {
+            // a client that handles several replies or timeouts at once may have sent this before it had the result
+            command.attempts().add(new Attempt(message, request.getSequence(), totalConfigCount()));
+            return;
+        }
         checkOrder(command);
         checkNumbers(command, request);
         Attempt attempt = new Attempt(message, request.getSequence(), totalConfigCount());
@@ -437,11 +441,15 @@ final class ClientJudge implements Observer {
         command.attempts()
                 .forEach(attempt ->
                         lastServers.remove(cluster.groupOf(attempt.server()).gid()));
-        command.attempts().stream()
+        List<String> sources = command.attempts().stream()
                 .filter(attempt -> isResultOf(command, attempt, result))
-                .max(Comparator.comparing(Attempt::repliedMicros))
+                .filter(attempt -> simulation.nowMicros() - attempt.repliedMicros() <= IMMEDIATELY)
                 .map(Attempt::server)
-                .ifPresent(server -> lastServers.put(cluster.groupOf(server).gid(), server));
+                .distinct()
+                .toList();
+        if (sources.size() == 1) { // of equal results that arrive together, the client may have used any
+            lastServers.put(cluster.groupOf(sources.get(0)).gid(), sources.get(0));
+        }
     }
 
     private static boolean isResultOf(ClientCommand command, Attempt attempt, KvResult result) {

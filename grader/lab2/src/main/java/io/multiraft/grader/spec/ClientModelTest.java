@@ -8,7 +8,6 @@ import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
@@ -18,6 +17,7 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.ScriptedCluster.SingleGroup;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -106,11 +105,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                         PlainValues.of(KvDimensions.SERVERS, 3),
                         PlainValues.of(KvDimensions.SILENCE, false),
                         PlainValues.of(KvDimensions.IDLE_SECONDS, 0)),
-                (simulation, plainer) -> new ScriptedCluster.SingleGroup(
-                        factory,
-                        IntStream.rangeClosed(1, plainer.get(KvDimensions.SERVERS))
-                                .mapToObj(RaftHarness::address)
-                                .toList()));
+                (simulation, plainer) -> new SingleGroup(factory, plainer.get(KvDimensions.SERVERS)));
     }
 
     /** Random steps in a situation that has at least the dimensions of {@link KvDimensions#OF_CLIENT}. */
@@ -132,21 +127,17 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         });
     }
 
-    /** The {@link Cases} for a client of lab 2 that belong to the run with this seed. */
+    /** The {@link Cases} for a client of lab 2 that belong to the run with this seed. They include those of the checks. */
     public static Stream<RandomSteps<?>> cases(KvClientFactory factory, long seed) {
-        List<Address> servers =
-                IntStream.rangeClosed(1, 3).mapToObj(RaftHarness::address).toList();
-        return cases(ClientCases.OF_ONE_GROUP, seed, ignored -> new ScriptedCluster.SingleGroup(factory, servers));
+        List<RandomSteps<?>> all = ClientStageInputs.cases(
+                ClientStage.COMPLETE, ClientCases.OF_ONE_GROUP, seed, ignored -> new SingleGroup(factory, 3));
+        return Cases.ofRun(all, ClientCases.RUNS, seed);
     }
 
     static Stream<RandomSteps<?>> cases(
             List<List<ClientStep>> all, long seed, Function<Simulation, ScriptedCluster> newCluster) {
         return Cases.ofRun(all, ClientCases.RUNS, seed)
-                .map(steps -> new RandomSteps<>(steps, () -> {
-                    Simulation simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
-                    return new ClientModelTest(
-                            /* endsWithSilence= */ false, USUAL_OPTIONS, simulation, newCluster.apply(simulation));
-                }));
+                .map(steps -> ofStage(ClientStage.COMPLETE, steps, USUAL_OPTIONS, seed, newCluster));
     }
 
     /** Those of the {@code steps} that a client can handle at {@code stage}. */
@@ -278,6 +269,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             submitMany(many.count());
         } else if (step instanceof ClientStep.Traffic steady) {
             repeatUntilResult(steady.traffic());
+        } else if (step instanceof ClientStep.AwaitAttempts attempts) {
+            judge.pendingCommand().ifPresent(command -> awaitAttempts(command, attempts.count()));
         } else if (step instanceof ClientStep.Restart) {
             restart();
         } else if (step instanceof ClientStep.Wait wait) {
@@ -296,6 +289,15 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                         TRAFFIC_PAUSE / MILLI,
                         () -> advanceAndCheck(TRAFFIC_PAUSE),
                         rounds -> command.result().isEmpty()));
+    }
+
+    /** The judge ends this if the client is idle for too long. */
+    private void awaitAttempts(ClientCommand command, int count) {
+        while (command.attempts().size() < count
+                && command.result().isEmpty()
+                && cluster.groupFor(command.command()).isPresent()) {
+            advanceAndCheck(MILLI);
+        }
     }
 
     private void submit(int followUps) {

@@ -5,7 +5,6 @@ import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ClientNode;
-import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
@@ -28,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * A client reaches all servers of a group, but the leader that it knows stays cut off in a minority, whose other server
@@ -90,8 +88,7 @@ public final class ClientPartitionTest extends ModelBasedTest<Void> implements O
     }
 
     private static List<Partition> partitionsOf(int size, OldLeader oldLeader) {
-        List<Address> servers =
-                IntStream.rangeClosed(1, size).mapToObj(RaftHarness::address).toList();
+        List<Address> servers = ScriptedCluster.addresses(size);
         List<Partition> partitions = new ArrayList<>();
         for (List<Address> pair : Lists.cartesianProduct(servers, servers)) {
             List<Address> minority = pair.stream().distinct().toList();

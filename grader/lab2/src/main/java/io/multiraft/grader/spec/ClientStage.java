@@ -52,6 +52,8 @@ public enum ClientStage {
             return handlesDeadline() && steady.traffic().stream().allMatch(this::permits);
         } else if (step instanceof ClientStep.UnhandledError) {
             return this == RESULTS;
+        } else if (step instanceof ClientStep.AwaitAttempts attempts) {
+            return attempts.count() == 1 || handlesTimeouts();
         } else if (step instanceof ClientStep.Wait wait) {
             return handlesDeadline() || wait.millis() <= SHORT_WAIT_MILLIS;
         }

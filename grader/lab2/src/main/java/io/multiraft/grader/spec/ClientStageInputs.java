@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import static io.multiraft.grader.spec.ClientCases.FIRST_ATTEMPT;
+
 import io.multiraft.grader.campaign.KvDimensions;
-import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ClientStep.Execute;
 import io.multiraft.grader.spec.ClientStep.Traffic;
 import io.multiraft.grader.spec.ClientStep.Wait;
+import io.multiraft.grader.spec.ScriptedCluster.SingleGroup;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.rpc.ErrorCode;
-import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /** The inputs of the {@link ClientModelTest} with which a task is checked: cases first, and then random steps. */
 public final class ClientStageInputs {
@@ -46,15 +46,14 @@ public final class ClientStageInputs {
 
     /** For a client of lab 2. */
     public static List<RandomSteps<?>> ofOneGroup(ClientStage stage, KvClientFactory factory, long seed) {
-        List<Address> servers =
-                IntStream.rangeClosed(1, 3).mapToObj(RaftHarness::address).toList();
-        Function<Simulation, ScriptedCluster> cluster = ignored -> new ScriptedCluster.SingleGroup(factory, servers);
+        Function<Simulation, ScriptedCluster> oneToFive =
+                run -> new SingleGroup(factory, 1 + Math.floorMod(run.seed(), 5));
         List<ClientPartitionTest.OldLeader> oldLeaders =
                 stage == ClientStage.RETRIES ? List.of(ClientPartitionTest.OldLeader.HAS_STEPPED_DOWN) : List.of();
         return Cases.concat(
-                cases(stage, ClientCases.OF_ONE_GROUP, seed, cluster),
+                cases(stage, ClientCases.OF_ONE_GROUP, seed, ignored -> new SingleGroup(factory, 3)),
                 ClientPartitionTest.all(factory, oldLeaders, seed),
-                random(stage, ClientStepGenerator.KINDS, seed, cluster));
+                random(stage, ClientStepGenerator.KINDS, seed, oneToFive));
     }
 
     /** For lab 4 with several buckets: commands on one without an owner let the client learn of a group's new server. */
@@ -75,9 +74,9 @@ public final class ClientStageInputs {
         List<List<ClientStep>> cases = new ArrayList<>(List.of(
                 List.of(EXECUTE, AWAIT_RESULT),
                 List.of(new Execute(1), EXECUTE, AWAIT_RESULT, AWAIT_RESULT, AWAIT_RESULT),
-                List.of(EXECUTE, PAUSE, new ClientStep.Restart(), EXECUTE, PAUSE)));
+                List.of(EXECUTE, PAUSE, FIRST_ATTEMPT, new ClientStep.Restart(), EXECUTE, PAUSE, FIRST_ATTEMPT)));
         for (ErrorCode error : List.of(ErrorCode.NOT_LEADER, ErrorCode.TIMEOUT, ErrorCode.WRONG_GROUP)) {
-            cases.add(List.of(EXECUTE, PAUSE, new ClientStep.UnhandledError(error)));
+            cases.add(List.of(EXECUTE, PAUSE, FIRST_ATTEMPT, new ClientStep.UnhandledError(error)));
         }
         // the first command is given up, and then its reply arrives
         ClientStep lateResult =
@@ -104,7 +103,8 @@ public final class ClientStageInputs {
         List<RandomSteps<?>> inputs = new ArrayList<>();
         for (int i = 0; i < RANDOM_INPUTS; i++) {
             List<ClientStep> steps = Cases.concat(
-                    List.of(EXECUTE, PAUSE), ClientStepGenerator.drawSteps(kinds, KvDimensions.PLAIN, seed + i));
+                    List.of(EXECUTE, PAUSE, FIRST_ATTEMPT),
+                    ClientStepGenerator.drawSteps(kinds, KvDimensions.PLAIN, seed + i));
             KvClientOptions options =
                     i % 4 == 3 ? ClientModelTest.SHORT_TIMEOUT_OPTIONS : ClientModelTest.USUAL_OPTIONS;
             inputs.add(ClientModelTest.ofStage(stage, steps, options, seed + i, newCluster));

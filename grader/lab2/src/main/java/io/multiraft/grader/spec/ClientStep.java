@@ -38,6 +38,9 @@ sealed interface ClientStep {
     /** Nothing happens for some time. */
     record Wait(long millis) implements ClientStep {}
 
+    /** Time passes until the current command has had so many attempts, if the client knows where to send it. */
+    record AwaitAttempts(int count) implements ClientStep {}
+
     /** {@code traffic} is repeated until the current command has a result. */
     record Traffic(List<ClientStep> traffic) implements ClientStep {}
 

@@ -6,7 +6,6 @@ import static io.multiraft.grader.spec.ClientPartitionTest.reply;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ClientNode;
-import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
@@ -33,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 
 /**
  * No reply may hold a client forever. Scripted servers execute one command. Then some of them, among them the leader
@@ -49,8 +47,7 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> implements Obs
     private static final long REPLY_DELAY_MICROS = 1_000;
     private static final Address CLIENT = new Address("c1");
 
-    static final List<Address> SERVERS =
-            IntStream.rangeClosed(1, 5).mapToObj(RaftHarness::address).toList();
+    static final List<Address> SERVERS = ScriptedCluster.addresses(5);
 
     /** A minority of {@link #SERVERS}, or a whole group that loses its bucket to the other three. */
     static final List<Address> FAILING = SERVERS.subList(0, 2);

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The clients of a {@link ServiceModelTest}. They turn its steps into requests. */
-final class ScriptedClients {
+public final class ScriptedClients {
     /** A client, which numbers its commands. */
     private static final class Client {
         private final long id;
@@ -167,7 +167,7 @@ final class ScriptedClients {
                         "kv-spec.command-of-client", logged.sequence(), logged.clientId(), describe(logged.command()));
     }
 
-    static Text describe(KvCommand command) {
+    public static Text describe(KvCommand command) {
         if (ScopedStore.changesScope(command)) {
             return ScopedStore.describe(command);
         }

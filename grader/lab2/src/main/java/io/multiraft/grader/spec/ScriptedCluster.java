@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
@@ -9,6 +10,7 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.node.Address;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The scripted servers in a {@link ClientModelTest}, and what the client under test knows about them. In lab 2, all
@@ -21,6 +23,11 @@ interface ScriptedCluster {
         Text describe() {
             return Text.of("kv-spec.group", gid, Text.list(servers));
         }
+    }
+
+    /** The addresses {@code n1} to {@code n<count>}. */
+    static List<Address> addresses(int count) {
+        return IntStream.rangeClosed(1, count).mapToObj(RaftHarness::address).toList();
     }
 
     /** All servers of all groups. */
@@ -109,6 +116,10 @@ interface ScriptedCluster {
 
     /** The servers of lab 2: one group, which each client knows. */
     record SingleGroup(KvClientFactory factory, List<Address> servers) implements ScriptedCluster {
+
+        SingleGroup(KvClientFactory factory, int size) {
+            this(factory, addresses(size));
+        }
 
         @Override
         public long maxPauseMicros() {

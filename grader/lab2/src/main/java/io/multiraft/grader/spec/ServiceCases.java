@@ -83,7 +83,8 @@ final class ServiceCases {
                 Cases.concat(
                         overlapping(List.of(APPEND, INTERNAL), List.of(APPEND, DUPLICATE, INTERNAL), BY_LOG),
                         underTraffic(APPEND, List.of(List.of(DUPLICATE), List.of(APPEND), List.of(INTERNAL))),
-                        repeated(List.of(DUPLICATE, DELETE), BY_LOG));
+                        repeated(List.of(DUPLICATE, DELETE), BY_LOG),
+                        withScopes());
             case SNAPSHOTS ->
                 Cases.concat(
                         overlapping(List.of(APPEND), List.of(APPEND, DUPLICATE), BY_SNAPSHOT),
@@ -142,7 +143,7 @@ final class ServiceCases {
     }
 
     /** A client repeats its commands after one for another scope, or after one that a closed scope has not recorded. */
-    static List<List<ServiceStep>> withScopes() {
+    private static List<List<ServiceStep>> withScopes() {
         ServiceStep close = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.CLOSE, Pick.FIRST, Pick.FIRST);
         ServiceStep open = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.OPEN, Pick.FIRST, Pick.FIRST);
         ServiceStep older = new Repeat(LEADER, CLIENT, 1);

@@ -34,6 +34,7 @@ import io.multiraft.service.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Compares the replicated service under test with {@link ServiceSpecification}: the outcomes of all requests, when they
@@ -77,6 +78,8 @@ final class ServiceJudge {
 
     /** Whether a command has arrived while the same one was pending. */
     private boolean hasEarlyDuplicate;
+
+    private long lastArrivalMicros;
 
     /**
      * Creates a judge.
@@ -124,6 +127,16 @@ final class ServiceJudge {
         hasEarlyDuplicate |= request.command().sequence() != 0
                 && requests.stream().anyMatch(pending -> pending.command().equals(request.command()));
         requests.add(request);
+        lastArrivalMicros = simulation.nowMicros();
+    }
+
+    /** Waits until the service has done what is due. A request that a callback sends meanwhile gets the full time. */
+    void awaitSettled(BooleanSupplier hasActed) {
+        long start = simulation.nowMicros();
+        while (!simulation.runUntil(start + REPLY_DELAY, () -> hasActed.getAsBoolean() && isSettled())
+                && lastArrivalMicros > start) {
+            start = lastArrivalMicros;
+        }
     }
 
     /** Requests to a member that crashes get no outcome. */
@@ -132,7 +145,7 @@ final class ServiceJudge {
     }
 
     /** Whether all requests whose outcome is known have completed, and the other commands have been proposed. */
-    boolean isSettled() {
+    private boolean isSettled() {
         return requests.stream()
                 .noneMatch(each -> isDue(each) || (each.isUnproposed() && each.method() != Method.READ));
     }

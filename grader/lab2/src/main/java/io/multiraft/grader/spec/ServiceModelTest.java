@@ -144,16 +144,18 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(ServiceTestProfile profile, Implementations implementations, long seed) {
         return ServiceCases.ofRun(profile, seed)
-                .map(steps -> ofCase(profile, Optional.empty(), steps, ServiceCases.SITUATION, implementations, seed));
+                .map(steps -> ofCase(profile, Optional.empty(), steps, implementations, seed));
     }
 
     private static RandomSteps<?> ofCase(
             ServiceTestProfile profile,
             Optional<ServiceStage> stage,
             List<ServiceStep> steps,
-            Situation situation,
             Implementations implementations,
             long seed) {
+        Situation plain = ServiceCases.SITUATION.with(
+                KvDimensions.SCOPES, steps.stream().anyMatch(ServiceStep.ChangeScope.class::isInstance));
+        Situation situation = stage.map(each -> each.restrict(plain)).orElse(plain);
         return new RandomSteps<>(steps, () -> {
             ServiceModelTest test =
                     new ServiceModelTest(profile, situation, /* endsWithExamination= */ false, implementations, seed);
@@ -169,20 +171,8 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         List<RandomSteps<?>> inputs = new ArrayList<>();
         for (List<ServiceStep> steps : ServiceCases.all(profile)) {
             if (steps.stream().allMatch(stage::permits)) {
-                inputs.add(ofCase(
-                        profile,
-                        Optional.of(stage),
-                        steps,
-                        stage.restrict(ServiceCases.SITUATION),
-                        implementations,
-                        seed));
+                inputs.add(ofCase(profile, Optional.of(stage), steps, implementations, seed));
             }
-        }
-        if (stage == ServiceStage.DUPLICATES) {
-            Situation withScopes = ServiceCases.SITUATION.with(KvDimensions.SCOPES, true);
-            ServiceCases.withScopes()
-                    .forEach(steps ->
-                            inputs.add(ofCase(profile, Optional.of(stage), steps, withScopes, implementations, seed)));
         }
         LongStream.range(0, INPUTS_OF_STAGE).map(i -> seed + i).forEach(each -> {
             Situation situation = stage.restrict(DIMENSIONS
@@ -268,9 +258,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private ServiceNode newNode(GroupMember member, Simulation host) {
-        List<Address> addresses = IntStream.rangeClosed(1, setup.situation().get(KvDimensions.SERVERS))
-                .mapToObj(RaftHarness::address)
-                .toList();
+        List<Address> addresses = ScriptedCluster.addresses(setup.situation().get(KvDimensions.SERVERS));
         Application<KvCommand> store = judge.observe(implementations.kvStore().create(setup.limits()));
         List<Text> mistakes = new ArrayList<>();
         Application<KvCommand> application = new CachingStore(
@@ -339,7 +327,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         boolean[] isDone = {false};
         nodes.get(member).addAction(action);
         simulation.submit(member.address(), ServiceNode.ACTION, ByteString.EMPTY, ignored -> isDone[0] = true);
-        simulation.runUntil(simulation.nowMicros() + ServiceJudge.REPLY_DELAY, () -> isDone[0] && judge.isSettled());
+        judge.awaitSettled(() -> isDone[0]);
         judgeAll();
     }
 

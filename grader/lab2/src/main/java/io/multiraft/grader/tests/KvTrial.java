@@ -116,6 +116,7 @@ public final class KvTrial extends Trial {
     /** Tests the store with all short sequences of commands, which so many consecutive {@code runs} share. */
     public void runSmallStoreInputs(int runs) {
         executeShare(SmallStoreTest.ofExecute(stores()), runs);
+        executeShare(StoreStateTest.all(stores()), runs);
     }
 
     /** Like {@link #runSmallStoreInputs}, for the store's method {@code read}. */

@@ -16,7 +16,6 @@ import io.multiraft.node.Address;
 import io.multiraft.service.Application;
 import io.multiraft.service.ServiceOptions;
 import io.multiraft.storage.Keys;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -51,7 +50,12 @@ public final class ServerUnderTest extends SystemUnderTest {
                         application,
                         ServiceOptions.DEFAULT,
                         plain -> storage = new MeteredStorage(plain)));
-        run(Duration.ofMillis(5));
+        awaitReaction();
+    }
+
+    /** Lets as much time pass as a service may take to propose or reply: 20 ms, and the network's delay. */
+    public void awaitReaction() {
+        runMillis(21);
     }
 
     /** Client 1 sends its next command. */
@@ -115,6 +119,6 @@ public final class ServerUnderTest extends SystemUnderTest {
 
     private void runTask(String name, long argument) {
         simulation.submit(SERVER, name, Keys.ofLong(argument), (ByteString nothing) -> {});
-        run(Duration.ofMillis(5));
+        awaitReaction();
     }
 }

@@ -6,6 +6,7 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.harness.RaftHarness.address;
+import static io.multiraft.grader.spec.ScriptedClients.describe;
 import static io.multiraft.kv.KvCommands.command;
 
 import com.google.protobuf.ByteString;
@@ -61,10 +62,7 @@ final class Lab2ClientTests {
             client.require(
                     request.getCommand().equals(APPEND),
                     EXACTLY_ONCE,
-                    Text.of(
-                            "kv-tests.other-command-sent",
-                            Requests.describe(APPEND),
-                            Requests.describe(request.getCommand())));
+                    Text.of("kv-tests.other-command-sent", describe(APPEND), describe(request.getCommand())));
             client.require(
                     request.getSequence() > lastSequence,
                     EXACTLY_ONCE,
@@ -94,7 +92,7 @@ final class Lab2ClientTests {
         client.require(
                 retry.request().equals(firstRequest),
                 EXACTLY_ONCE,
-                Text.of("kv-tests.retry-differs", when, describe(firstRequest), describe(retry.request())));
+                Text.of("kv-tests.retry-differs", when, contentOf(firstRequest), contentOf(retry.request())));
         return retry;
     }
 
@@ -102,12 +100,9 @@ final class Lab2ClientTests {
         return KvReply.newBuilder().setError(error).setLimitBytes(limitBytes).build();
     }
 
-    private static Text describe(KvRequest request) {
+    private static Text contentOf(KvRequest request) {
         return Text.of(
-                "kv-tests.request",
-                request.getClientId(),
-                request.getSequence(),
-                Requests.describe(request.getCommand()));
+                "kv-tests.request", request.getClientId(), request.getSequence(), describe(request.getCommand()));
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.12", runs = 2)
@@ -118,7 +113,9 @@ final class Lab2ClientTests {
         int clients = 40;
         for (int number = 2; number < 2 + clients; number++) { // c1 has been started with the servers
             client.submitFromNewClient(number, APPEND);
-            KvRequest request = client.awaitRequest().request();
+            ReceivedRequest received = client.awaitRequest();
+            client.receiveOk(received, ""); // or a retry could pass for the request of a later client
+            KvRequest request = received.request();
             ids.add(request.getClientId());
             upperHalves.add((int) (request.getClientId() >>> 32));
         }
@@ -143,7 +140,7 @@ final class Lab2ClientTests {
                     EXACTLY_ONCE,
                     () -> Text.of(
                             "kv-spec.client-reuses-session",
-                            Requests.describe(APPEND),
+                            describe(APPEND),
                             request.getClientId(),
                             request.getSequence(),
                             earlier));

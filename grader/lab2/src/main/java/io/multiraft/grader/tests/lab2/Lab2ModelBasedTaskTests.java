@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Order;
 final class Lab2ModelBasedTaskTests {
     private static final int STORE_RUNS = 100;
 
-    @Graded(step = "2A", points = 1, rules = "2A.9 2A.10 2A.operations", runs = STORE_RUNS)
+    @Graded(step = "2A", points = 1, rules = "2A.9 2A.10 2A.11 2A.operations", runs = STORE_RUNS)
     void aStoreExecutesEachOperation(KvTrial trial) {
         trial.runSmallStoreInputs(STORE_RUNS);
         trial.runRandomStoreCommands();

@@ -47,6 +47,10 @@ import java.util.stream.Stream;
 /** Tests for linearizable reads that write nothing to the log: ReadIndex in Raft, and how the service uses it. */
 final class Lab2ReadTests {
     private static final int CONCURRENT_READS = 60;
+
+    /** How long a server may take to act on a read or a reply (rules 2D.4 and 2D.6). */
+    private static final Duration REACTION_TIME = Duration.ofMillis(20);
+
     private static final int NORMAL_CLOCK_PERMILLE = 1000;
     private static final int SLOW_CLOCK_PERMILLE = 50;
 
@@ -88,7 +92,7 @@ final class Lab2ReadTests {
     /** Starts a read on the leader n1, and gives n1 time to send its requests. No peer replies to them yet. */
     private static PendingResult<ReadIndex> startRead(RaftNodeUnderTest n1) {
         PendingResult<ReadIndex> read = n1.readIndex();
-        n1.run(Duration.ofMillis(2));
+        n1.run(REACTION_TIME);
         n1.require(!isReady(read), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-without-replies"));
         return read;
     }
@@ -175,14 +179,14 @@ final class Lab2ReadTests {
         PendingResult<ReadIndex> secondRead = startRead(n1);
         n1.receiveSuccess(requestsForFirstRead.get(0));
         n1.receiveSuccess(requestsForFirstRead.get(1));
-        n1.run(Duration.ofMillis(5));
+        n1.run(REACTION_TIME);
         n1.require(isReady(firstRead), LIVENESS, LEADERSHIP_RULE, Text.of("kv-tests.read-index-delayed"));
         n1.require(!isReady(secondRead), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.second-read-joins-round"));
         // replies to earlier requests arrive after the third read; two of these replies are duplicates
         PendingResult<ReadIndex> thirdRead = startRead(n1);
         heartbeats.forEach(n1::receiveSuccess);
         requestsForFirstRead.forEach(n1::receiveSuccess);
-        n1.run(Duration.ofMillis(20));
+        n1.run(REACTION_TIME);
         n1.require(
                 !isReady(thirdRead), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-from-old-replies"));
         replyToAppendEntries(n1, N2, N5);
@@ -207,7 +211,7 @@ final class Lab2ReadTests {
             // two successful replies confirm the leadership for this read, so n1 sends new requests for the next one
             n1.receiveSuccess(olderRequests.get(4 * round));
             n1.receiveSuccess(olderRequests.get(4 * round + 1));
-            n1.run(Duration.ofMillis(2));
+            n1.run(REACTION_TIME);
         }
         // a heartbeat from n5, the leader of the next term, deposes n1
         n1.receive(
@@ -218,7 +222,7 @@ final class Lab2ReadTests {
         AppendEntriesReply rejection =
                 AppendEntriesReply.newBuilder().setTerm(term).build();
         olderRequests.forEach(request -> n1.receiveReply(request, rejection));
-        n1.run(Duration.ofMillis(20));
+        n1.run(REACTION_TIME);
         n1.require(
                 !isReady(read),
                 LINEARIZABILITY,
@@ -279,7 +283,7 @@ final class Lab2ReadTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         n1.receive(peer(N3).inTerm(1).heartbeat());
         PendingResult<ReadIndex> atFollower = n1.readIndex();
-        n1.run(Duration.ofMillis(20));
+        n1.run(REACTION_TIME);
         n1.require(
                 atFollower.result().equals(Optional.of(new ReadIndex.NotLeader(Optional.of(new Address("n3"))))),
                 LIVENESS,
@@ -287,9 +291,9 @@ final class Lab2ReadTests {
                 Text.of("kv-tests.follower-returned", atFollower.text()));
         long term = n1.becomeLeader();
         PendingResult<ReadIndex> waiting = n1.readIndex();
-        n1.run(Duration.ofMillis(20));
+        n1.run(REACTION_TIME);
         n1.receive(peer(N4).inTerm(term + 1).heartbeat());
-        n1.run(Duration.ofMillis(20));
+        n1.run(REACTION_TIME);
         n1.require(
                 waiting.result().orElse(null) instanceof ReadIndex.NotLeader,
                 isReady(waiting) ? LINEARIZABILITY : LIVENESS,
@@ -314,7 +318,7 @@ final class Lab2ReadTests {
         List<PendingResult<ReadIndex>> waiting = List.of(startRead(n1), startRead(n1));
         expectAtMostOneNoOpPerTerm(n1);
         n1.receive(peer(N4).inTerm(term + 1).heartbeat());
-        n1.run(Duration.ofMillis(20));
+        n1.run(REACTION_TIME);
         for (PendingResult<ReadIndex> read : waiting) {
             n1.require(
                     read.result().orElse(null) instanceof ReadIndex.NotLeader rejection
@@ -343,15 +347,15 @@ final class Lab2ReadTests {
     void aReadWaitsUntilItsReadIndexIsApplied(KvTrial trial) {
         ServerUnderTest n1 = trial.serverOnScriptedRaft();
         PendingResult<KvReply> first = n1.doCommand(command(PUT, "k", "1"));
-        n1.run(Duration.ofMillis(5));
-        n1.applyNext(1);
+        n1.awaitReaction();
+        n1.applyNext(Long.MAX_VALUE);
         n1.require(first.result().isPresent(), LIVENESS, Text.of("kv-tests.no-reply-when-applied"));
         n1.doCommand(command(PUT, "k", "2"));
-        n1.run(Duration.ofMillis(5));
+        n1.awaitReaction();
         n1.doCommand(command(PUT, "k", "3"));
         PendingResult<KvReply> read = n1.doCommand(command(GET, "k", ""));
         PendingResult<KvReply> another = n1.doCommand(command(GET, "k", ""));
-        n1.run(Duration.ofMillis(5));
+        n1.awaitReaction();
         n1.confirmLeadership();
         n1.confirmLeadership(); // the server may request the read index for the second read only now
         String early = read.result().map(Requests::describe).orElse("");
@@ -366,7 +370,7 @@ final class Lab2ReadTests {
         n1.require(another.result().isPresent(), LIVENESS, Text.of("kv-tests.waiting-read-forgotten"));
         n1.appendNoOp();
         PendingResult<KvReply> last = n1.doCommand(command(GET, "k", ""));
-        n1.run(Duration.ofMillis(5));
+        n1.awaitReaction();
         n1.confirmLeadership();
         n1.applyNext(1);
         n1.require(last.result().isPresent(), LIVENESS, Text.of("kv-tests.read-not-run-after-no-op"));

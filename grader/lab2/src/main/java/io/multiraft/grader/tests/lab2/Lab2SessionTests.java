@@ -235,7 +235,7 @@ final class Lab2SessionTests {
         for (int number = 1; number <= otherClients; number++) {
             n1.doFirstCommandOf(1L + number, command(PUT, "0/other", "x"));
             if (number % clientsPerBatch == 0) {
-                n1.runMillis(5);
+                n1.awaitReaction();
                 n1.applyNoOps(clientsPerBatch * (entriesPerClient - 1));
             }
         }
@@ -288,10 +288,10 @@ final class Lab2SessionTests {
         }
     }
 
-    /** Applies the next entry, and checks the reply to its command. */
+    /** Applies the log, and checks the reply to the last command. */
     private static void expectReply(ServerUnderTest n1, PendingResult<KvReply> pending, String expected, Text why) {
-        n1.run(Duration.ofMillis(5));
-        n1.applyNext(1);
+        n1.awaitReaction();
+        n1.applyNext(Long.MAX_VALUE);
         n1.require(pending.result().isPresent(), LIVENESS, Text.of("kv-tests.no-reply-when-applied"));
         KvReply reply = pending.result().get();
         boolean isRight = hasValue(reply, expected);

@@ -5,7 +5,7 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 
 import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.spec.ScriptedClients;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.StoreClient;
@@ -59,16 +59,8 @@ final class Requests {
     }
 
     static Text describe(KvRequest request) {
-        return Text.of(
-                "kv-spec.command-of-client",
-                request.getSequence(),
-                request.getClientId(),
-                describe(request.getCommand()));
-    }
-
-    static Text describe(KvCommand command) {
-        String value = command.getValue().isEmpty() ? "" : " " + FieldText.ofData(command.getValue());
-        return Text.of("kv-spec.command", command.getOperation(), FieldText.ofData(command.getKey()), value);
+        Text command = ScriptedClients.describe(request.getCommand());
+        return Text.of("kv-spec.command-of-client", request.getSequence(), request.getClientId(), command);
     }
 
     static String describe(KvReply reply) {

@@ -42,7 +42,7 @@ final class WorkBudget {
     }
 
     private void applyAll() {
-        n1.runMillis(5);
+        n1.awaitReaction();
         n1.confirmLeadership();
         n1.applyNext(CLIENTS);
     }
