@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigEncoding;
@@ -11,14 +13,16 @@ import io.multiraft.grader.campaign.ConfigDimensions.Addresses;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Generates random commands for config servers. Groups join and leave again. Each time they join, they have new
- * addresses, so that no two valid Joins are equal. Some commands are invalid.
+ * Generates random commands for config servers. Groups join and leave again. In {@link #randomChange}, they have new
+ * addresses each time, so that no two valid Joins are equal, and some commands are invalid.
  */
 public final class ConfigCommandGenerator {
     private final int nBuckets;
@@ -57,11 +61,45 @@ public final class ConfigCommandGenerator {
         };
     }
 
-    /** A Join of all groups that are not in {@code config}. */
-    public ConfigCommand joinOfAllOthers(Config config, SimRandom random) {
-        return join(IntStream.range(0, groupCount)
+    /**
+     * Returns a Join or Leave that is usually valid in {@code latest}. It often undoes what has happened since {@code
+     * earlier}: the new groups leave, or those that have left join again. A group may get the addresses of one of those.
+     */
+    public ConfigCommand joinOrLeave(Config latest, Config earlier, SimRandom random) {
+        Set<Long> present = latest.groups().keySet();
+        if (present.size() == groupCount || (!present.isEmpty() && random.nextBoolean())) {
+            return ConfigCommands.leave(
+                    choose(present, Sets.difference(present, earlier.groups().keySet()), random));
+        }
+        Set<Long> departed = Sets.difference(earlier.groups().keySet(), present);
+        List<Long> donors = new ArrayList<>(departed);
+        List<Group> groups = choose(absentGids(latest), departed, random).stream()
+                .map(gid -> donors.isEmpty() || random.nextBoolean()
+                        ? group(gid, random)
+                        : ConfigEncoding.encodeGroup(
+                                gid, earlier.groups().get(donors.remove(random.nextInt(donors.size())))))
+                .toList();
+        return join(/* noRebalance= */ random.chancePermille(250), groups);
+    }
+
+    /** Either the {@code changed} gids, or one to three of {@code all}. */
+    private static List<Long> choose(Collection<Long> all, Set<Long> changed, SimRandom random) {
+        Stream<Long> any = Stream.generate(() -> Iterables.get(all, random.nextInt(all.size())));
+        return changed.isEmpty() || random.nextBoolean()
+                ? any.limit(1 + random.nextInt(3)).distinct().toList()
+                : List.copyOf(changed);
+    }
+
+    private List<Long> absentGids(Config config) {
+        return IntStream.range(0, groupCount)
                 .mapToObj(this::gid)
                 .filter(gid -> !config.groups().containsKey(gid))
+                .toList();
+    }
+
+    /** A Join of all groups that are not in {@code config}. */
+    public ConfigCommand joinOfAllOthers(Config config, SimRandom random) {
+        return join(absentGids(config).stream()
                 .map(gid -> ConfigEncoding.encodeGroup(
                         gid, List.of(address("g" + gid + ":" + ++lastPort, 1 + random.nextInt(3)))))
                 .toArray(Group[]::new));
@@ -76,7 +114,8 @@ public final class ConfigCommandGenerator {
 
     private Group group(long gid, SimRandom random) {
         lastPort++;
-        List<Address> addresses = new ArrayList<>(IntStream.rangeClosed(1, 1 + random.nextInt(3))
+        int count = (lastPort % 8 == 0 ? 5 : 1) + random.nextInt(3);
+        List<Address> addresses = new ArrayList<>(IntStream.rangeClosed(1, count)
                 .mapToObj(server -> address("g" + gid + "-" + (9 - server) + ":" + lastPort, server))
                 .toList());
         if (!usedAddresses.isEmpty() && random.chancePermille(80)) {

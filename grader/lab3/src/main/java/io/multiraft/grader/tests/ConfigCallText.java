@@ -13,14 +13,14 @@ import java.util.Objects;
 import java.util.StringJoiner;
 
 /** Describes the arguments and results of direct calls in lab 3. */
-final class ConfigCallText {
+public final class ConfigCallText {
     /** In a longer list, equal neighbours are counted. */
     private static final int MAX_PLAIN_LIST = 16;
 
     private ConfigCallText() {}
 
     /** A list of gids, in which {@code 7×20} stands for twenty times gid 7. */
-    static Text gids(Object[] gids) {
+    public static Text gids(Object[] gids) {
         StringJoiner text = new StringJoiner(", ", "[", "]");
         for (int from = 0, to = 1; from < gids.length; from = to++) {
             while (gids.length > MAX_PLAIN_LIST && to < gids.length && Objects.equals(gids[to], gids[from])) {

@@ -61,7 +61,8 @@ class BrokenRuleTest {
         LabStep step = LabStep.named("3C");
         StepCode code = new StepCode(
                 step, Map.of("lab3-configserver/Own.java", source.getBytes(StandardCharsets.UTF_8)), Map.of());
-        Finding continued = new Finding(Property.CONFIG_HISTORY, Text.of("config.server-continued", "restarts"));
+        Finding continued =
+                new Finding(Property.CONFIG_HISTORY, Text.of("config.server-continued", 20, "restarts", 10));
 
         Map<Integer, String> ruleByLine = new TreeMap<>();
         for (SourceFile.Edit change : code.changes()) {

@@ -87,11 +87,7 @@ final class ApplicationUnderTest {
         require(
                 reply.getError() == ErrorCode.OK,
                 Property.PROTOCOL,
-                () -> Text.of(
-                        "config.valid-command-rejected",
-                        CommandRules.describe(command),
-                        reply.getError(),
-                        reply.getMessage()));
+                () -> Text.of("config.valid-command-rejected", reply.getError(), reply.getMessage()));
         return reply.getVersion();
     }
 

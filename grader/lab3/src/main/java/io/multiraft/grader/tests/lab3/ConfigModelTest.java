@@ -3,6 +3,7 @@ package io.multiraft.grader.tests.lab3;
 
 import static io.multiraft.grader.check.Violation.require;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
@@ -168,13 +169,22 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             return;
         }
         long latest = versions.size() - 1L;
+        Config config = versions.get((int) latest);
         if (step instanceof ConfigStep.Change change) {
             ConfigCommand command = generator.randomChange(change.random().get());
             // whether an empty command can fix the number of buckets does not matter
             boolean isEmpty = command.getCommandCase() == ConfigCommand.CommandCase.COMMAND_NOT_SET;
             change(command, change.hasOtherBucketCount() && !isEmpty ? otherBucketCount() : nBuckets);
+        } else if (step instanceof ConfigStep.JoinOrLeave change) {
+            Config earlier = versions.get((int) Math.max(0, latest - change.back()));
+            change(generator.joinOrLeave(config, earlier, change.random().get()), nBuckets);
+        } else if (step instanceof ConfigStep.Moves moves) {
+            for (int i = 0; i < moves.buckets() && !config.groups().isEmpty(); i++) {
+                int bucket = moves.first().plus(i).below(nBuckets);
+                change(ConfigCommands.move(bucket, moves.owner().from(latestGids())), nBuckets);
+            }
         } else if (step instanceof ConfigStep.JoinAll) {
-            change(generator.joinOfAllOthers(versions.get((int) latest), trial.random()), nBuckets);
+            change(generator.joinOfAllOthers(config, trial.random()), nBuckets);
         } else if (step instanceof ConfigStep.LeaveMost leave) {
             change(
                     ConfigCommands.leave(
@@ -184,7 +194,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             moveUntil(moves.version());
         } else if (step instanceof ConfigStep.Repeat repeat) {
             if (!log.isEmpty()) {
-                change(repeat.command().from(log).command(), nBuckets);
+                change(repeat.command().from(Lists.reverse(log)).command(), nBuckets);
             }
         } else if (step instanceof ConfigStep.QueryExisting query) {
             query(n1, queriesAllVersions ? query.version().below(versions.size()) : latest);
@@ -194,17 +204,18 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             query(n1, query.version());
         } else if (step instanceof ConfigStep.QueryWithOtherBucketCount) {
             record(Text.of("config.executes-query", n1.name, nBuckets + 1));
-            n1.execute(withBucketCount(ConfigCommands.query(ConfigCommands.LATEST), nBuckets + 1));
+            ConfigCommand query = withBucketCount(ConfigCommands.query(ConfigCommands.LATEST), nBuckets + 1);
+            checkQueryReply(n1, ConfigCommands.LATEST, parse(n1.execute(query).reply()));
         } else if (step instanceof ConfigStep.CatchUp catchUp) {
             catchUp(catchUp.commands());
         } else if (step instanceof ConfigStep.Restart restart) {
             Server server = restart.server().from(List.of(n1, n2));
-            announce("restart", versions.get((int) latest));
+            announce("restart", config);
             record(Text.of("config.restarts", server.name));
             server.restart(server.state.snapshot());
             expectLatest(server, Text.of("config.wrong-after-restart", server.name));
         } else if (step instanceof ConfigStep.InstallSnapshot) {
-            announce("snapshot", versions.get((int) latest));
+            announce("snapshot", config);
             record(Text.of("config.installs-snapshot"));
             n2.install(n1.state.snapshot());
             n2.executedCount = n1.executedCount;
@@ -369,7 +380,10 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
 
     /** Queries a version and checks the reply (rule 6 of step 3B, and rule 1 of step 3C). */
     private void query(Server server, long version) {
-        ConfigReply reply = server.query(version);
+        checkQueryReply(server, version, server.query(version));
+    }
+
+    private void checkQueryReply(Server server, long version, ConfigReply reply) {
         boolean exists = version >= -1 && version < versions.size();
         if (exists) {
             Config expected = versions.get(version == -1 ? versions.size() - 1 : (int) version);

@@ -17,6 +17,12 @@ sealed interface ConfigStep {
      */
     record Change(Supplier<SimRandom> random, boolean hasOtherBucketCount) implements ConfigStep {}
 
+    /** n1 executes a Join or Leave that is usually valid. It may undo changes of the last {@code back} versions. */
+    record JoinOrLeave(Supplier<SimRandom> random, int back) implements ConfigStep {}
+
+    /** Moves give one group so many consecutive buckets, so that other groups may have none left. */
+    record Moves(Pick owner, Pick first, @Plain("1") int buckets) implements ConfigStep {}
+
     /** All groups that are not in the configuration join at once. */
     record JoinAll() implements ConfigStep {}
 
@@ -31,7 +37,7 @@ sealed interface ConfigStep {
             int version)
             implements ConfigStep {}
 
-    /** n1 executes an earlier command again, as if another client had sent it. */
+    /** n1 executes an earlier command again, as if another client had sent it. The latest comes first. */
     record Repeat(Pick command) implements ConfigStep {}
 
     /** n1 is asked for an existing version. In step 3B, this is always the latest one. */

@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.CATCH_UP;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.CHANGE;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.INSTALL_SNAPSHOT;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.JOIN_OR_LEAVE;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.MOVES;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.OTHER_BUCKET_COUNT;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.QUERY;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.QUERY_WITH_OTHER_BUCKET_COUNT;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.REPEAT;
+import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.RESTART;
+
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.Situation;
@@ -12,32 +23,20 @@ import java.util.List;
 /** What can happen in a {@link ConfigModelTest}. A kind of step that is listed several times is drawn more often. */
 enum ConfigTestProfile {
     /** Step 3B: no server restarts, and nobody asks for an older version. */
-    COMMANDS(Kind.CHANGE, Kind.CHANGE, Kind.CHANGE, Kind.CHANGE, Kind.REPEAT, Kind.QUERY, Kind.CATCH_UP),
+    COMMANDS(CHANGE, CHANGE, CHANGE, JOIN_OR_LEAVE, JOIN_OR_LEAVE, MOVES, REPEAT, QUERY, CATCH_UP),
 
     /** Step 3C: also restarts, snapshots, and queries for all versions. */
-    HISTORY(
-            Kind.CHANGE,
-            Kind.CHANGE,
-            Kind.CHANGE,
-            Kind.REPEAT,
-            Kind.QUERY,
-            Kind.CATCH_UP,
-            Kind.RESTART,
-            Kind.INSTALL_SNAPSHOT),
+    HISTORY(CHANGE, CHANGE, CHANGE, REPEAT, QUERY, CATCH_UP, RESTART, INSTALL_SNAPSHOT),
 
     /** Step 3C: some commands were received by a server with another number of buckets. */
     BUCKET_COUNTS(
-            Kind.CHANGE,
-            Kind.CHANGE,
-            Kind.OTHER_BUCKET_COUNT,
-            Kind.QUERY_WITH_OTHER_BUCKET_COUNT,
-            Kind.CATCH_UP,
-            Kind.RESTART,
-            Kind.INSTALL_SNAPSHOT);
+            CHANGE, CHANGE, OTHER_BUCKET_COUNT, QUERY_WITH_OTHER_BUCKET_COUNT, CATCH_UP, RESTART, INSTALL_SNAPSHOT);
 
     /** The kinds of {@link ConfigStep} that a profile can list. */
-    private enum Kind {
+    enum Kind {
         CHANGE,
+        JOIN_OR_LEAVE,
+        MOVES,
         REPEAT,
         QUERY,
         CATCH_UP,
@@ -60,7 +59,8 @@ enum ConfigTestProfile {
     }
 
     List<ConfigStep> drawSteps(Situation situation, long seed) {
-        List<ConfigStep> steps = Draw.steps(kinds, MAX_STEPS, seed, ConfigTestProfile::toStep);
+        List<ConfigStep> steps =
+                Draw.steps(kinds, MAX_STEPS * (this == COMMANDS ? 2 : 1), seed, ConfigTestProfile::toStep);
         SimRandom random = SimRandom.of(seed, RANDOM_STREAM);
         int growth = random.nextInt(steps.size());
         steps.add(growth, new ConfigStep.JoinAll());
@@ -82,7 +82,9 @@ enum ConfigTestProfile {
         return switch (kind) {
             case CHANGE -> new ConfigStep.Change(() -> SimRandom.of(choice, draw.selector(), amount), false);
             case OTHER_BUCKET_COUNT -> new ConfigStep.Change(() -> SimRandom.of(choice, amount), true);
-            case REPEAT -> new ConfigStep.Repeat(new Pick(choice));
+            case JOIN_OR_LEAVE -> new ConfigStep.JoinOrLeave(() -> SimRandom.of(choice, amount), 1 + amount % 5);
+            case MOVES -> new ConfigStep.Moves(new Pick(draw.selector()), new Pick(choice), 1 + amount % 4);
+            case REPEAT -> new ConfigStep.Repeat(new Pick(amount % 2 == 0 ? choice % 3 : choice));
             case QUERY -> new Pick(choice).from(queries(new Pick(amount)));
             case QUERY_WITH_OTHER_BUCKET_COUNT -> new ConfigStep.QueryWithOtherBucketCount();
             case CATCH_UP -> new ConfigStep.CatchUp(1 + amount % 5);

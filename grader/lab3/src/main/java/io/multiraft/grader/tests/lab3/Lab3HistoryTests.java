@@ -4,6 +4,7 @@ package io.multiraft.grader.tests.lab3;
 import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.tests.ConfigCluster.groups;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigEncoding;
@@ -286,49 +287,59 @@ final class Lab3HistoryTests {
 
     @Graded(step = "3C", points = 3, rules = "3C.4 3C.5 3C.6", runs = 50)
     void theFirstCommandFixesTheNumberOfBuckets(ConfigTrial trial) {
+        // the other number is higher or lower, and may have the same last byte
+        int count = List.of(10, 20, 300, 7).get(Math.floorMod(trial.seed(), 4));
+        int other = List.of(20, 10, 44, 263).get(Math.floorMod(trial.seed(), 4));
         for (ConfigCommand first : List.of(ConfigCommands.join(groups(1, 2)), ConfigCommands.leave(List.of(4L)))) {
-            ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 10);
-            boolean joined = server.execute(first).getError() == ErrorCode.OK;
-            expectStops(Text.of("config.loads-state"), () -> server.restartedWith(20));
-            expectStops(
-                    Text.of("config.receives-snapshot"),
-                    () -> ApplicationUnderTest.withEmptyState(trial, 20).installSnapshotOf(server));
-            expectStops(
-                    Text.of("config.applies-first-command"),
-                    () -> ApplicationUnderTest.withEmptyState(trial, 20).execute(first, 10));
-            ConfigReply reply = server.execute(ConfigCommands.join(groups(3)), 20);
-            require(
-                    reply.getError() == ErrorCode.REFUSED && namesBothCounts(reply.getMessage()),
-                    Property.CONFIG_HISTORY,
-                    () -> Text.of("config.other-count-not-refused", reply.getError(), reply.getMessage()));
-            require(
-                    server.latest().version() == (joined ? 1 : 0),
-                    Property.CONFIG_HISTORY,
-                    () -> Text.of(
-                            "config.refusal-changed-version",
-                            joined ? 1 : 0,
-                            server.latest().version()));
-            server.restartedWith(10).change(ConfigCommands.join(groups(3)));
+            checkFirstCommand(trial, first, count, other);
         }
         trial.runRandomEvents(ConfigModelTest.random(trial, ConfigTestProfile.BUCKET_COUNTS));
     }
 
-    private static boolean namesBothCounts(String message) {
-        return message.contains("10") && message.contains("20");
+    private static void checkFirstCommand(ConfigTrial trial, ConfigCommand first, int count, int other) {
+        ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, count);
+        server.execute(ByteString.copyFromUtf8("no-command")); // it has no number of buckets, so it must fix none
+        long version = server.execute(first).getError() == ErrorCode.OK ? 1 : 0;
+        expectStops(count, other, Text.of("config.loads-state"), () -> server.restartedWith(other));
+        expectStops(
+                count,
+                other,
+                Text.of("config.receives-snapshot"),
+                () -> ApplicationUnderTest.withEmptyState(trial, other).installSnapshotOf(server));
+        expectStops(
+                count,
+                other,
+                Text.of("config.applies-first-command"),
+                () -> ApplicationUnderTest.withEmptyState(trial, other).execute(first, count));
+        ConfigReply reply = server.execute(ConfigCommands.join(groups(3)), other);
+        require(
+                reply.getError() == ErrorCode.REFUSED && namesBoth(reply.getMessage(), count, other),
+                Property.CONFIG_HISTORY,
+                () -> Text.of("config.other-count-not-refused", count, other, reply.getError(), reply.getMessage()));
+        long latest = server.latest().version();
+        require(
+                latest == version,
+                Property.CONFIG_HISTORY,
+                () -> Text.of("config.refusal-changed-version", version, latest));
+        server.restartedWith(count).change(ConfigCommands.join(groups(3)));
     }
 
-    private static void expectStops(Text action, Runnable runnable) {
+    private static boolean namesBoth(String message, int count, int other) {
+        return message.contains(Integer.toString(count)) && message.contains(Integer.toString(other));
+    }
+
+    private static void expectStops(int count, int other, Text action, Runnable runnable) {
         try {
             runnable.run();
         } catch (IllegalArgumentException e) {
             String message = String.valueOf(e.getMessage());
             require(
-                    namesBothCounts(message),
+                    namesBoth(message, count, other),
                     Property.CONFIG_HISTORY,
-                    () -> Text.of("config.stop-without-counts", action, message));
+                    () -> Text.of("config.stop-without-counts", other, action, count, message));
             return;
         }
-        throw new Violation(Property.CONFIG_HISTORY, Text.of("config.server-continued", action));
+        throw new Violation(Property.CONFIG_HISTORY, Text.of("config.server-continued", other, action, count));
     }
 
     @Graded(

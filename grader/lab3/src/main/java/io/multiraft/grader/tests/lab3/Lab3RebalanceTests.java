@@ -11,6 +11,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.BalanceChecker;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Cases;
+import io.multiraft.grader.tests.ConfigCallText;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.text.Text;
@@ -48,10 +49,18 @@ final class Lab3RebalanceTests {
         Collections.reverse(reversed);
         List<Long> first = List.copyOf(rebalancer.rebalance(input.newOwners(), input.newGids()));
         List<Long> again = rebalancer.rebalance(input.newOwners(), new LinkedHashSet<>(reversed));
+        expectSameResult(first, again, reversed);
+    }
+
+    private static void expectSameResult(List<Long> first, List<Long> again, List<Long> order) {
         require(
                 first.equals(again),
                 Property.DETERMINISM,
-                () -> Text.of("config.result-varies", first, again, reversed));
+                () -> Text.of(
+                        "config.result-varies",
+                        ConfigCallText.gids(first.toArray()),
+                        ConfigCallText.gids(again.toArray()),
+                        order));
     }
 
     private static List<Long> check(Rebalancer rebalancer, List<Long> before, Set<Long> gids, Text action) {
@@ -113,7 +122,7 @@ final class Lab3RebalanceTests {
     @Graded(step = "3A", points = 8, rules = "3A.1 3A.2 3A.5", runs = ASSIGNMENT_RUNS)
     void anyAssignmentIsBalancedWithAsFewMovesAsPossible(ConfigTrial trial) {
         SimRandom random = trial.random();
-        int buckets = 1 + random.nextInt(random.chancePermille(500) ? 12 : 200);
+        int buckets = 1 + random.nextInt(random.chancePermille(500) ? 12 : random.chancePermille(800) ? 200 : 1_200);
         long base = random.chancePermille(500) ? 0 : random.nextLong(1L << 40);
         Set<Long> gids = new LinkedHashSet<>();
         int groups = random.nextInt(random.chancePermille(700) ? 8 : 60);
@@ -179,9 +188,11 @@ final class Lab3RebalanceTests {
             gids.add(base + 1 + i * stride);
         }
         List<Long> owners = unassignedBuckets(5 + random.nextInt(40));
-        for (int bucket = 0; bucket < owners.size(); bucket++) {
-            owners.set(
-                    bucket,
+        if (random.chancePermille(200)) { // a tie among counts from 128 on, which are different objects if boxed
+            int count = 128 + random.nextInt(3) * 64;
+            gids.forEach(gid -> owners.addAll(Collections.nCopies(count, unboxed(gid))));
+        } else {
+            owners.replaceAll(none ->
                     random.chancePermille(200) ? Config.UNASSIGNED : unboxed(gids.get(random.nextInt(gids.size()))));
         }
         Rebalancer rebalancer = trial.rebalancer();
@@ -200,10 +211,7 @@ final class Lab3RebalanceTests {
                     owners,
                     new LinkedHashSet<>(gids),
                     action);
-            require(
-                    again.equals(first),
-                    Property.DETERMINISM,
-                    () -> Text.of("config.result-varies", first, again, gids));
+            expectSameResult(first, again, gids);
             rebalanceAndCheck(rebalancer, first, Set.copyOf(gids.subList(0, 1 + random.nextInt(gids.size()))), action);
         }
     }

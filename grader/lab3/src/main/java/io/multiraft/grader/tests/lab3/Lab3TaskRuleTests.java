@@ -15,7 +15,7 @@ final class Lab3TaskRuleTests {
     }
 
     @Order(102)
-    @Graded(step = "3B", points = 0, rules = "3B.1 3B.2 3B.3 3B.4 3B.5", runs = 64)
+    @Graded(step = "3B", points = 0, rules = "3B.1 3B.2 3B.3 3B.4 3B.5", runs = 256)
     void eachValidJoinAndMoveHasTheRightEffect(ConfigTrial trial) {
         trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.JOIN_AND_MOVE));
     }
@@ -28,19 +28,19 @@ final class Lab3TaskRuleTests {
     }
 
     @Order(104)
-    @Graded(step = "3B", points = 0, rules = "3B.8 3B.9", runs = 64)
+    @Graded(step = "3B", points = 0, rules = "3B.8 3B.9", runs = 256)
     void eachValidLeaveHasTheRightEffect(ConfigTrial trial) {
         trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.LEAVE));
     }
 
     @Order(105)
-    @Graded(step = "3B", points = 0, rules = "3B.10 3B.11 3B.12", runs = 64)
+    @Graded(step = "3B", points = 0, rules = "3B.10 3B.11 3B.12", runs = 256)
     void exactlyTheInvalidLeavesAndMovesAreRefused(ConfigTrial trial) {
         trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.INVALID_LEAVE_AND_MOVE));
     }
 
     @Order(106)
-    @Graded(step = "3B", points = 0, rules = "3B.10 3B.11 3B.12", runs = 128)
+    @Graded(step = "3B", points = 0, rules = "3B.10 3B.11 3B.12", runs = 256)
     void exactlyTheInvalidJoinsAreRefused(ConfigTrial trial) {
         trial.runRandomEvents(ConfigModelTest.random(trial, ConfigStage.INVALID_JOIN));
     }
