@@ -47,6 +47,7 @@ public final class ConfigCallText {
     }
 
     static Text command(ConfigCommand command) {
-        return FieldText.whole(command).capitalized();
+        return (command.getSerializedSize() == 0 ? Text.of("config.empty-command") : FieldText.whole(command))
+                .capitalized();
     }
 }

@@ -205,7 +205,8 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         } else if (step instanceof ConfigStep.QueryWithOtherBucketCount) {
             record(Text.of("config.executes-query", n1.name, nBuckets + 1));
             ConfigCommand query = withBucketCount(ConfigCommands.query(ConfigCommands.LATEST), nBuckets + 1);
-            checkQueryReply(n1, ConfigCommands.LATEST, parse(n1.execute(query).reply()));
+            ConfigReply reply = parse(n1.execute(query).reply());
+            require(reply.hasConfig(), Property.CONFIG_HISTORY, () -> Text.of("config.query-refused", describe(reply)));
         } else if (step instanceof ConfigStep.CatchUp catchUp) {
             catchUp(catchUp.commands());
         } else if (step instanceof ConfigStep.Restart restart) {
@@ -380,10 +381,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
 
     /** Queries a version and checks the reply (rule 6 of step 3B, and rule 1 of step 3C). */
     private void query(Server server, long version) {
-        checkQueryReply(server, version, server.query(version));
-    }
-
-    private void checkQueryReply(Server server, long version, ConfigReply reply) {
+        ConfigReply reply = server.query(version);
         boolean exists = version >= -1 && version < versions.size();
         if (exists) {
             Config expected = versions.get(version == -1 ? versions.size() - 1 : (int) version);
