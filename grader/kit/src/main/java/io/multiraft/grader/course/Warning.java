@@ -14,6 +14,9 @@ public enum Warning {
     /** A leader sends or commits entries only with its heartbeats. */
     SLOW_COMMITS("slowCommits", "2A.6", "course.remark-slow-commits"),
 
+    /** The store of lab 2 keeps its cache when the state is replaced. */
+    STALE_CACHE("staleCache", "", "course.remark-stale-cache"),
+
     /** The client of lab 2 stays with servers that keep giving the same reply. */
     CLIENT_HELD_BY_SERVERS("clientHeldByServers", "", "course.remark-client-held-by-servers"),
 

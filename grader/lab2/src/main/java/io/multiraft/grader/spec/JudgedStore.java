@@ -21,9 +21,9 @@ import java.util.List;
 /** A store under test that begins empty. Each of its replies is compared with {@link ServiceSpecification}. */
 final class JudgedStore {
     private final ServiceSpecification specification;
-    private final Application<KvCommand> store;
     private final KvStoreFactory factory;
     private final State state = new MemoryState(new MemoryStorage(MemoryStorage.Image.EMPTY));
+    private Application<KvCommand> store;
     private ServiceState expectedState = ServiceState.EMPTY;
 
     JudgedStore(KvStoreFactory factory, KvLimits limits) {
@@ -45,14 +45,20 @@ final class JudgedStore {
         return check(command, reply, "kv-spec.wrong-store-reply");
     }
 
-    /** Lets a new store execute the command on the same state. To the first store, this looks like a snapshot. */
-    Text executeElsewhere(KvCommand command) {
-        Application<KvCommand> other = factory.create(specification.limits());
-        other.stateReplaced(state);
-        ByteString reply =
-                other.execute(other.decode(command.toByteString()), state).reply();
+    /**
+     * Lets a new store execute the command on the same state. If the first store {@code continues} afterwards, this
+     * looks like a snapshot to it.
+     */
+    Text executeElsewhere(KvCommand command, boolean continues) {
+        Application<KvCommand> first = store;
+        store = factory.create(specification.limits());
         store.stateReplaced(state);
-        return check(command, reply, "kv-spec.wrong-store-reply");
+        Text result = execute(command);
+        if (continues) {
+            store = first;
+            store.stateReplaced(state);
+        }
+        return result;
     }
 
     /** Any reply is allowed, but no exception. */

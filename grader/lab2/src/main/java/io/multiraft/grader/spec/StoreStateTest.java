@@ -25,16 +25,18 @@ public final class StoreStateTest extends ModelBasedTest<KvCommand> {
                     .toByteString());
 
     private final KvStoreFactory factory;
+    private final boolean firstContinues;
 
-    private StoreStateTest(KvStoreFactory factory) {
+    private StoreStateTest(KvStoreFactory factory, boolean firstContinues) {
+        this.firstContinues = firstContinues;
         this.factory = factory;
     }
 
-    /** Every pair of commands in every state of a key. */
-    public static List<RandomSteps<?>> all(KvStoreFactory factory) {
+    /** Every pair of commands in every state of a key. If the {@code firstContinues}, it must drop what it has cached. */
+    public static List<RandomSteps<?>> all(KvStoreFactory factory, boolean firstContinues) {
         return Lists.transform(
                 SmallStoreTest.inEachState(Keys.ofText("k"), 2),
-                steps -> new RandomSteps<>(steps, () -> new StoreStateTest(factory)));
+                steps -> new RandomSteps<>(steps, () -> new StoreStateTest(factory, firstContinues)));
     }
 
     @Override
@@ -42,7 +44,7 @@ public final class StoreStateTest extends ModelBasedTest<KvCommand> {
         return Optional.empty();
     }
 
-    /** A second store executes the last but one command. The first store then repeats the command before that one. */
+    /** A second store executes the last but one command. Then the command before that one is repeated. */
     @Override
     public void execute(List<KvCommand> commands) {
         if (commands.size() < 3) {
@@ -53,8 +55,7 @@ public final class StoreStateTest extends ModelBasedTest<KvCommand> {
         record(store.describeLimits());
         commands.subList(0, foreign).forEach(command -> record(store.execute(command)));
         record(Text.of("kv-spec.second-store"));
-        record(store.executeElsewhere(commands.get(foreign)));
-        record(Text.of("kv-spec.first-store-again"));
+        record(store.executeElsewhere(commands.get(foreign), firstContinues));
         record(store.execute(commands.get(foreign - 1)));
         optionally("invalid", () -> {
             record(Text.of("kv-spec.store-gets-invalid"));

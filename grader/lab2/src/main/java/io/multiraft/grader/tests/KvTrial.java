@@ -116,7 +116,7 @@ public final class KvTrial extends Trial {
     /** Tests the store with all short sequences of commands, which so many consecutive {@code runs} share. */
     public void runSmallStoreInputs(int runs) {
         executeShare(SmallStoreTest.ofExecute(stores()), runs);
-        executeShare(StoreStateTest.all(stores()), runs);
+        executeShare(StoreStateTest.all(stores(), /* firstContinues= */ false), runs);
     }
 
     /** Like {@link #runSmallStoreInputs}, for the store's method {@code read}. */
@@ -126,7 +126,9 @@ public final class KvTrial extends Trial {
 
     /** Tests that the replies of the store depend only on the replicated state. */
     public void runStoreStateInputs() {
-        executeAll(StoreStateTest.all(stores()));
+        executeAll(StoreStateTest.all(stores(), /* firstContinues= */ false));
+        // the handout of release 1.5.0 demands this only in step 2C
+        warnIfAnyFails(Warning.STALE_CACHE, StoreStateTest.all(stores(), /* firstContinues= */ true));
     }
 
     private KvStoreFactory stores() {
