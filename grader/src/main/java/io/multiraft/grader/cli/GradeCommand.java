@@ -168,15 +168,15 @@ final class GradeCommand extends Subcommand {
         if (!work.leftOut().isEmpty()) {
             printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
         }
-        new TextReport(out(), LabHome.path(), coverage)
-                .withBrokenTask(brokenTask)
-                .print(report, seconds);
         // a check has tests without points
         boolean areTasksDone = namedTasks(work)
                 .allMatch(task ->
                         TaskProgress.of(task.step().name(), report.allTests().toList())
                                         .statusOf(task)
                                 == GradeReport.Status.PASSED);
+        new TextReport(out(), LabHome.path(), coverage)
+                .withTasks(areTasksDone, brokenTask)
+                .print(report, seconds);
         boolean isSuccess = finishHunt(work.isSuccess(report) && areTasksDone);
 
         if (json != null) {

@@ -238,7 +238,9 @@ class TaskChecksTest {
         StringWriter screen = new StringWriter();
         GradeReport report = grading.grade(tests, 0, brief);
         new TextReport(new PrintWriter(screen), HOME, false)
-                .withBrokenTask(grading.brokenTask())
+                .withTasks(
+                        report.allTests().allMatch(test -> test.status() == GradeReport.Status.PASSED),
+                        grading.brokenTask())
                 .print(report, 1);
         return screen.toString().replaceAll("\\s+", " ");
     }

@@ -26,6 +26,9 @@ final class ScriptStory implements Observer {
     private static final List<String> TURNING_POINTS =
             List.of("raft.story.restarts", "raft.story.compacts", "raft.story.installs");
 
+    private static final List<String> WITH_ENTRIES =
+            List.of("raft.story.campaigns", "raft.story.accepts", "raft.story.rejects");
+
     private final List<Text> sentences = new ArrayList<>();
     private final Set<Text> repeatable = new HashSet<>();
     private boolean isShortened;
@@ -42,7 +45,8 @@ final class ScriptStory implements Observer {
 
     private List<Text> sentencesWithRemark() {
         List<Text> all = new ArrayList<>(sentences);
-        if (!all.isEmpty()) {
+        if (isShortened
+                || sentences.stream().anyMatch(each -> WITH_ENTRIES.stream().anyMatch(each::has))) {
             Text remark = Text.of(isShortened ? "raft.story.shortened" : "raft.story.notation");
             all.add(Text.of(RandomSteps.REMARK, remark));
         }

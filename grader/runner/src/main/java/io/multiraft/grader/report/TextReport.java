@@ -47,6 +47,7 @@ public final class TextReport {
     private final Map<Text, String> printedReasons = new HashMap<>();
 
     private Optional<LabTask> brokenTask = Optional.empty();
+    private boolean areTasksDone = true;
 
     /** Full points would contradict a check that has not passed, so such a report has no sums. */
     private boolean showsSums;
@@ -63,16 +64,21 @@ public final class TextReport {
         this.showsCoverage = showsCoverage;
     }
 
-    /** Lets the report name a task of an earlier step whose check has failed, too. */
-    public TextReport withBrokenTask(Optional<LabTask> task) {
-        brokenTask = task;
+    /**
+     * Adds what the checks have shown.
+     *
+     * @param areDone whether all tasks that the student has named have passed
+     * @param broken a task of an earlier step whose check has failed, too
+     */
+    public TextReport withTasks(boolean areDone, Optional<LabTask> broken) {
+        areTasksDone = areDone;
+        brokenTask = broken;
         return this;
     }
 
     /** Prints {@code report}; the grading took {@code wallSeconds}. */
     public void print(GradeReport report, double wallSeconds) {
-        showsSums = !report.hasFullMarks()
-                || report.allTests().noneMatch(test -> LabTask.isCheck(test.name()) && test.status() != Status.PASSED);
+        showsSums = areTasksDone || !report.hasFullMarks();
         report.shownNotes().forEach(note -> out.println(Text.format("report.note", note)));
         for (GradeReport.Lab lab : report.labs()) {
             out.println();
