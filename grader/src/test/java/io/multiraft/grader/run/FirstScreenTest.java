@@ -56,7 +56,7 @@ class FirstScreenTest {
     }
 
     @Test
-    void aMissingSaveOpensBeforeTheRestartAndNoLineIsRed() throws Exception {
+    void aMissingSaveOpensBeforeTheRestart() throws Exception {
         PlantedBug bug = open(
                 "aServerDoesNotReturnToAnOlderTermWhenItRestarts",
                 "RaftNode",
@@ -65,7 +65,6 @@ class FirstScreenTest {
 
         assertThat(bug.focus().path("kind").asText()).isNotEqualTo("start");
         assertThat(visible(".code-line")).contains("currentTerm = term;");
-        assertThat(visible("#code.mistake")).isEmpty();
     }
 
     @Test
@@ -91,6 +90,5 @@ class FirstScreenTest {
         assertThat(bug.markedEvents())
                 .anyMatch(event -> event.path("applied").toString().contains("delete="));
         assertThat(visible("#diagram .label")).containsPattern("\\d\\. .*delet");
-        assertThat(visible("#code.mistake")).isNotEmpty();
     }
 }

@@ -110,10 +110,15 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
                 Set.copyOf(chances)));
     }
 
-    /** Opens the page at the code of {@code task}, whose check has failed, if any of it has run. */
-    Explanation focusedOn(LabTask task, RecordedRun run, Finding finding) {
-        Map<Integer, List<MethodCall>> calls = new TaskFocus(run, task, finding).lastEvents(bucket());
-        if (calls.isEmpty()) {
+    /**
+     * Opens the page at the code of {@code task}, whose check has failed, if any of it has run.
+     *
+     * @param wrongEvent has a known wrong action. If the task's code has run in it, the page already shows the right line
+     */
+    Explanation focusedOn(LabTask task, RecordedRun run, Finding finding, Optional<Integer> wrongEvent) {
+        TaskFocus focus = new TaskFocus(run, task, finding);
+        Map<Integer, List<MethodCall>> calls = focus.lastEvents(bucket());
+        if (calls.isEmpty() || wrongEvent.filter(focus::hasRunIn).isPresent()) {
             return this;
         }
         Map<Integer, OpenCalls.Choice> choices = new HashMap<>(openCalls);

@@ -348,12 +348,13 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         Explanation general = causeAmongCalls
                 .map(cause -> Explanation.ofCalls(run, cause))
                 .orElseGet(() -> Explanation.of(run, finding.filter(any -> !isDirect), diagnosis, mistake));
-        boolean isCauseKnown =
-                mistake.isPresent() || diagnosis.flatMap(Diagnosis::wrongAction).isPresent();
+        Optional<Integer> wrongEvent = diagnosis
+                .flatMap(Diagnosis::wrongAction)
+                .flatMap(wrong -> wrong.event().position());
         return code.finish(
                 run,
-                finding.filter(found -> !isCauseKnown && found.property() != Property.CRASH)
-                        .flatMap(found -> checked.map(task -> general.focusedOn(task, run, found)))
+                finding.filter(found -> mistake.isEmpty() && found.property() != Property.CRASH)
+                        .flatMap(found -> checked.map(task -> general.focusedOn(task, run, found, wrongEvent)))
                         .orElse(general));
     }
 

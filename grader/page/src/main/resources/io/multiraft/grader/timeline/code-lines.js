@@ -26,7 +26,7 @@ import { say } from './messages.js';
 const MAX_SKIPPED_LINES = 6;
 const FIRST_SKIPPED_LINES = 3;
 const TAB_COLUMNS = 4;
-/** A label with a longer value is hard to read, so it becomes the tooltip of its line. */
+/** A label with a longer value is hard to read, so the value appears only in a tooltip. */
 const MAX_VALUE_LENGTH = 60;
 
 /** @param {CodeNote} note */
@@ -34,7 +34,8 @@ export function noteView({ kind, text, field }) {
   if (kind === 'READ') {
     return html('button', { class: 'code-note of-read', 'data-reads': field, title: say('code-origin') }, text);
   }
-  return html('span', { class: `code-note of-${kind.toLowerCase()}`, 'data-changes': field, title: text }, text);
+  const label = kind === 'FIELD' && text.length > MAX_VALUE_LENGTH ? text.replace(/(: | = ).*/s, '$1…') : text;
+  return html('span', { class: `code-note of-${kind.toLowerCase()}`, 'data-changes': field, title: text }, label);
 }
 
 /** @param {string} text */

@@ -147,7 +147,8 @@ export function showCode(panel, listing, event, title, buttons = [], further = [
   const exception = [...panel.querySelectorAll('.of-exception')].at(-1);
   const line = exception ?? panel.querySelector('.code-line.main');
   const call = panel.querySelector('.code-call.main');
-  if (line) revealNote(line);
+  // the methods that a line calls are listed below it
+  if (line) revealNote(line, exception ? 0.5 : 0.25);
   else if (call) revealNote(call, 0);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the code panel to the failure page.
 
-import { markOrigin, showCode } from './code-panel.js';
+import { markOrigin, showCode, unfoldedCalls } from './code-panel.js';
 import { html } from './elements.js';
 import { say } from './messages.js';
 import { findOrigin, onFieldClick } from './origins.js';
@@ -79,8 +79,6 @@ export class PageCode {
   #show(index, buttons) {
     const { listing, events, story } = this.run;
     const isFocus = index === story?.focus;
-    // a line is red only where the grader knows that it has done something wrong
-    this.panel.classList.toggle('mistake', isFocus && Boolean(story.mistake));
     /** @type {number[]} */
     const others = (isFocus && story.alsoShown) || [];
     const further = others.flatMap((other) => unfoldedCalls(listing, events[other], this.#titleOf(other)));
