@@ -78,7 +78,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <surefire.version>3.5.6</surefire.version>
     <junit.version>5.14.5</junit.version>
-    <!-- Never newer: from 1.10 on, its authors ask that coding agents do not use it, and every run says so. -->
+    <!-- Never newer: from 1.10 on, its authors ask that coding agents do not use it. See ADR 52. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>

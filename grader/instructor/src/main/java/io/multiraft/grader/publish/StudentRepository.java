@@ -45,6 +45,7 @@ public final class StudentRepository {
     private static final List<String> PAGES = List.of(
             "docs/programming-model.md",
             "docs/testing.md",
+            "docs/failures.md",
             "docs/explore.md",
             "docs/hunts.md",
             "docs/book-map.md",
@@ -63,6 +64,9 @@ public final class StudentRepository {
 
     /** Students get those pictures of this folder that their handouts show. */
     private static final String HANDOUT_PICTURES = "docs/images/handouts/";
+
+    /** Unlike the other screenshots, this one shows nothing of the reference. */
+    private static final String FAILURE_PICTURE = "docs/images/failure-guide.png";
 
     /** Only for students who do lab 4: the walk-through needs the complete system. */
     private static final String WALKTHROUGH = "docs/walkthrough.md";
@@ -239,6 +243,7 @@ public final class StudentRepository {
             LabDescription.named(lab).steps().forEach(step -> addPage(step.page(), read(step.page())));
         }
         PAGES.forEach(page -> addPage(page, read(page)));
+        files.put(FAILURE_PICTURE, FileAccess.readBytes(home.resolve(FAILURE_PICTURE)));
         if (labs.contains(Layer.SHARD.lab())) {
             addPage(WALKTHROUGH, read(WALKTHROUGH));
             SCALING.forEach(file -> addPage(file, read(file)));
