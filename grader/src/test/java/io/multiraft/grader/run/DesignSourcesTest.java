@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The independent solutions of lab 4 share nothing with the skeleton, and students do not get them. */
+/** The two other solutions of lab 4 share nothing with the skeleton, and students do not get them. */
 class DesignSourcesTest {
     @ParameterizedTest
     @CsvSource({"push", "outbox"})

@@ -21,7 +21,6 @@ import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -153,17 +152,6 @@ class TaskChecksTest {
         assertThat(grade(/* brief= */ false, "4Atask8"))
                 .contains("next is task 8", "rule 4A.14")
                 .doesNotContain("2B.16", "4Atask6", "4Atask7");
-    }
-
-    @Test
-    void aTaskContinuesOnlyRulesThatAnEarlierTaskStates() {
-        List<String> stated = new ArrayList<>();
-        for (LabStep step : LabStep.REQUIRED) {
-            for (LabTask task : LabTask.of(step.name())) {
-                assertThat(task.continues()).as(task.name()).isSubsetOf(stated);
-                stated.addAll(task.rules());
-            }
-        }
     }
 
     @Test

@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
  * @param tests the names of the tests that form the task's check. They cover its rules, and need no later task. The first
  *     fails until the task is done, and its name is the key of the title
  * @param rules the rules that the task's section of the handout states
- * @param continues rules that an earlier task states, and of which this task writes another part
  * @param methods what a student writes or changes who follows the skeleton, such as {@code Chunks.read}. Only the check
  *     decides whether a task is done, so other designs need not have these methods
  * @param withoutGap those of the {@code methods} for which the skeleton has no gap of this step
@@ -32,7 +31,6 @@ public record LabTask(
         int number,
         List<String> tests,
         List<String> rules,
-        List<String> continues,
         List<String> methods,
         List<String> withoutGap,
         List<String> addsCalls) {
@@ -57,7 +55,6 @@ public record LabTask(
                         number,
                         strings(task, "check"),
                         strings(task, "rules"),
-                        strings(task, "continues"),
                         strings(task, "methods"),
                         strings(task, "withoutGap"),
                         strings(task, "addsCalls")));
@@ -133,11 +130,6 @@ public record LabTask(
     public String handout() {
         String words = (step.name() + " " + heading()).toLowerCase(Locale.ROOT);
         return step.page() + "#" + words.replaceAll("[^a-z0-9 _-]", "").replace(' ', '-');
-    }
-
-    /** Whether the code of this task has a part in {@code rule}. */
-    public boolean implementsRule(String rule) {
-        return rules.contains(rule) || continues.contains(rule);
     }
 
     /** Those of the {@code open} methods that belong to this task, in the order of its methods. */

@@ -44,15 +44,6 @@ public record CodeSummary(List<Event> events, Listing listing, long lastEvent, S
         return events.stream().anyMatch(event -> event.node().isEmpty());
     }
 
-    /** The methods that have run in the first wrong action, or else all. */
-    public List<Listing.Method> suspectedMethods() {
-        return mistake == null || events.isEmpty()
-                ? listing.methods()
-                : events.get(events.size() - 1).code().calls().stream()
-                        .map(this::methodOf)
-                        .toList();
-    }
-
     public Listing.Method methodOf(EventCode.Call call) {
         return listing.methods().get(call.method());
     }
