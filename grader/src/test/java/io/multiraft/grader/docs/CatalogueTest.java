@@ -12,6 +12,7 @@ import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
@@ -241,7 +242,7 @@ class CatalogueTest {
         List<String> rules = LabStep.ALL.stream()
                 .flatMap(step -> step.rules().keySet().stream())
                 .toList();
-        String page = TextFile.read(GraderSources.HOME.resolve("docs/programming-model.md"));
+        String page = TextFile.read(GraderSources.HOME.resolve(Finding.GENERAL_RULES_SECTION.replaceAll("#.*", "")));
         List<String> generalRules = Pattern.compile("<sub>(.*?)</sub>")
                 .matcher(page)
                 .results()

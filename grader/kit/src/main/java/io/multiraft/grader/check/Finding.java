@@ -21,6 +21,9 @@ public record Finding(Property property, Text facts) {
     /** The ids of the rules that hold in every step begin like this, for example {@code general.progress}. */
     public static final String GENERAL_RULE_PREFIX = "general.";
 
+    /** The section of the manual that states the general rules. */
+    public static final String GENERAL_RULES_SECTION = "docs/programming-model.md#general-rules";
+
     /** The key of the first message that names a rule of a step, or else that of the first message. */
     public String kind() {
         return firstWithRules()
