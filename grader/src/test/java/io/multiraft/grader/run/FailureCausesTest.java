@@ -115,7 +115,7 @@ class FailureCausesTest {
                 studentsCode(Layer.SHARD, Map.of("return group.serves(bucket)", "return true")));
 
         assertThat(timeline.path("events").toString())
-                .containsSubsequence("serves buckets", "put k v and get k arrive", "freezes buckets", "stores k = ");
+                .containsSubsequence("serves buckets", "arrive at g1-1", "freezes buckets", "stores k = ");
         assertThat(timeline.path("lanes").findValuesAsText("name")).contains("cfg1");
     }
 

@@ -179,7 +179,7 @@ class FirstMistakeTest {
                 "return matching;",
                 "return 0;");
 
-        assertThat(reportOf(bug)).containsPattern("mistake The log of n1 shrinks .* later n1 rejects .* 1B.3");
+        assertThat(reportOf(bug)).containsPattern("1B.3.* mistake The log of n1 shrinks .* later n1 rejects");
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("RaftLog.countMatching");
     }
 
@@ -202,7 +202,7 @@ class FirstMistakeTest {
 
         assertThat(reportOf(bug))
                 .containsPattern("stuck Group \\d has sent 1 Delete request .* The last reply was NOT_");
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("DeletionRequester.handleReply");
+        assertThat(bug.openCalls(bug.eventsInPanel()).keySet()).contains("DeletionRequester.handleReply");
     }
 
     @Test

@@ -89,6 +89,6 @@ class FirstScreenTest {
 
         assertThat(bug.markedEvents())
                 .anyMatch(event -> event.path("applied").toString().contains("delete="));
-        assertThat(visible("#diagram .label")).containsPattern("\\d\\. .*delet");
+        assertThat(visible("#diagram .label")).containsPattern("\\d\\. .*Delete");
     }
 }

@@ -109,6 +109,6 @@ class StoredStateMistakeTest {
         PlantedBug bug = new PlantedBug(home, TESTS.get(test), type, correct, wrong).analyse(ReportBudget.PRIMARY);
 
         assertThat(bug.failure.mistake()).isNull();
-        assertThat(bug.timeline.has("story")).isFalse();
+        assertThat(bug.timeline.path("story").hasNonNull("mistake")).isFalse();
     }
 }

@@ -141,7 +141,7 @@ class TaskChecksTest {
 
         assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
                 .contains("task step 4A, task 4 of 8", "rule 4A.7: ", "lab4-shardkv.md#4a-task-4-of-8")
-                .doesNotContain("earlier", "task 3");
+                .doesNotContain("written earlier", "task 3");
     }
 
     @Test

@@ -93,7 +93,7 @@ class ShrunkStepsTest {
         assertThat(violation)
                 .hasMessageContainingAll(
                         "must have the value \"v2\", but a Get finds the value \"v1\"",
-                        "Entry 3 repeats command 1 of client 1");
+                        "Entry 3 must not change the value, because command 1 of client 1");
         assertThat(Hints.forFinding(violation.finding(), "2B", "").method()).contains("Store.execute");
     }
 }

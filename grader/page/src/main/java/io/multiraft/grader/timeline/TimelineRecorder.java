@@ -350,7 +350,8 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
                 .orElseGet(() -> Explanation.of(run, finding.filter(any -> !isDirect), diagnosis, mistake));
         Optional<Integer> wrongEvent = diagnosis
                 .flatMap(Diagnosis::wrongAction)
-                .flatMap(wrong -> wrong.event().position());
+                .flatMap(wrong -> wrong.event().position())
+                .or(() -> causeAmongCalls.map(any -> general.timeline().story().focus()));
         return code.finish(
                 run,
                 finding.filter(found -> mistake.isEmpty() && found.property() != Property.CRASH)
