@@ -191,6 +191,7 @@ class CourseTest {
 
     @Test
     @Order(4)
+    @Tag("release")
     void aStudentHasNoReference() throws IOException {
         assertThat(runLabAsStudent("grade", "2A", "--raft", "reference"))
                 .isEqualTo("this repository does not contain the reference of lab1; when your instructor has published"

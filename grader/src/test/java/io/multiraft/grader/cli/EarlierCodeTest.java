@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Students' code that was written against an earlier release is compiled and graded without changes. */
+@Tag("ci")
 class EarlierCodeTest {
     private static final String RELEASES = "io.multiraft.grader.testing.Releases#all";
 
@@ -26,7 +27,6 @@ class EarlierCodeTest {
 
     @ParameterizedTest
     @MethodSource(RELEASES)
-    @Tag("ci")
     void theSkeletonsCompile(String release) throws IOException {
         ImplementationChoice skeleton = ImplementationChoice.all(
                 Releases.unpack(release, "code", folder).resolve("skeleton").toString());
@@ -45,7 +45,6 @@ class EarlierCodeTest {
     }
 
     @Test
-    @Tag("ci")
     void aGapThatIsAStubTodayMayBeCalledBeforeItIsWritten() throws IOException {
         Path student = Releases.unpack("dc320376", "code", folder).resolve("reference");
         Path file = student.resolve("lab2-kv/src/main/java/io/multiraft/lab2/PendingRequests.java");
@@ -68,7 +67,6 @@ class EarlierCodeTest {
 
     /** The changelog of 1.5.0 tells students to keep their own version of each file whose gaps they have filled. */
     @Test
-    @Tag("ci")
     void finishedLabsStillWorkAfterAnUpdateHasMergedTheFilesWithoutGaps() throws Exception {
         Path release = Releases.unpack("dc320376", "code", folder);
         Path student = release.resolve("reference");
@@ -96,7 +94,6 @@ class EarlierCodeTest {
     }
 
     @Test
-    @Tag("ci")
     void oldAndNewApplicationsWorkWithOldAndNewServices() throws IOException {
         String old =
                 Releases.unpack("ebe42e8", "code", folder).resolve("reference").toString();
@@ -105,7 +102,6 @@ class EarlierCodeTest {
     }
 
     @Test
-    @Tag("ci")
     void oldCodeIsAlsoGradedInIsolation() throws IOException {
         Path old = Releases.unpack("ebe42e8", "code", folder).resolve("reference");
         // Makes the sources unique, so that they are not in the cache and are compiled in the sandbox.

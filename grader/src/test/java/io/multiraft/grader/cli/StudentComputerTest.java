@@ -70,6 +70,7 @@ class StudentComputerTest {
     }
 
     @Test
+    @Tag("release")
     void leftoversEncodingsAndOptionsForOtherProgramsDoNotChangeTheReport() throws IOException {
         Result clean = asStudent(GRADE + " >/dev/null && cat report.json");
         assertThat(clean.exitCode()).as(clean.output()).isZero();

@@ -185,6 +185,7 @@ class TermTest {
     }
 
     @Test
+    @Tag("release")
     void theErrorsOfTheCompilerReachTheStudentWithoutPathsOfThisMachine() {
         Map<String, byte[]> code = skeleton();
         code.put("RaftNode.java", bytes(text(code.get("RaftNode.java")) + "}"));

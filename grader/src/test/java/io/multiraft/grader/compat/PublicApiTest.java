@@ -24,12 +24,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** japicmp compares today's Java signatures with those in the {@code api.jar} of each release. */
+@Tag("ci")
 class PublicApiTest {
     /** Its names live on in the stubs of {@link EarlierApi}, and only for the code of nodes. */
     private static final String FIRST_RELEASE = "ebe42e8";

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A reader who does what the book prints fails the check of a task, and is told why. */
-@Tag("ci")
+@Tag("release")
 class BookMutantsTest {
     private static final PatchRunner RUNNER = new PatchRunner(HOME, 1, 0, 1);
     private static final TaskEvaluation EVALUATION = new TaskEvaluation(HOME, RUNNER);
@@ -75,7 +75,6 @@ class BookMutantsTest {
         "book-counts-only-successes, SEVERAL_TASKS, ''",
         "sc-10-gives-up-without-owner, SURVIVED, 4Atask5"
     })
-    @Tag("release")
     void aMutantMeetsOnlyTheCheckOfItsTaskWhileTheLaterOnesAreGaps(
             String mutant, TaskEvaluation.Status status, String task) {
         TaskEvaluation.Result result = EVALUATION.evaluate(entry(mutant));

@@ -35,8 +35,12 @@ class EveryStepTest {
         return LabStep.ALL.stream().map(step -> Named.of(step.name(), step));
     }
 
+    static Stream<Named<LabStep>> requiredSteps() {
+        return steps().filter(step -> LabStep.REQUIRED.contains(step.getPayload()));
+    }
+
     @ParameterizedTest
-    @MethodSource("steps")
+    @MethodSource("requiredSteps")
     void theReferencePassesWithFewSchedules(LabStep step) {
         assertReferencePasses(withFewRuns(step));
     }

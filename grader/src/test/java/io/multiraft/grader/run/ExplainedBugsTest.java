@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How report, page, hint and replay explain typical bugs of labs 3 and 4. */
-@Tag("ci")
+@Tag("release")
 class ExplainedBugsTest {
     private static final String ALL_LEAVE = "noDataIsLostWhenAllGroupsLeave";
 

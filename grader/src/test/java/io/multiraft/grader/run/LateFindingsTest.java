@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** If a node acts too late, too often or not at all, the page opens where it has decided so. */
-@Tag("ci")
+@Tag("release")
 class LateFindingsTest {
     private static final String CHUNKS = "aBucketIsTransferredCompletelyInSeveralChunks";
     private static final String DEADLINE = "aRoutingClientKeepsQueryingUntilTheDeadline";

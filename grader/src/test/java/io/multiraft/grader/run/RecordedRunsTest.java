@@ -215,6 +215,7 @@ class RecordedRunsTest {
     }
 
     @Test
+    @Tag("release")
     void anEndlessLoopHasAPageThatEndsInIt() {
         GradeReport.Failure failure = failureOf(
                 text -> text.replace(VOTE, "while (currentTerm > 0) { lastApplied++; }"),

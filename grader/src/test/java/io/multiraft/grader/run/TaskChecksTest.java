@@ -188,7 +188,7 @@ class TaskChecksTest {
 
     /** Writes the first tasks of a step of lab 4, with one change. */
     @Test
-    @Tag("ci")
+    @Tag("release")
     void theChecksFindAKeptCopyAlthoughTheLeaderActsOnlyWhenItPolls() {
         write(
                 "4D",

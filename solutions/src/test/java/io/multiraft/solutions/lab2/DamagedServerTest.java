@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * either recover the state after some prefix of its writes and catch up, or refuse to start with a one-line message and
  * leave all files unchanged.
  */
-@Tag("ci")
+@Tag("release")
 class DamagedServerTest {
     /** The server whose files are damaged. It is the last one, so all lower numbers are the other servers. */
     private static final int DAMAGED_SERVER = 2;
