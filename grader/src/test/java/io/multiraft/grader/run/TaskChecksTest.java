@@ -108,7 +108,7 @@ class TaskChecksTest {
     void anEarlierTaskIsNamedIfItsOwnCheckFails() {
         write("4B", 1, "GroupState", "BUCKET_PREFIX.size()", "0");
 
-        assertThat(grade("4Btask1")).contains("task step 4B, task 1 of 6", "Begin there: ./lab grade 4Atask2");
+        assertThat(grade("4Btask1")).contains("task This test checks task 1 of 6", "Begin there: ./lab grade 4Atask2");
     }
 
     @Test
@@ -140,7 +140,7 @@ class TaskChecksTest {
                 "return 0;");
 
         assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("task step 4A, task 4 of 8", "rule 4A.7: ", "lab4-shardkv.md#4a-task-4-of-8")
+                .contains("task This test checks task 4 of 8", "rule 4A.7: ", "lab4-shardkv.md#4a-task-4-of-8")
                 .doesNotContain("written earlier", "task 3");
     }
 

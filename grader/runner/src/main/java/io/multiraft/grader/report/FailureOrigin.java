@@ -28,7 +28,7 @@ public record FailureOrigin(LabStep step, String test) {
     Optional<Text> describeTask(List<String> rules) {
         return task(rules)
                 .map(task -> LabTask.isCheck(test)
-                        ? Text.of("tasks.checked", task.step().name(), task.heading())
+                        ? Text.of("tasks.checked", task.heading())
                         : Text.of("tasks.states-rule", task.step().name(), task.heading(), rules.get(0)));
     }
 
