@@ -336,7 +336,7 @@ final class WatchScreen {
         Optional<CodeSummary> code = Optional.ofNullable(shown.page()).flatMap(CodeSummary::readBeside);
         if (!LabHome.isHunt(home)) {
             brokenTask
-                    .map(task -> Text.of("tasks.checked", task.step().name(), task.heading()))
+                    .map(task -> Text.of("tasks.checked-in-step", task.step().name(), task.heading()))
                     .or(() -> new FailureOrigin(step, shown.test())
                             .describeGap(finding, code, SourceMethods.unwrittenMethods(home)))
                     .ifPresent(task -> paragraphs.print(Text.format("tasks.label"), task.shown()));
