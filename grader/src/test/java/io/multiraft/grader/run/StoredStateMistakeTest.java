@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** In labs 2 and 3, the page opens where a wrong state was stored, unless the code that reads it is at fault. */
-@Tag("ci")
+@Tag("release")
 class StoredStateMistakeTest {
     private static final Map<String, String> TESTS = Map.of(
             "2A",
