@@ -77,7 +77,7 @@ class ServiceDimensionsTest {
             Schedule schedule = schedules.scheduleFor(seed);
             KvRun run = new KvRun(schedule, /* implementations= */ null);
             assertThat(KvRun.optionsOf(run, 0).equals(KvRun.optionsOf(run, 1)))
-                    .isEqualTo(schedule.workload(KvRun.UNEVEN_COMPACTION, 0) == 0);
+                    .isEqualTo(schedule.workload(KvRun.STAGGERS_COMPACTIONS, 0) == 0);
             long graderClients = schedule.workload(KvRun.GRADER_CLIENTS);
             assertThat(schedule.nodes()).isEqualTo(situation.get(KvDimensions.SERVERS));
             if (situation.get(KvDimensions.CLIENT_RESTARTS)) {

@@ -74,19 +74,16 @@ public final class RaftHarness implements Node {
      */
     public static NodeRuntime.NodeFactory nodeFactory(
             RaftFactory factory, RaftConfig config, long entriesPerCompaction) {
-        return nodeFactory(
-                factory, config, entriesPerCompaction, config.members().get(0));
+        return nodeFactory(factory, config, entriesPerCompaction, /* position= */ 0);
     }
 
     /**
-     * The same for a {@code member} that compacts at other indices than the other members, as real servers do. So a
-     * follower can have compacted more entries than its leader.
+     * The same, but each {@code position} in the group compacts at other indices, as real servers do. So a follower
+     * can have compacted more entries than its leader.
      */
     public static NodeRuntime.NodeFactory nodeFactory(
-            RaftFactory factory, RaftConfig config, long entriesPerCompaction, Address member) {
-        long offset = entriesPerCompaction
-                * config.members().indexOf(member)
-                / config.members().size();
+            RaftFactory factory, RaftConfig config, long entriesPerCompaction, int position) {
+        long offset = entriesPerCompaction * position / config.members().size();
         LongPredicate compactsAt = index -> entriesPerCompaction > 0 && (index + offset) % entriesPerCompaction == 0;
         return report -> new RaftHarness(factory, config, compactsAt, report);
     }

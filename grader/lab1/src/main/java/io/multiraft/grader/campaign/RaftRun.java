@@ -44,9 +44,6 @@ public final class RaftRun extends ReplicatedRun {
     /** Workload parameter: number of entries between two compactions; 0: logs are not compacted. */
     public static final String ENTRIES_PER_COMPACTION = "compactEvery";
 
-    /** Workload parameter: 1 if each server compacts its log at other indices. */
-    static final String STAGGERS_COMPACTIONS = "staggerCompactions";
-
     /** Workload parameter: maximum payload of a message in bytes. */
     public static final String PAYLOAD_BYTES = "payloadBytes";
 
@@ -125,13 +122,10 @@ public final class RaftRun extends ReplicatedRun {
                 ? raftOptions()
                 : raftOptions().withBatchedProposals();
         RaftConfig config = new RaftConfig(group.servers(), options);
+        long entries = schedule.workload(ENTRIES_PER_COMPACTION);
         for (Address member : group.servers()) {
-            long entries = schedule.workload(ENTRIES_PER_COMPACTION);
-            simulation.addNode(
-                    member,
-                    schedule.workload(STAGGERS_COMPACTIONS, 0) == 0
-                            ? RaftHarness.nodeFactory(factory, config, entries)
-                            : RaftHarness.nodeFactory(factory, config, entries, member));
+            int position = staggersCompactions() ? group.servers().indexOf(member) : 0;
+            simulation.addNode(member, RaftHarness.nodeFactory(factory, config, entries, position));
         }
         if (schedule.workload(FIRST_TERM) > 0 && group.servers().size() > 1) {
             raiseTerms(schedule.workload(FIRST_TERM));

@@ -35,9 +35,9 @@ public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
         return servers.size() == 1 ? Optional.of(servers.get(0)) : monitor.leader();
     }
 
-    /** The leader, unless it or at least half of the servers have sent a message with a newer term. */
+    /** The leader, unless it {@linkplain RaftMonitor#isDeposed is deposed}. */
     public Optional<Address> leaderOfMajority() {
-        return servers.size() == 1 ? leader() : monitor.leaderOfMajority();
+        return leader().filter(leader -> !monitor.isDeposed(leader));
     }
 
     /** All servers except the leader; none if the leader is not known. */

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  * recover and complete all pending commands. In some runs, it must first do so despite {@link LastingFaults}.
  */
 abstract class ReplicatedRun extends ScheduledRun {
+    /** Optional workload parameter: 1 if the servers of a group compact their logs at different indices. */
+    static final String STAGGERS_COMPACTIONS = "staggerCompactions";
+
     /** Id of the random stream of clients, see {@link SimRandom#of}. */
     private static final long CLIENT_RANDOM_STREAM = 0x434C4945;
 
@@ -51,6 +54,10 @@ abstract class ReplicatedRun extends ScheduledRun {
 
     ReplicatedRun(Schedule schedule) {
         super(schedule);
+    }
+
+    final boolean staggersCompactions() {
+        return schedule.workload(STAGGERS_COMPACTIONS, 0) != 0;
     }
 
     /** The groups of servers that the clients use. */

@@ -45,7 +45,7 @@ public class RaftCluster extends ServerGroup {
                                     factory,
                                     config,
                                     compactionIntervals.getOrDefault(member, entriesPerCompaction),
-                                    member)
+                                    members.indexOf(member))
                             .create(report));
         }
     }

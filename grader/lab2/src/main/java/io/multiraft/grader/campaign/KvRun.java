@@ -49,9 +49,6 @@ public final class KvRun extends StoreRun {
     /** Name of the optional workload parameter that says how long the servers are idle before the final reads. */
     public static final String IDLE_TIME = "idleMicros";
 
-    /** Name of the optional workload parameter that is 1 if each server has its own {@code compactAfterBytes}. */
-    public static final String UNEVEN_COMPACTION = "unevenCompaction";
-
     private final ReadChecker reads;
     private final Implementations implementations;
     private final ReplicaGroup group;
@@ -99,8 +96,7 @@ public final class KvRun extends StoreRun {
 
     /** The options of a server of {@code run}. If the limits differ, two servers rarely compact at the same index. */
     static ServiceOptions optionsOf(ReplicatedRun run, int position) {
-        int percent =
-                List.of(100, 61, 173, 79, 131).get(run.schedule.workload(UNEVEN_COMPACTION, 0) == 0 ? 0 : position % 5);
+        int percent = List.of(100, 61, 173, 79, 131).get(run.staggersCompactions() ? position % 5 : 0);
         return run.serviceOptions().withCompactAfterBytes(run.schedule.workload(COMPACT_BYTES) * percent / 100);
     }
 

@@ -142,7 +142,7 @@ public final class KvSchedules {
             }
         }
         if (profile.hasCrashes() && random.chancePermille(500)) {
-            workload.put(KvRun.UNEVEN_COMPACTION, 1L);
+            workload.put(KvRun.STAGGERS_COMPACTIONS, 1L);
         }
         return workload;
     }

@@ -32,7 +32,11 @@ public final class StoreStateTest extends ModelBasedTest<KvCommand> {
         this.factory = factory;
     }
 
-    /** Every pair of commands in every state of a key. If the {@code firstContinues}, it must drop what it has cached. */
+    /**
+     * Every pair of commands in every state of a key.
+     *
+     * @param firstContinues whether the first store goes on after a second one has changed the state, which makes its cache stale
+     */
     public static List<RandomSteps<?>> all(KvStoreFactory factory, boolean firstContinues) {
         return Lists.transform(
                 SmallStoreTest.inEachState(Keys.ofText("k"), 2),

@@ -53,7 +53,7 @@ public final class ServerUnderTest extends SystemUnderTest {
         awaitReaction();
     }
 
-    /** Lets as much time pass as a service may take to propose or reply: 20 ms, and the network's delay. */
+    /** Lets as much time pass as a service may take to propose or reply: 20 ms (rule 2A.6), and the network's delay. */
     public void awaitReaction() {
         runMillis(21);
     }

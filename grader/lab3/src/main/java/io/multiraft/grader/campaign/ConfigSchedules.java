@@ -71,7 +71,7 @@ public final class ConfigSchedules {
         NetworkModel network = FaultGenerator.randomNetwork(random);
         DiskModel disk = FaultGenerator.randomDisk(random);
         if (hasCrashesAndCompaction && random.chancePermille(500)) {
-            workload.put(KvRun.UNEVEN_COMPACTION, 1L);
+            workload.put(KvRun.STAGGERS_COMPACTIONS, 1L);
         }
         Schedule schedule = new Schedule(seed, nodes, KvSchedules.FAULTS_END_MICROS, network, disk, faults, workload);
         return situation.get(KvDimensions.SILENCE) ? schedule : LastingFaults.sometimesAddTo(schedule);

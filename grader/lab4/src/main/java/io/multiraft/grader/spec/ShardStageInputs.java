@@ -71,7 +71,7 @@ public final class ShardStageInputs {
     private final long seed;
     private final List<RandomSteps<?>> inputs = new ArrayList<>();
 
-    /** Whether to omit the random inputs, and the long ones with one server, which the handover cases cover. */
+    /** A graded test omits the random inputs and those with one server, because it has such inputs of its own. */
     private final boolean isGraded;
 
     private ShardStageInputs(ShardStage stage, Implementations implementations, long seed, boolean isGraded) {

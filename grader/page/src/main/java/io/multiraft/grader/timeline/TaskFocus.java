@@ -79,8 +79,8 @@ final class TaskFocus {
     }
 
     /**
-     * First the last relevant event, and then the last ones of those methods that have not run in it, each with the calls
-     * that it adds. Empty if none of the task's methods has run.
+     * The events to show, the most relevant one first. A further event is included only if it has run a method that the
+     * events before it have not, and is mapped to the calls of such methods. Empty if the task's code has not run.
      */
     Map<Integer, List<MethodCall>> lastEvents(int bucket) {
         Comparator<Integer> mostRelevantFirst = Comparator.comparing((Integer index) -> !concernsNode(index))

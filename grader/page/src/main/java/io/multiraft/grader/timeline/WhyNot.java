@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Finds the late events in which a node could have performed its {@link ExpectedAction}. */
@@ -48,16 +49,17 @@ record WhyNot(RecordedRun run, ExpectedAction expected, Round round) {
                         .anyMatch(request -> request.topic == Label.Topic.COMMAND && request.sendingEventIndex < index);
     }
 
-    /** What has happened instead: for each receiving group, the last request of the expected kind, about whichever bucket. */
+    /** What has happened instead: the last request of the expected kind to each server, or to each group in lab 4. */
     List<Integer> lastRequests() {
-        Set<String> groups = new HashSet<>();
+        Set<String> receivers = new HashSet<>();
+        Function<Timeline.Lane, String> receiver = run.isSharded() ? Timeline.Lane::group : Timeline.Lane::name;
         return Lists.reverse(run.timeline().messages()).stream()
                 .filter(message -> !message.reply
                         && message.sendingEventIndex != null
                         && ExpectedAction.rpcOf(message).equals(expected.rpc())
                         && message.label != null
                         && run.isInGroupOf(expected.lane(), message.sendingEventIndex)
-                        && groups.add(run.lane(message.to).name().replaceFirst("-\\d+$", "")))
+                        && receivers.add(receiver.apply(run.lane(message.to))))
                 .map(message -> message.sendingEventIndex)
                 .limit(MAX_RECEIVERS)
                 .toList();

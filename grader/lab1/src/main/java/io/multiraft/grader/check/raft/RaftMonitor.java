@@ -99,16 +99,10 @@ public final class RaftMonitor implements Observer {
         return group.leader();
     }
 
-    /** The leader, unless it or at least half of the servers have sent a message with a newer term. */
-    public Optional<Address> leaderOfMajority() {
+    /** Whether {@code leader} or at least half of the servers have sent a term that is newer than {@link #leaderTerm}. */
+    public boolean isDeposed(Address leader) {
         List<Address> inNewerTerm = terms.serversAfter(leaderTerm());
-        return leader().filter(leader ->
-                !inNewerTerm.contains(leader) && group.size() - inNewerTerm.size() >= group.majority());
-    }
-
-    /** The words of {@link #leadership}. */
-    public String describeLeader() {
-        return leadership().toString();
+        return inNewerTerm.contains(leader) || group.size() - inNewerTerm.size() < group.majority();
     }
 
     /** Who leads the group now, as a sentence. Elections in a minority do not depose a leader. */
@@ -118,7 +112,7 @@ public final class RaftMonitor implements Observer {
             return Text.of("raft.only-one-server");
         } else if (leaderTerm() == 0) {
             return Text.of("raft.no-leader-yet", highestTerm());
-        } else if (highestTerm() > leaderTerm() && leaderOfMajority().isEmpty()) {
+        } else if (highestTerm() > leaderTerm() && leader().map(this::isDeposed).orElse(true)) {
             return Text.of("raft.election-without-leader", leaderTerm(), highestTerm());
         }
         return leader().map(leader -> Text.of("raft.latest-leader", leader, leaderTerm()))
