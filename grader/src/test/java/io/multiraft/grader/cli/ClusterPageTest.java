@@ -19,12 +19,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -57,6 +55,7 @@ class ClusterPageTest {
     @TempDir
     private static Path profile;
 
+    @AutoClose
     private static Browser browser;
 
     @RegisterExtension
@@ -65,18 +64,9 @@ class ClusterPageTest {
     @TempDir
     private Path folder;
 
-    @AfterAll
-    static void closeTheBrowser() {
-        if (browser != null) {
-            browser.close();
-        }
-    }
-
     private static void requireBrowser() throws IOException, InterruptedException {
-        Optional<Path> executable = Browser.executable();
-        Assumptions.assumeTrue(executable.isPresent(), "Chromium is not installed");
         if (browser == null) {
-            browser = Browser.start(executable.get(), profile);
+            browser = Browser.start(profile);
         }
         browser.evaluate("delete document.body.dataset.ready");
     }

@@ -8,8 +8,8 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.run.RunFixture;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,16 +45,10 @@ class ScaleTest {
     /** The option that replaces {@code layer} by a copy of the reference with one change. */
     private String variant(Layer layer, String correct, String wrong) {
         Path sources = LabHome.path().resolve("solutions/src/main/java/io/multiraft/solutions/" + layer.lab());
-        Path copy = folder.resolve(layer.module() + "/src/main/java/io/multiraft/" + layer.lab());
-        List<Path> files = FileAccess.filesIn(sources);
-        assertThat(files)
+        assertThat(FileAccess.filesIn(sources))
                 .filteredOn(file -> FileAccess.read(file).contains(correct))
                 .hasSize(1);
-        files.forEach(file -> FileAccess.write(
-                copy.resolve(file.getFileName()),
-                FileAccess.read(file)
-                        .replace("multiraft.solutions.", "multiraft.")
-                        .replace(correct, wrong)));
+        RunFixture.copyReference(layer, folder, text -> text.replace(correct, wrong));
         return "--" + layer.label() + "=" + folder;
     }
 

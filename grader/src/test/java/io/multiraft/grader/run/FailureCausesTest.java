@@ -7,12 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
-import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
@@ -32,25 +30,18 @@ class FailureCausesTest {
 
     private JsonNode timelineOf(String test, Implementations code) {
         Path trace = home.resolve("run.trace.txt");
-        outcome = new TestRunner(code)
-                .execute(new RunRequest.TracedRun(
-                        RunFixture.test(test).method(),
-                        new CompiledLayers(Map.of()),
-                        new RunInput.Seed(1),
-                        trace.toString(),
-                        0));
+        outcome = RunFixture.trace(test, code, trace);
         return Json.parse(FileAccess.read(FailureReporter.timelineFileFor(trace)), JsonNode.class);
     }
 
     /** The reference, with a student's copy of {@code layer} in which each key of {@code mistakes} is replaced. */
     private Implementations studentsCode(Layer layer, Map<String, String> mistakes) {
-        Path folder = home.resolve(layer.module()).resolve("src/main/java/io/multiraft/" + layer.lab());
-        SourceTree.of(PatchFixture.home(), "reference", layer).texts().forEach((file, text) -> {
-            String changed = text.replace("multiraft.solutions.", "multiraft.");
+        RunFixture.copyReference(layer, home, text -> {
+            String changed = text;
             for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
                 changed = changed.replace(mistake.getKey(), mistake.getValue());
             }
-            FileAccess.write(folder.resolve(file.getFileName()), changed);
+            return changed;
         });
         return new Implementations(new LayerCompiler(PatchFixture.home())
                 .compile(ImplementationChoice.all("reference").with(layer, home.toString()), List.of(Layer.values())));

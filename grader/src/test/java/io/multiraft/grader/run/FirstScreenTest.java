@@ -2,12 +2,12 @@
 package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.multiraft.grader.testing.Browser;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a failure page shows at 1280 x 720 pixels, before the student scrolls or clicks. */
 @Tag("ci")
 class FirstScreenTest {
+    @AutoClose
     private static Browser browser;
 
     @TempDir
@@ -23,17 +24,13 @@ class FirstScreenTest {
 
     @BeforeAll
     static void start(@TempDir Path profile) throws IOException, InterruptedException {
-        assumeTrue(Browser.executable().isPresent());
-        browser = Browser.start(Browser.executable().orElseThrow(), profile);
+        browser = Browser.start(profile);
         browser.emulate(1280, 720, true);
     }
 
-    @AfterAll
-    static void stop() {
-        if (browser != null) {
-            browser.close();
-            assertThat(browser.consoleMessages()).isEmpty();
-        }
+    @AfterEach
+    void thePageHadNoError() {
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     private PlantedBug open(String test, String type, String correct, String wrong) throws Exception {

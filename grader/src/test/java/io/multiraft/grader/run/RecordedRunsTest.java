@@ -65,11 +65,7 @@ class RecordedRunsTest {
     }
 
     private CompiledPackage studentsCode(Layer layer, UnaryOperator<String> edit) {
-        Path folder = SourceTree.ofStudent(home, layer).folder();
-        referenceSources(layer)
-                .forEach((file, text) -> FileAccess.write(
-                        folder.resolve(file.getFileName()),
-                        edit.apply(text.replace("multiraft.solutions.", "multiraft."))));
+        RunFixture.copyReference(layer, home, edit);
         return new LayerCompiler(home).compile(MINE, layer);
     }
 

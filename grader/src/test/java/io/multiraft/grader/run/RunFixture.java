@@ -4,12 +4,14 @@ package io.multiraft.grader.run;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.testing.PatchFixture;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Tests, requests, code and results for the tests of the runner. */
 public final class RunFixture {
@@ -33,6 +36,22 @@ public final class RunFixture {
 
     static RunRequest request(TestMethod test, CompiledLayers classes) {
         return new RunRequest.Runs(test, classes, List.of(1L));
+    }
+
+    /** Writes the reference of {@code layer} into the student's repository {@code home}, with an {@code edit} of each file. */
+    public static void copyReference(Layer layer, Path home, UnaryOperator<String> edit) {
+        Path folder = SourceTree.ofStudent(home, layer).folder();
+        SourceTree.of(PatchFixture.home(), "reference", layer).texts().forEach((file, text) -> {
+            String own = text.replace("multiraft.solutions.", "multiraft.");
+            FileAccess.write(folder.resolve(file.getFileName()), edit.apply(own));
+        });
+    }
+
+    /** Runs a test with seed 1, and writes its {@code trace} and its timeline. */
+    static RunOutcome trace(String test, Implementations code, Path trace) {
+        RunRequest request = new RunRequest.TracedRun(
+                test(test).method(), new CompiledLayers(Map.of()), new RunInput.Seed(1), trace.toString(), 0);
+        return new TestRunner(code).execute(request);
     }
 
     /** The lab of {@code own} from the student's repository {@code home}, and the other layers from the reference. */

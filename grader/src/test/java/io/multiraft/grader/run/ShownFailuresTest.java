@@ -13,7 +13,6 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ReferenceJar;
-import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
@@ -44,23 +43,13 @@ class ShownFailuresTest {
 
     /** Compiles the reference of lab 2 as a student's code, with one change. */
     private CompiledLayers studentsCode(String correct, String wrong) {
-        SourceTree.of(PatchFixture.home(), "reference", Layer.KV)
-                .texts()
-                .forEach((file, text) -> FileAccess.write(
-                        home.resolve("lab2-kv/src/main/java/io/multiraft/lab2").resolve(file.getFileName()),
-                        text.replace("multiraft.solutions.", "multiraft.").replace(correct, wrong)));
+        RunFixture.copyReference(Layer.KV, home, text -> text.replace(correct, wrong));
         return new LayerCompiler(home).compile(ImplementationChoice.all("mine"), List.of(Layer.KV));
     }
 
     private JsonNode timelineOf(String test, Implementations code) {
         Path trace = home.resolve("run.trace.txt");
-        outcome = new TestRunner(code)
-                .execute(new RunRequest.TracedRun(
-                        RunFixture.test(test).method(),
-                        new CompiledLayers(Map.of()),
-                        new RunInput.Seed(1),
-                        trace.toString(),
-                        0));
+        outcome = RunFixture.trace(test, code, trace);
         return Json.parse(FileAccess.read(FailureReporter.timelineFileFor(trace)), JsonNode.class);
     }
 

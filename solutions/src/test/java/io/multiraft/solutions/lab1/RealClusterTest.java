@@ -20,14 +20,9 @@ import io.multiraft.raft.Raft;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.Role;
-import io.multiraft.raft.Snapshot;
-import io.multiraft.raft.StateMachine;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
-import io.multiraft.storage.Cursor;
-import io.multiraft.storage.Durability;
+import io.multiraft.solutions.lab1.TinyCluster.CommandList;
 import io.multiraft.storage.Keys;
-import io.multiraft.storage.Storage;
-import io.multiraft.storage.WriteBatch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,9 +31,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,8 +131,12 @@ class RealClusterTest {
     }
 
     private static List<String> commands(Host host) throws Exception {
-        return List.of(
-                host.submit("state", EMPTY).get(20, SECONDS).toStringUtf8().split(","));
+        return Stream.of(host.submit("state", EMPTY)
+                        .get(20, SECONDS)
+                        .toStringUtf8()
+                        .split(","))
+                .filter(command -> !command.isEmpty())
+                .toList();
     }
 
     /** Returns the result of a task, or {@link #REJECTED} after a timeout or a failure. */
@@ -161,10 +159,11 @@ class RealClusterTest {
 
         @Override
         public void start(NodeContext context, Services services) {
-            CommandList machine = new CommandList(context.storage());
+            CommandList machine = new CommandList(
+                    context.storage(),
+                    index -> Optional.ofNullable(proposed.remove(index))
+                            .ifPresent(reply -> reply.send(Keys.ofLong(index))));
             Raft raft = new RaftNodeFactory().create(group, machine, (term, role) -> proposed.clear());
-            machine.onApplied = index ->
-                    Optional.ofNullable(proposed.remove(index)).ifPresent(reply -> reply.send(Keys.ofLong(index)));
             services.handleTask("propose", (command, reply) -> {
                 // in a group of three, the command is never applied before propose returns
                 if (raft.propose(command) instanceof Proposal.Accepted accepted) {
@@ -176,57 +175,9 @@ class RealClusterTest {
             services.handleTask(
                     "role",
                     (none, reply) -> reply.send(Keys.ofText(raft.status().role().name())));
-            services.handleTask("state", (none, reply) -> reply.send(Keys.ofText(machine.joinedCommands())));
+            services.handleTask(
+                    "state", (none, reply) -> reply.send(Keys.ofText(String.join(",", machine.commands()))));
             raft.start(context, services);
-        }
-    }
-
-    private static final class CommandList implements StateMachine {
-        private static final ByteString APPLIED_INDEX = Keys.ofText("appliedIndex");
-        private static final ByteString COMMAND = Keys.ofText("command/");
-
-        private final Storage storage;
-        private LongConsumer onApplied = index -> {};
-
-        CommandList(Storage storage) {
-            this.storage = storage;
-        }
-
-        @Override
-        public long appliedIndex() {
-            return storage.get(KEYSPACE, APPLIED_INDEX)
-                    .map(bytes -> Keys.toLong(bytes, 0))
-                    .orElse(0L);
-        }
-
-        @Override
-        public void apply(long index, ByteString command) {
-            WriteBatch.Builder batch = WriteBatch.builder().put(KEYSPACE, APPLIED_INDEX, Keys.ofLong(index));
-            if (!command.isEmpty()) {
-                batch.put(KEYSPACE, COMMAND.concat(Keys.ofLong(index)), command);
-            }
-            storage.write(Durability.RELAXED, batch.build());
-            onApplied.accept(index);
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return new Snapshot(appliedIndex(), storage.view());
-        }
-
-        @Override
-        public void install(long lastIncludedIndex, String keyspace) {
-            storage.write(
-                    Durability.RELAXED,
-                    WriteBatch.builder().replace(KEYSPACE, keyspace).build());
-        }
-
-        String joinedCommands() {
-            List<String> commands = new ArrayList<>();
-            try (Cursor records = storage.scan(KEYSPACE, COMMAND, ByteString.EMPTY)) {
-                records.forEachRemaining(record -> commands.add(record.value().toStringUtf8()));
-            }
-            return commands.stream().collect(Collectors.joining(","));
         }
     }
 }

@@ -191,7 +191,7 @@ final class TinyCluster {
     }
 
     /** A state machine that stores all commands. */
-    private static final class CommandList implements StateMachine {
+    static final class CommandList implements StateMachine {
         private static final ByteString APPLIED_INDEX = Keys.ofText("appliedIndex");
         private static final ByteString COMMAND = Keys.ofText("command/");
 

@@ -2,7 +2,6 @@
 package io.multiraft.grader.explorepage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
@@ -20,8 +19,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +47,10 @@ class ExplorePageTest {
             new FontFace('probe', 'local("DejaVu Sans")').load().then(() => true, () => false)""";
 
     private static final Player PLAYER = new LocalPlayer();
+
+    @AutoClose
     private static Browser browser;
+
     private static boolean hasFont;
 
     @TempDir
@@ -58,16 +60,8 @@ class ExplorePageTest {
 
     @BeforeAll
     static void startBrowser(@TempDir Path profile) throws IOException, InterruptedException {
-        assumeTrue(Browser.executable().isPresent(), "Chromium is not installed");
-        browser = Browser.start(Browser.executable().orElseThrow(), profile);
+        browser = Browser.start(profile);
         hasFont = browser.evaluate(HAS_FONT).asBoolean();
-    }
-
-    @AfterAll
-    static void closeBrowser() {
-        if (browser != null) {
-            browser.close();
-        }
     }
 
     @AfterEach

@@ -2,7 +2,6 @@
 package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.multiraft.grader.code.Listing;
 import io.multiraft.grader.testing.Browser;
@@ -10,7 +9,8 @@ import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class CodePanelTest {
     private static final String COUNT = "[data-field='Counter.count']";
+
+    @AutoClose
     private static Browser browser;
+
     private static CounterRuns runs;
     private static Timeline timeline;
 
@@ -29,19 +32,15 @@ class CodePanelTest {
 
     @BeforeAll
     static void start(@TempDir Path home, @TempDir Path profile) throws IOException, InterruptedException {
-        assumeTrue(Browser.executable().isPresent());
         runs = new CounterRuns(home, CounterRuns.SOURCE);
         timeline = runs.run("add", "idle", "collect");
-        browser = Browser.start(Browser.executable().orElseThrow(), profile);
+        browser = Browser.start(profile);
         browser.emulate(1280, 720, true);
     }
 
-    @AfterAll
-    static void stop() {
-        if (browser != null) {
-            browser.close();
-            assertThat(browser.consoleMessages()).isEmpty();
-        }
+    @AfterEach
+    void thePageHadNoError() {
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     private void open(Timeline shown) throws IOException, InterruptedException {

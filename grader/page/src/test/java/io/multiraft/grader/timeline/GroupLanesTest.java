@@ -2,7 +2,6 @@
 package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.describe.MarkKind;
@@ -15,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +28,7 @@ class GroupLanesTest {
     private static final String COMMAND =
             "applies entry 5: append a-rather-long-key \"a value that is quite long, too\" (c1 #7)";
 
+    @AutoClose
     private static Browser browser;
 
     @TempDir
@@ -37,17 +38,13 @@ class GroupLanesTest {
 
     @BeforeAll
     static void start(@TempDir Path profile) throws IOException, InterruptedException {
-        assumeTrue(Browser.executable().isPresent());
-        browser = Browser.start(Browser.executable().orElseThrow(), profile);
+        browser = Browser.start(profile);
         browser.emulate(1280, 720, true);
     }
 
-    @AfterAll
-    static void stop() {
-        if (browser != null) {
-            browser.close();
-            assertThat(browser.consoleMessages()).isEmpty();
-        }
+    @AfterEach
+    void thePageHadNoError() {
+        assertThat(browser.consoleMessages()).isEmpty();
     }
 
     /** The three servers of the first group apply the same entry. */

@@ -15,9 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +29,7 @@ class TimelinePageTest {
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static Browser browser;
 
     private final List<Event> events = new ArrayList<>();
@@ -43,19 +42,7 @@ class TimelinePageTest {
 
     @BeforeAll
     static void startTheBrowser() throws IOException, InterruptedException {
-        Optional<Path> executable = Browser.executable();
-        if (executable.isEmpty()) {
-            System.out.println("TimelinePageTest is skipped, because Chromium is not installed.");
-        }
-        Assumptions.assumeTrue(executable.isPresent(), "Chromium is not installed");
-        browser = Browser.start(executable.get(), Files.createDirectory(folder.resolve("profile")));
-    }
-
-    @AfterAll
-    static void closeTheBrowser() {
-        if (browser != null) {
-            browser.close();
-        }
+        browser = Browser.start(Files.createDirectory(folder.resolve("profile")));
     }
 
     private Event addEvent(int lane, EventKind kind, String name, Integer cause) {

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /** A headless Chromium, controlled over the DevTools protocol. */
 public final class Browser implements AutoCloseable {
@@ -50,7 +51,7 @@ public final class Browser implements AutoCloseable {
     }
 
     /** The installed Chromium or Chrome; empty if there is none. */
-    public static Optional<Path> executable() {
+    private static Optional<Path> executable() {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
                 .flatMap(folder -> Stream.of("chromium", "chromium-browser", "google-chrome")
                         .map(name -> Path.of(folder, name)))
@@ -58,8 +59,9 @@ public final class Browser implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Starts the browser; {@code profile} is an empty folder for its files. */
-    public static Browser start(Path executable, Path profile) throws IOException, InterruptedException {
+    /** Starts the browser, or skips the test if there is none; {@code profile} is an empty folder for its files. */
+    public static Browser start(Path profile) throws IOException, InterruptedException {
+        Path executable = executable().orElseGet(() -> Assumptions.abort("Chromium is not installed"));
         ProcessBuilder builder = new ProcessBuilder(
                         executable.toString(),
                         "--headless=new",
