@@ -188,13 +188,8 @@ public final class FieldText {
 
     /**
      * The fields of {@code message} that are set, in the order of their declaration. Numbers, flags and enum values
-     * are included even if they are 0.
+     * are included even if they are 0. The remarks on long values are in {@code language}.
      */
-    public static Map<String, String> fields(Message message) {
-        return fields(message, Language.ENGLISH);
-    }
-
-    /** Like {@link #fields(Message)}; the remarks on long values are in {@code language}. */
     public static Map<String, String> fields(Message message, Language language) {
         Map<String, String> fields = new LinkedHashMap<>();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {

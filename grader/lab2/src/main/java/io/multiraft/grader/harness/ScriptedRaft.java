@@ -67,16 +67,8 @@ public final class ScriptedRaft implements Raft {
 
     /**
      * Returns a factory for servers with a scripted Raft. {@code application} must reply with encoded {@code KvReply}s.
+     * The service gets the storage that {@code wrapStorage} returns.
      */
-    public static NodeRuntime.NodeFactory serverFactory(
-            ServiceFactory factory,
-            List<Address> members,
-            Supplier<? extends Application<?>> application,
-            ServiceOptions options) {
-        return serverFactory(factory, members, application, options, UnaryOperator.identity());
-    }
-
-    /** Like the method above; the service gets the storage that {@code wrapStorage} returns. */
     public static NodeRuntime.NodeFactory serverFactory(
             ServiceFactory factory,
             List<Address> members,

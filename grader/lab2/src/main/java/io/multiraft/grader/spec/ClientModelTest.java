@@ -134,12 +134,6 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         return Cases.ofRun(all, ClientCases.RUNS, seed);
     }
 
-    static Stream<RandomSteps<?>> cases(
-            List<List<ClientStep>> all, long seed, Function<Simulation, ScriptedCluster> newCluster) {
-        return Cases.ofRun(all, ClientCases.RUNS, seed)
-                .map(steps -> ofStage(ClientStage.COMPLETE, steps, USUAL_OPTIONS, seed, newCluster));
-    }
-
     /** Those of the {@code steps} that a client can handle at {@code stage}. */
     static RandomSteps<?> ofStage(
             ClientStage stage,

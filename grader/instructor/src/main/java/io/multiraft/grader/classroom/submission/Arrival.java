@@ -6,7 +6,6 @@ import io.multiraft.grader.text.StoredText;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * How a submission has arrived. This is stored with its result.
@@ -46,13 +45,6 @@ public record Arrival(
     /** The remarks, which can be shown in any language. */
     public List<Text> translatableRemarks() {
         return StoredText.or(remarkTexts, remarks);
-    }
-
-    /** The same arrival with one more remark, unless it has this one already. */
-    public Arrival with(Text remark) {
-        List<Text> more =
-                Stream.concat(translatableRemarks().stream(), Stream.of(remark)).toList();
-        return remarks.contains(remark.toString()) ? this : of(file, time, markedLate, team, more);
     }
 
     /** The arrival of code that was handed in before as {@code first}. Handing it in again does not make it late. */
