@@ -2,17 +2,14 @@
 package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.load.ForwardingApplication;
+import io.multiraft.grader.load.ForwardingService;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.RunningCommand;
 import io.multiraft.grader.text.Text;
-import io.multiraft.node.NodeContext;
-import io.multiraft.node.Services;
 import io.multiraft.node.port.NodeEffect;
-import io.multiraft.raft.RaftStatus;
 import io.multiraft.service.Application;
-import io.multiraft.service.ClientRequest;
 import io.multiraft.service.ExecutionResult;
-import io.multiraft.service.Outcome;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.State;
 import io.multiraft.service.StateReader;
@@ -56,7 +53,7 @@ public final class ChangeRecorder {
 
     /** The service to pass to a shard member instead of {@code service}. */
     public ReplicatedService observe(ReplicatedService service) {
-        return new ObservedService(service);
+        return new ObservedService(service, this);
     }
 
     /** Runs {@code apply}, in which the service applies an entry, and reports the changes. */
@@ -112,81 +109,38 @@ public final class ChangeRecorder {
         return reader instanceof State writable ? recordingOf(writable) : reader;
     }
 
-    private final class ObservedService implements ReplicatedService {
-        private final ReplicatedService service;
-
-        ObservedService(ReplicatedService service) {
-            this.service = service;
-        }
-
+    private record ObservedService(ReplicatedService service, ChangeRecorder recorder) implements ForwardingService {
         @Override
         public StateReader state() {
-            return observeCasts(service.state());
-        }
-
-        @Override
-        public void start(NodeContext context, Services services) {
-            service.start(context, services);
-        }
-
-        @Override
-        public void submit(ClientRequest request, Consumer<Outcome> onOutcome) {
-            service.submit(request, onOutcome);
-        }
-
-        @Override
-        public void proposeInternal(ByteString encoded, Consumer<Outcome> onOutcome) {
-            service.proposeInternal(encoded, onOutcome);
-        }
-
-        @Override
-        public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
-            service.read(request, onOutcome);
-        }
-
-        @Override
-        public RaftStatus status() {
-            return service.status();
+            return recorder.observeCasts(service.state());
         }
     }
 
-    private final class ObservedApplication<C> implements Application<C> {
-        private final Application<C> application;
-
+    private final class ObservedApplication<C> extends ForwardingApplication<C> {
         ObservedApplication(Application<C> application) {
-            this.application = application;
+            super(application);
         }
 
         @Override
         public ExecutionResult execute(C decoded, State state) {
             if (index == 0) {
-                return application.execute(decoded, state);
+                return super.execute(decoded, state);
             }
             wasExecuted = true;
             RecordingState observed = recordingOf(state);
-            ExecutionResult result = application.execute(decoded, observed);
+            ExecutionResult result = super.execute(decoded, observed);
             observed.moveSessionChangesTo(sessions);
             return result;
         }
 
         @Override
-        public C decode(ByteString encoded) {
-            return application.decode(encoded);
-        }
-
-        @Override
         public ByteString read(C decoded, StateReader state) {
-            return application.read(decoded, observeCasts(state));
-        }
-
-        @Override
-        public long sessionScope(C decoded) {
-            return application.sessionScope(decoded);
+            return super.read(decoded, observeCasts(state));
         }
 
         @Override
         public void stateReplaced(StateReader state) {
-            application.stateReplaced(observeCasts(state));
+            super.stateReplaced(observeCasts(state));
         }
     }
 }

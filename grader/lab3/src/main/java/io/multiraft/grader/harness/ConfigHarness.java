@@ -8,6 +8,7 @@ import io.multiraft.config.ConfigServer;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.grader.load.ForwardingApplication;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.CreatedObjects;
 import io.multiraft.grader.sim.SimRandom;
@@ -19,7 +20,6 @@ import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceOptions;
 import io.multiraft.service.State;
-import io.multiraft.service.StateReader;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -106,12 +106,13 @@ public final class ConfigHarness {
     }
 
     /** Reports the versions that no sample contains, because the service puts several commands into one entry. */
-    private static final class ChangeReporter implements Application<ConfigCommand> {
+    private static final class ChangeReporter extends ForwardingApplication<ConfigCommand> {
         private final StateProbe probe;
         private final Consumer<NodeEffect> report;
         private boolean entryHasChange;
 
         ChangeReporter(StateProbe probe, Consumer<NodeEffect> report) {
+            super(probe.application);
             this.probe = probe;
             this.report = report;
         }
@@ -128,27 +129,7 @@ public final class ConfigHarness {
                 }
                 entryHasChange = true;
             }
-            return probe.application.execute(command, state);
-        }
-
-        @Override
-        public ConfigCommand decode(ByteString command) {
-            return probe.application.decode(command);
-        }
-
-        @Override
-        public ByteString read(ConfigCommand command, StateReader state) {
-            return probe.application.read(command, state);
-        }
-
-        @Override
-        public long sessionScope(ConfigCommand command) {
-            return probe.application.sessionScope(command);
-        }
-
-        @Override
-        public void stateReplaced(StateReader state) {
-            probe.application.stateReplaced(state);
+            return super.execute(command, state);
         }
     }
 

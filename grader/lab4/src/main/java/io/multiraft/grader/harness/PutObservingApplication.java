@@ -2,42 +2,27 @@
 package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.load.ForwardingApplication;
 import io.multiraft.service.Application;
 import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.State;
-import io.multiraft.service.StateReader;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.StoredRecord;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Passes all calls on to an application, and shows each record that it puts into its state to {@code onPut}. */
-record PutObservingApplication<C>(Application<C> application, BiConsumer<ByteString, ByteString> onPut)
-        implements Application<C> {
+final class PutObservingApplication<C> extends ForwardingApplication<C> {
+    private final BiConsumer<ByteString, ByteString> onPut;
 
-    @Override
-    public C decode(ByteString command) {
-        return application.decode(command);
+    PutObservingApplication(Application<C> application, BiConsumer<ByteString, ByteString> onPut) {
+        super(application);
+        this.onPut = onPut;
     }
 
     @Override
     public ExecutionResult execute(C command, State state) {
-        return application.execute(command, new ObservedState(state, onPut));
-    }
-
-    @Override
-    public ByteString read(C command, StateReader state) {
-        return application.read(command, state);
-    }
-
-    @Override
-    public long sessionScope(C command) {
-        return application.sessionScope(command);
-    }
-
-    @Override
-    public void stateReplaced(StateReader state) {
-        application.stateReplaced(state);
+        return super.execute(command, new ObservedState(state, onPut));
     }
 
     private record ObservedState(State state, BiConsumer<ByteString, ByteString> onPut) implements State {

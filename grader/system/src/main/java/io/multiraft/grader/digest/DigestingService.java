@@ -2,27 +2,23 @@
 package io.multiraft.grader.digest;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.load.ForwardingService;
 import io.multiraft.node.Address;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import io.multiraft.raft.RaftFactory;
-import io.multiraft.raft.RaftStatus;
 import io.multiraft.service.Application;
-import io.multiraft.service.ClientRequest;
-import io.multiraft.service.Outcome;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceFactory;
 import io.multiraft.service.ServiceOptions;
-import io.multiraft.service.StateReader;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A replicated service of lab 2 that also answers requests for a digest of its application's records. What else the
  * service stores may differ between correct servers.
  */
-public final class DigestingService implements ReplicatedService {
+public final class DigestingService implements ForwardingService {
     private final ReplicatedService service;
     private Optional<DigestingStateMachine> stateMachine = Optional.empty();
 
@@ -53,27 +49,7 @@ public final class DigestingService implements ReplicatedService {
     }
 
     @Override
-    public void submit(ClientRequest request, Consumer<Outcome> onOutcome) {
-        service.submit(request, onOutcome);
-    }
-
-    @Override
-    public void proposeInternal(ByteString command, Consumer<Outcome> onOutcome) {
-        service.proposeInternal(command, onOutcome);
-    }
-
-    @Override
-    public void read(ClientRequest request, Consumer<Outcome> onOutcome) {
-        service.read(request, onOutcome);
-    }
-
-    @Override
-    public StateReader state() {
-        return service.state();
-    }
-
-    @Override
-    public RaftStatus status() {
-        return service.status();
+    public ReplicatedService service() {
+        return service;
     }
 }

@@ -8,6 +8,7 @@ import io.multiraft.grader.listing.rpc.KeyAndValue;
 import io.multiraft.grader.listing.rpc.Page;
 import io.multiraft.grader.listing.rpc.PageRequest;
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.load.ForwardingApplication;
 import io.multiraft.host.storage.StorageException;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
@@ -16,7 +17,6 @@ import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
-import io.multiraft.service.Application;
 import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.State;
 import io.multiraft.service.StateReader;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * Wraps the store of lab 2, and answers a Get that carries a {@link PageRequest} with a page of the state. All other
  * layers see an ordinary Get. They therefore route it, make it linearizable, and pass the state of its bucket.
  */
-public final class ListingStore implements Application<KvCommand> {
+public final class ListingStore extends ForwardingApplication<KvCommand> {
     /** Precedes the request in the value of the Get. */
     static final ByteString MARKER = ByteString.copyFromUtf8("\0multiraft.listing.PageRequest\0");
 
@@ -39,11 +39,10 @@ public final class ListingStore implements Application<KvCommand> {
 
     private static final int MAX_PAGE_BYTES = 256 << 10;
 
-    private final Application<KvCommand> store;
     private final Supplier<Optional<KeyLayout>> layout;
 
     private ListingStore(KvStoreFactory factory, KvLimits limits) {
-        this.store = factory.create(limits);
+        super(factory.create(limits));
         this.layout = Suppliers.memoize(() -> KeyLayout.of(factory, limits));
     }
 
@@ -52,33 +51,18 @@ public final class ListingStore implements Application<KvCommand> {
         return limits -> new ListingStore(factory, limits);
     }
 
-    @Override
-    public KvCommand decode(ByteString command) {
-        return store.decode(command);
-    }
-
     /** A Get may go through the log. A page is then not recorded, because it would stay in the session forever. */
     @Override
     public ExecutionResult execute(KvCommand command, State state) {
         return asksForPage(command)
                 ? ExecutionResult.notRecorded(
-                        reply(command, state, get -> store.execute(get, state).reply()))
-                : store.execute(command, state);
+                        reply(command, state, get -> super.execute(get, state).reply()))
+                : super.execute(command, state);
     }
 
     @Override
     public ByteString read(KvCommand command, StateReader state) {
-        return asksForPage(command) ? reply(command, state, get -> store.read(get, state)) : store.read(command, state);
-    }
-
-    @Override
-    public long sessionScope(KvCommand command) {
-        return store.sessionScope(command);
-    }
-
-    @Override
-    public void stateReplaced(StateReader state) {
-        store.stateReplaced(state);
+        return asksForPage(command) ? reply(command, state, get -> super.read(get, state)) : super.read(command, state);
     }
 
     private static boolean asksForPage(KvCommand command) {

@@ -4,13 +4,13 @@ package io.multiraft.grader.listing;
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.listing.rpc.KeyAndValue;
+import io.multiraft.grader.load.ForwardingApplication;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.raft.rpc.LogEntry;
-import io.multiraft.service.Application;
 import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.State;
 import io.multiraft.service.StateReader;
@@ -37,14 +37,19 @@ public final class LostValues {
 
     /** Creates stores that never see a placeholder, which they might fail to decode. A Get returns it unchanged. */
     public static KvStoreFactory around(KvStoreFactory factory) {
-        return limits ->
-                new GuardedStore(factory.create(limits), Suppliers.memoize(() -> KeyLayout.of(factory, limits)));
+        return limits -> new GuardedStore(factory, limits);
     }
 
-    private record GuardedStore(Application<KvCommand> store, Supplier<Optional<KeyLayout>> layout)
-            implements Application<KvCommand> {
+    private static final class GuardedStore extends ForwardingApplication<KvCommand> {
         private static final ByteString FOUND =
                 KvReply.newBuilder().setValue(PLACEHOLDER).build().toByteString();
+
+        private final Supplier<Optional<KeyLayout>> layout;
+
+        GuardedStore(KvStoreFactory factory, KvLimits limits) {
+            super(factory.create(limits));
+            layout = Suppliers.memoize(() -> KeyLayout.of(factory, limits));
+        }
 
         @Override
         public ExecutionResult execute(KvCommand command, State state) {
@@ -60,33 +65,18 @@ public final class LostValues {
             if (replacesValue) {
                 lost.ifPresent(state::delete);
             }
-            return store.execute(command, state);
+            return super.execute(command, state);
         }
 
         @Override
         public ByteString read(KvCommand command, StateReader state) {
-            return lostRecord(command, state).isPresent() ? FOUND : store.read(command, state);
+            return lostRecord(command, state).isPresent() ? FOUND : super.read(command, state);
         }
 
         private Optional<ByteString> lostRecord(KvCommand command, StateReader state) {
             return layout.get()
                     .map(names -> names.prefix().concat(command.getKey()).concat(names.suffix()))
                     .filter(name -> state.get(name).equals(Optional.of(PLACEHOLDER)));
-        }
-
-        @Override
-        public KvCommand decode(ByteString command) {
-            return store.decode(command);
-        }
-
-        @Override
-        public long sessionScope(KvCommand command) {
-            return store.sessionScope(command);
-        }
-
-        @Override
-        public void stateReplaced(StateReader state) {
-            store.stateReplaced(state);
         }
     }
 }
