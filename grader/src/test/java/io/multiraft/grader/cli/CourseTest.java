@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -64,12 +65,16 @@ class CourseTest {
         return LabCommand.run("course", "check", labs().toString());
     }
 
-    @Test
-    @Order(1)
-    void theInstructorCreatesARepositoryThatContainsNothingOfTheReference() {
+    @BeforeAll
+    static void createRepository() {
         LabCommand created = LabCommand.run("course", "new", labs().toString());
         assertThat(created.err()).isEmpty();
         assertThat(created.exitCode()).isZero();
+    }
+
+    @Test
+    @Order(1)
+    void theInstructorCreatesARepositoryThatContainsNothingOfTheReference() {
         assertThat(check().out()).startsWith("no problems");
         assertThat(labs().resolve("solutions")).doesNotExist();
         assertThat(labs().resolve("grader/src")).doesNotExist();

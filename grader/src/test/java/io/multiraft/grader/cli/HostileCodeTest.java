@@ -99,7 +99,7 @@ class HostileCodeTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            while (context != null) { }                    | CRASH       | is still running at io.multiraft.lab1.RaftNode.becomeFollower(
+            while (context != null) { }                    | CRASH       | it was running at io.multiraft.lab1.RaftNode.becomeFollower(
             var lock = new java.util.concurrent.locks.ReentrantReadWriteLock(); lock.readLock().lock(); lock.writeLock().lock(); | CRASH | is blocked at io.multiraft.lab1.RaftNode
             """)
     @Tag("release")
