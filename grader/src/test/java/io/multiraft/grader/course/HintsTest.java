@@ -46,6 +46,17 @@ class HintsTest {
     }
 
     @Test
+    void theHintForARefusedValidCommandAlsoLeadsToTheLaterTasksThatValidateIt() {
+        Finding refused = new Finding(Property.PROTOCOL, Text.of("config.valid-command-failed", "Join[1]", "refused"));
+        Hint hint = Hints.forFinding(refused, "3B", "version6OfTheBooksExampleIsReproducedExactly");
+
+        assertThat(hint.question().toString()).contains("tasks 4 and 5");
+        assertThat(LabTask.of("3B").subList(3, 5))
+                .flatMap(LabTask::methods)
+                .allMatch(name -> name.contains("Validator"));
+    }
+
+    @Test
     void hintsSelectOnlyByWhatExists() {
         Set<String> rules = new HashSet<>();
         Set<String> places = new HashSet<>();
