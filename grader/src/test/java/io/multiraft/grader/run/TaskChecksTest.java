@@ -175,7 +175,7 @@ class TaskChecksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"push", "outbox"})
-    @Tag("ci")
+    @Tag("release")
     void anIndependentDesignPassesTheChecks(String name) {
         Design.Compiled design = Design.named(name).compileIn(repository);
 
@@ -186,7 +186,6 @@ class TaskChecksTest {
                 .isEmpty();
     }
 
-    /** Writes the first tasks of a step of lab 4, with one change. */
     @Test
     @Tag("release")
     void theChecksFindAKeptCopyAlthoughTheLeaderActsOnlyWhenItPolls() {
@@ -201,6 +200,7 @@ class TaskChecksTest {
         assertThat(List.of(grade("4Btask4"), grade("4Dtask1"))).allMatch(report -> report.contains("HANDOVER"));
     }
 
+    /** Writes the first tasks of a step of lab 4, with one change. */
     private void write(String step, int done, String type, String correct, String wrong) {
         new TaskStages(HOME, LabStep.named(step)).write(done, repository);
         edit(type, correct, wrong);
