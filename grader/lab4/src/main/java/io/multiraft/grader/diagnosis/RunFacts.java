@@ -79,10 +79,11 @@ final class RunFacts {
         return pushes;
     }
 
-    /** Whether no new owner can have the data of this frozen copy yet, as far as its group knows. */
+    /** Whether no new owner is known to have the data of this frozen copy. */
     boolean isCopyNeeded(Handover handover) {
         // the data of a later handover proves that this one is complete
         return !released.contains(handover)
+                && !installed.contains(handover)
                 && configs.transfersOf(handover.bucket())
                         .noneMatch(later -> later.version() > handover.version()
                                 && !receivedChunks.of(later.handover()).isEmpty());
