@@ -67,6 +67,8 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
     private final Map<Address, ScriptedPeer> peers = new HashMap<>();
     private final List<Message> requests = new ArrayList<>();
     private final List<KvResult> results = new ArrayList<>();
+    private final List<Integer> commandsOfResults = new ArrayList<>();
+    private int submitted;
     private Function<Address, Optional<KvReply>> replyOf = server -> Optional.empty();
     private int latestVersion = 1;
     private final FixedConfigClient configClient = new FixedConfigClient(
@@ -210,8 +212,12 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
     }
 
     private void submit(KvCommand command) {
-        record(Text.of("kv-spec.client-gets", command.getOperation()));
-        client.execute(command, results::add);
+        record(Text.of("kv-spec.client-gets", ScriptedClients.describe(command)));
+        int position = submitted++;
+        client.execute(command, result -> {
+            results.add(result);
+            commandsOfResults.add(position);
+        });
     }
 
     private boolean await(BooleanSupplier condition) {
@@ -223,6 +229,9 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
                 await(() -> results.size() > position),
                 LIVENESS,
                 () -> Text.of("routing-task.no-result", CLIENT, position + 1, WAIT_MILLIS));
+        int reported = commandsOfResults.get(position);
+        String finding = reported < position ? "routing-task.second-result" : "routing-task.early-result";
+        require(reported == position, PROTOCOL, () -> Text.of(finding, CLIENT, reported + 1));
         KvResult result = results.get(position);
         if (result instanceof KvResult.GaveUp gaveUp) {
             throw new Violation(LIVENESS, Text.of("routing-task.gives-up", CLIENT, position + 1, gaveUp.reason()));
