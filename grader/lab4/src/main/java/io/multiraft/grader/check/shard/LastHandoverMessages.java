@@ -142,8 +142,11 @@ public final class LastHandoverMessages implements Observer {
         }
         long millis = (simulation.nowMicros() - request.sentMicros()) / 1_000;
         Message previous = messages.previousReply;
-        return previous == null
-                ? Text.of("shard.no-reply", sent, millis)
+        if (previous == null) {
+            return Text.of("shard.no-reply", sent, millis);
+        }
+        return previous.sentMicros() > simulation.nowMicros() - RECENT_MICROS
+                ? Text.of("shard.recent-reply", sent, previous.from(), errorOf(previous))
                 : Text.of("shard.only-earlier-reply", sent, millis, previous.from(), errorOf(previous));
     }
 
