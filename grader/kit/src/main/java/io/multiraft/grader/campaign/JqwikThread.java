@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -35,13 +34,6 @@ final class JqwikThread {
                 JqwikSession.finishTry();
             }
         });
-        try {
-            return result.get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while a schedule was being generated", e);
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a schedule could not be generated: " + e.getCause(), e.getCause());
-        }
+        return FutureResults.await(result);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
+import io.multiraft.grader.campaign.FutureResults;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -80,14 +80,7 @@ public final class PatchRunner implements AutoCloseable {
         }
         List<R> results = new ArrayList<>();
         for (Future<R> future : futures) {
-            try {
-                results.add(future.get());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("the evaluation was interrupted", e);
-            } catch (ExecutionException e) {
-                throw new IllegalStateException("a patch could not be evaluated: " + e.getCause(), e.getCause());
-            }
+            results.add(FutureResults.await(future));
             onResult.accept(results.get(results.size() - 1));
         }
         return results;

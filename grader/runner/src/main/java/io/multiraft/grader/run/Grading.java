@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import com.google.common.base.Suppliers;
 import com.google.common.primitives.Longs;
+import io.multiraft.grader.campaign.FutureResults;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
@@ -33,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -436,14 +436,7 @@ public final class Grading {
             for (int i = 0; i < threads; i++) {
                 running.add(pool.submit(() -> runSlices(slices, workers, crossCheck)));
             }
-            for (Future<?> each : running) {
-                each.get();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("the grading was interrupted", e);
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("running the tests failed: " + e.getCause(), e.getCause());
+            running.forEach(FutureResults::await);
         } finally {
             pool.shutdownNow();
         }

@@ -4,6 +4,7 @@ package io.multiraft.grader.run;
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.campaign.FutureResults;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.isolation.IncarnationRecord;
 import io.multiraft.grader.run.IsolatedWorkers.ProcessKind;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -100,16 +100,7 @@ final class IncarnationVerifier implements AutoCloseable {
     }
 
     private void awaitBatches() {
-        try {
-            for (Future<?> batch : running) {
-                batch.get();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("the grading was interrupted", e);
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("repeating the servers failed: " + e.getCause(), e.getCause());
-        }
+        running.forEach(FutureResults::await);
         running.clear();
     }
 

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.campaign;
+
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+
+/** Waits for work that the grader does in other threads. */
+public final class FutureResults {
+    private FutureResults() {}
+
+    /** The result of {@code task}. Its failure is a fault of the grader. */
+    public static <T> T await(Future<T> task) {
+        try {
+            return task.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the grader was interrupted", e);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("a thread of the grader failed: " + e.getCause(), e.getCause());
+        }
+    }
+}
