@@ -3,6 +3,7 @@ package io.multiraft.grader.tests.lab1;
 
 import static io.multiraft.grader.spec.Peer.N2;
 import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.lab1.Lab1PaperLeaderTests.commit;
 import static io.multiraft.grader.tests.lab1.Lab1PaperLeaderTests.propose;
 import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.awaitChunk;
@@ -56,14 +57,21 @@ final class Lab1PaperBasicTests {
         }
     }
 
-    @Graded(step = "1B", points = 0, rules = "1B.9 1B.11")
+    @Graded(step = "1B", points = 0, rules = "1B.9 1B.10 1B.11")
     void aLeaderCommitsTheEntriesThatAFollowerAcknowledges(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.becomeLeader();
+        long term = n1.becomeLeader();
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         commit(n1, "first", n2);
         propose(n1, "second");
         commit(n1, "third", n2);
+        // n2 stores one more entry, but its replies are lost; a later term commits this entry with its own
+        n2.holdReplies(request -> request.getTerm() == term && request.getEntriesCount() > 0);
+        long index = propose(n1, "fourth").index();
+        ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n2.has(index, term), n2);
+        n1.receive(peer(N3).inTerm(term + 1).heartbeat());
+        n1.becomeLeader();
+        commit(n1, "fifth", n2);
     }
 
     @Graded(step = "1D", points = 0, rules = "1D.1")
