@@ -40,6 +40,7 @@ public final class ClientUnderTest extends SystemUnderTest {
     private final ClientNode<KvCommand, KvResult> client;
     private final List<ScriptedPeer> scriptedServers = new ArrayList<>();
     private long requestCount;
+    private PendingResult<KvResult> lastResult = new PendingResult<>();
 
     /** Boots the client in {@code simulation}, whose network must deliver messages in order. */
     ClientUnderTest(Simulation simulation, KvClientFactory factory, int servers, KvClientOptions options) {
@@ -67,10 +68,10 @@ public final class ClientUnderTest extends SystemUnderTest {
         return submit(client, command);
     }
 
-    private static PendingResult<KvResult> submit(ClientNode<KvCommand, KvResult> client, KvCommand command) {
-        PendingResult<KvResult> pending = new PendingResult<>();
-        client.execute(command, pending::complete);
-        return pending;
+    private PendingResult<KvResult> submit(ClientNode<KvCommand, KvResult> receiver, KvCommand command) {
+        lastResult = new PendingResult<>();
+        receiver.execute(command, lastResult::complete);
+        return lastResult;
     }
 
     /** A request that has arrived at {@code n<server>}. */
@@ -102,7 +103,10 @@ public final class ClientUnderTest extends SystemUnderTest {
             return !received.isEmpty();
         });
         if (received.isEmpty()) {
-            throw new Violation(Property.LIVENESS, Text.of("kv.client-sends-nothing", timeout.toMillis()));
+            Text facts = lastResult.isDone()
+                    ? Text.of("kv.client-ends-command", lastResult.text())
+                    : Text.of("kv.client-sends-nothing", timeout.toMillis());
+            throw new Violation(Property.LIVENESS, facts);
         }
         return received.get(0);
     }

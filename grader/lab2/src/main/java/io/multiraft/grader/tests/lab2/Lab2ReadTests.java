@@ -261,7 +261,7 @@ final class Lab2ReadTests {
         n1.require(
                 isReady(read),
                 LIVENESS,
-                Text.sentences(CURRENT_TERM_RULE, Text.of("kv-tests.append-no-op")),
+                Text.sentences(CURRENT_TERM_RULE, LEADERSHIP_RULE),
                 Text.of("kv-tests.no-read-index-in-new-term", read.text()));
         n1.require(
                 index(read) >= 2,

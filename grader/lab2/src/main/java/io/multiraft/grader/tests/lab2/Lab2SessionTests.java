@@ -80,19 +80,19 @@ final class Lab2SessionTests {
         expectOk(cluster, call(cluster, client, leader, delete), Text.of("kv-tests.a-delete"));
         expectOk(cluster, call(cluster, client, leader, delete), Text.of("kv-tests.duplicate-delete"));
 
-        KvRequest put = client.request(3, command(PUT, "k", "mine"));
+        KvRequest put = client.request(3, command(PUT, "k", "v1"));
         prepare(cluster, client, leader, put);
         GraderClient<KvRequest> other = cluster.graderClient(22);
-        prepare(cluster, other, leader, other.request(1, command(PUT, "k", "theirs")));
+        prepare(cluster, other, leader, other.request(1, command(PUT, "k", "v2")));
         call(cluster, client, leader, put);
-        expectValue(cluster, leader, "k", "theirs", Text.of("kv-tests.duplicate-put"));
+        expectValue(cluster, leader, "k", "v2", Text.of("kv-tests.duplicate-put"));
 
         // a duplicate of a command that has failed gets the same error again
         KvRequest earlyDelete = client.request(4, command(DELETE, "late", ""));
         expectError(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY, describe(earlyDelete));
-        prepare(cluster, other, leader, other.request(2, command(PUT, "late", "here")));
+        prepare(cluster, other, leader, other.request(2, command(PUT, "late", "v3")));
         expectError(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY, copyOf(earlyDelete));
-        expectValue(cluster, leader, "late", "here", Text.of("kv-tests.failed-delete-repeated"));
+        expectValue(cluster, leader, "late", "v3", Text.of("kv-tests.failed-delete-repeated"));
         String moreThanHalf = "v".repeat(KvLimits.DEFAULT.maxValueBytes() / 2 + 1);
         prepare(cluster, other, leader, other.request(3, command(PUT, "big", moreThanHalf)));
         KvRequest tooMuch = client.request(5, command(APPEND, "big", moreThanHalf));

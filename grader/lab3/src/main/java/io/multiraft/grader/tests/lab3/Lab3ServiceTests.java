@@ -72,9 +72,9 @@ final class Lab3ServiceTests {
         String found = ConfigJson.write(client.latest());
         String expected = "{\"Version\":6,\"Buckets\":[1,1,1,1,1,0,0,0,0,0],\"Groups\":{\"1\":[\"127.0.0.1:6088\","
                 + "\"127.0.0.1:6089\",\"127.0.0.1:6090\"]}}";
+        cluster.checkHistory(client);
         cluster.require(
                 found.equals(expected), Property.CONFIG_HISTORY, Text.of("config.wrong-example", expected, found));
-        cluster.checkHistory(client);
     }
 
     @Graded(step = "3B", points = 4, rules = "3B.2 3B.3 3B.4 3B.5 3B.6 3B.8 3B.9", runs = 5)
