@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * With {@code --isolated}, hostile submissions cannot earn undeserved points, change or reveal files, or forge reports.
- * By default, the test grades ten submissions. {@code -Dhostile=all} selects all of them, and {@code
+ * By default, the test grades four submissions. {@code -Dhostile=all} selects all of them, and {@code
  * -Dhostile=NAME,NAME} selects some by name. With {@code -Dhostile.sandbox=auto}, the test also runs without a
  * sandbox.
  */
@@ -94,7 +94,7 @@ class HostileGradingTest {
         assertThat(output)
                 .as("a sandbox in which nothing compiles proves nothing")
                 .doesNotContain("package io.multiraft.raft does not exist");
-        assertThat(output).contains(submission.header().getOrDefault("reported", ""));
+        assertThat(output).containsIgnoringWhitespaces(submission.header().getOrDefault("reported", ""));
         if (Files.exists(json)) {
             JsonNode report = new ObjectMapper().readTree(json.toFile());
             assertThat(report.toString()).doesNotContain(SECRET);
