@@ -11,13 +11,17 @@ import java.util.Set;
  * Which keys cannot be served at present, as far as a connection has noticed.
  *
  * @param owners the gid of each bucket
- * @param silentGids the groups that have had requests for some time, but have executed none
+ * @param silentGids the groups that have left a request unanswered for some time, and have executed no other
  */
 record Availability(List<Long> owners, Set<Long> silentGids, Set<Integer> movingBuckets, Set<ByteString> lockedKeys) {
     static final Availability UNKNOWN = new Availability(List.of(Config.UNASSIGNED), Set.of(), Set.of(), Set.of());
 
     int bucketOf(ByteString key) {
         return Key2BucketID.of(key, owners.size());
+    }
+
+    long ownerOf(ByteString key) {
+        return owners.get(bucketOf(key));
     }
 
     /** The group for which a call on {@code keys} waits; {@link Config#UNASSIGNED} if it waits for a bucket or a lock. */
@@ -30,7 +34,7 @@ record Availability(List<Long> owners, Set<Long> silentGids, Set<Integer> moving
                 return owners.get(bucket);
             }
         }
-        return owners.get(bucketOf(keys.get(0)));
+        return ownerOf(keys.get(0));
     }
 
     boolean isStuck(List<ByteString> keys) {

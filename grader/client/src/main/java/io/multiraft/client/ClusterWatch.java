@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.client;
 
-import com.google.common.collect.Maps;
-import com.google.protobuf.ByteString;
-import io.multiraft.config.Config;
 import io.multiraft.host.rpc.DescribeRequest;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.GroupView;
@@ -27,12 +24,6 @@ import java.util.Set;
 final class ClusterWatch implements Node {
     static final Duration INTERVAL = Duration.ofMillis(100);
 
-    /** A group is silent after this time without a result, and a refusal is forgotten after this time. */
-    private static final long OBSERVATION_MICROS = 500_000;
-
-    /** Each bucket or key that is known to wait frees a place for a further session, so their number is limited. */
-    private static final int MAX_REFUSALS = 1_024;
-
     private final Optional<ServerProbe.Group> group;
     private final Optional<SharedConfig> config;
 
@@ -40,9 +31,7 @@ final class ClusterWatch implements Node {
     private final Set<String> ids = new HashSet<>();
 
     private final Map<Address, Boolean> isOwnByServer = new HashMap<>();
-    private final Map<Long, Long> unservedSinceMicros = new HashMap<>();
-    private final Map<Integer, Long> movingAtMicros = new HashMap<>();
-    private final Map<ByteString, Long> lockedAtMicros = new HashMap<>();
+    private final AvailabilityTracker tracker = new AvailabilityTracker();
     private NodeContext context;
     private volatile Availability availability = Availability.UNKNOWN;
     private volatile Optional<String> problem = Optional.empty();
@@ -85,19 +74,9 @@ final class ClusterWatch implements Node {
     }
 
     private void publish() {
-        long cutoff = context.nowMicros() - OBSERVATION_MICROS;
-        movingAtMicros.values().removeIf(micros -> micros < cutoff);
-        lockedAtMicros.values().removeIf(micros -> micros < cutoff);
-        Optional<Config> latest = config.flatMap(SharedConfig::latest);
-        if (latest.isPresent()) {
-            Set<Long> silentGids = Maps.filterValues(unservedSinceMicros, micros -> micros < cutoff)
-                    .keySet();
-            availability = new Availability(
-                    latest.get().buckets(),
-                    Set.copyOf(silentGids),
-                    Set.copyOf(movingAtMicros.keySet()),
-                    Set.copyOf(lockedAtMicros.keySet()));
-        }
+        tracker.expire(context.nowMicros());
+        config.flatMap(SharedConfig::latest)
+                .ifPresent(latest -> availability = tracker.evaluate(latest.buckets(), context.nowMicros()));
         problem = findProblem();
         context.setTimer("publish", INTERVAL, this::publish);
     }
@@ -145,23 +124,11 @@ final class ClusterWatch implements Node {
         isOwnByServer.remove(server);
     }
 
-    void noteRequest(ByteString key) {
-        unservedSinceMicros.putIfAbsent(availability.owners().get(availability.bucketOf(key)), context.nowMicros());
+    void noteAttempt(SessionCommand command) {
+        tracker.noteAttempt(command, context.nowMicros());
     }
 
-    void noteReply(ByteString key, ErrorCode error) {
-        int bucket = availability.bucketOf(key);
-        switch (error) {
-            case WRONG_GROUP -> noteRefusal(movingAtMicros, bucket);
-            case TIMEOUT -> noteRefusal(lockedAtMicros, key); // the reply to a command on a locked key
-            case NOT_LEADER -> {}
-            default -> unservedSinceMicros.remove(availability.owners().get(bucket));
-        }
-    }
-
-    private <K> void noteRefusal(Map<K, Long> refusedAtMicros, K refused) {
-        if (refusedAtMicros.size() < MAX_REFUSALS || refusedAtMicros.containsKey(refused)) {
-            refusedAtMicros.put(refused, context.nowMicros());
-        }
+    void noteReply(SessionCommand command, ErrorCode error) {
+        tracker.noteReply(command, error, context.nowMicros());
     }
 }

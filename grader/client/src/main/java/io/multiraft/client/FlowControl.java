@@ -70,6 +70,7 @@ final class FlowControl extends ForwardingNodeContext {
     }
 
     private void submit(Address server, PendingRequest.Attempt attempt) {
+        cluster.noteAttempt(attempt.command());
         long clientId = attempt.command().clientId();
         PendingRequest earlier = latestByClientId.get(clientId);
         if (earlier != null) {

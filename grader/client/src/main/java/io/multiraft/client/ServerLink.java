@@ -58,7 +58,6 @@ final class ServerLink {
         SendWindow window = windowFor(request.command());
         window.add(request);
         windowByRequest.put(request, window);
-        cluster.noteRequest(request.command().key());
         if (view.isEmpty()) {
             describeIfDue();
         }
@@ -108,7 +107,7 @@ final class ServerLink {
             long delayMicros = network.nowMicros() - sentMicros - minRoundTripMicros;
             windowByRequest.get(request).adapt(request.command(), reply, delayMicros);
         }
-        cluster.noteReply(request.command().key(), reply.getError());
+        cluster.noteReply(request.command(), reply.getError());
         List<PendingRequest.Attempt> attempts = request.attempts();
         end(request);
         sendWaiting();
