@@ -30,18 +30,18 @@ class EarlierFilesTest {
     @TempDir
     Path folder;
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"ebe42e8", "a3c0665c"})
     @Tag("ci")
-    void theSavedFailuresOfTheFirstReleaseAreReplayed() throws IOException {
-        savedFailuresAreReplayed("ebe42e8");
+    void theSavedFailuresOfTheFirstAndTheLatestReleaseAreReplayed(String release) throws IOException {
+        savedFailuresAreReplayed(release);
     }
 
     @ParameterizedTest
     @MethodSource(RELEASES)
     @Tag("release")
     void savedFailuresAreReplayed(String release) throws IOException {
-        List<Path> schedules =
-                FileAccess.filesIn(Releases.unpack(release, "saved", folder).resolve(".lab/failures"));
+        List<Path> schedules = schedulesOf(release);
         assertThat(schedules).isNotEmpty();
         for (Path schedule : schedules) {
             LabCommand replay = LabCommand.run("replay", schedule.toString(), "--impl", "reference");
@@ -52,11 +52,18 @@ class EarlierFilesTest {
     @ParameterizedTest
     @MethodSource(RELEASES)
     void savedFailuresAreRead(String release) throws IOException {
-        assertThat(FileAccess.filesIn(Releases.unpack(release, "saved", folder).resolve(".lab/failures")))
+        assertThat(schedulesOf(release))
                 .isNotEmpty()
                 .allSatisfy(file -> assertThat(new TestCatalogue()
                                 .select(List.of(StoredSchedule.read(file).test())))
                         .hasSize(1));
+    }
+
+    /** The file with the code of a failure stays next to them. */
+    private List<Path> schedulesOf(String release) throws IOException {
+        return FileAccess.filesIn(Releases.unpack(release, "saved", folder).resolve(".lab/failures")).stream()
+                .filter(file -> !file.toString().endsWith(".code.json"))
+                .toList();
     }
 
     @Test
@@ -91,7 +98,8 @@ class EarlierFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"15bfc1c8", "2123a002", "3f004ec4", "a337116f", "dc320376", "59b75270", "21ccc952"})
+    @ValueSource(
+            strings = {"15bfc1c8", "2123a002", "3f004ec4", "a337116f", "dc320376", "59b75270", "21ccc952", "a3c0665c"})
     void progressIsKept(String release) throws IOException {
         ProgressFile progress = new ProgressFile(Releases.unpack(release, "saved", folder));
         LastFailure failure = progress.lastFailure().orElseThrow();
