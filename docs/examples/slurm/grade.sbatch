@@ -4,11 +4,13 @@
 # repository, which all nodes must share:
 #
 #   ./lab --version
-#   sbatch --export=ALL,LAB=lab1,SUBMISSIONS=submissions docs/examples/slurm/grade.sbatch
+#   LAB=lab1 SUBMISSIONS=submissions sbatch docs/examples/slurm/grade.sbatch
 #
-# To repeat the third of four tasks, add --array=3, and PARTS=4 to --export.
+# To repeat the third of four parts, put PARTS=4 before sbatch, and --array=3 after it. The parts are numbered from 1,
+# also if the array has begun with task 0.
 #
 #SBATCH --job-name=labs
+#SBATCH --export=ALL
 #SBATCH --array=1-4
 #SBATCH --cpus-per-task=2
 #SBATCH --mem=10G
@@ -17,13 +19,18 @@
 set -euo pipefail
 : "${LAB:?the assignment to grade, for example lab1}" "${SUBMISSIONS:?the folder with all submissions}"
 
-if [ -n "${PARTS:-}" ]; then
+if [ "${SLURM_ARRAY_TASK_MIN:-1}" -eq 0 ] && [ "$SLURM_ARRAY_TASK_MAX" -eq $((SLURM_ARRAY_TASK_COUNT - 1)) ]; then
+  part=$((SLURM_ARRAY_TASK_ID + 1))/${PARTS:-$SLURM_ARRAY_TASK_COUNT}
+elif [ -n "${PARTS:-}" ]; then
   part=$SLURM_ARRAY_TASK_ID/$PARTS
 elif [ "${SLURM_ARRAY_TASK_MAX:-$SLURM_ARRAY_TASK_COUNT}" -eq "$SLURM_ARRAY_TASK_COUNT" ]; then
   part=$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_COUNT
-else
+elif [ "$SLURM_ARRAY_TASK_COUNT" -eq 1 ]; then
   echo "PARTS does not say how large the whole array was, so this task grades all that has no result."
   part=1/1
+else
+  echo "The array lacks some tasks, so nothing is graded. Set PARTS to the number of tasks of the whole array." >&2
+  exit 2
 fi
 
 ./lab class grade "$LAB" "$SUBMISSIONS" --out "${RESULTS:-results}" --jobs "$SLURM_CPUS_PER_TASK" \
