@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.ResourceBundle;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.MissingParameterException;
@@ -100,7 +101,7 @@ public final class Lab implements Callable<Integer> {
         }
         Console.install();
         try {
-            System.exit(run(LanguageChoice.select(Arguments.restore(args, Lab.class))));
+            System.exit(runAsTyped(Arguments.restore(args, Lab.class)));
         } catch (IllegalArgumentException e) {
             System.err.println("lab: " + e.getMessage());
             System.exit(ExitCode.CANNOT_START);
@@ -115,8 +116,24 @@ public final class Lab implements Callable<Integer> {
         CompletableFuture<?> unused = parent.onExit().thenRun(() -> System.exit(ExitCode.INTERNAL_ERROR));
     }
 
+    private static int runAsTyped(String[] typed) {
+        String[] args;
+        try {
+            args = LanguageChoice.select(typed);
+        } catch (IllegalArgumentException e) {
+            boolean mayBeValue = List.of(typed).indexOf(KvArguments.COMMAND) == 0
+                    && Stream.of(typed).anyMatch(word -> word.startsWith(LanguageChoice.OPTION));
+            throw mayBeValue ? new IllegalArgumentException(Text.format("cli.end-of-options", e.getMessage()), e) : e;
+        }
+        return run(args, List.of(typed));
+    }
+
     /** Runs the command and returns its exit code. */
     static int run(String... args) {
+        return run(args, List.of(args));
+    }
+
+    private static int run(String[] args, List<String> typed) {
         Optional<CurrentHunt> hunt = CurrentHunt.find();
         if (hunt.isPresent()) {
             if (args.length == 0) {
@@ -131,10 +148,11 @@ public final class Lab implements Callable<Integer> {
         }
         CommandLine commandLine = args.length == 0 ? commandLine() : commandLineFor(args[0]);
         commandLine.setOut(Console.writer(System.out)).setErr(Console.writer(System.err));
-        commandLine.setExpandAtFiles(args.length == 0 || !args[0].equals("kv")); // a key or value may begin with @
-        commandLine.setExecutionExceptionHandler((exception, command, result) -> reportFailure(exception, command));
-        commandLine.setParameterExceptionHandler((exception, arguments) -> reportWrongUsage(exception));
         String name = args.length == 0 ? "" : args[0];
+        Optional<KvArguments> kv = Optional.of(new KvArguments(typed)).filter(any -> name.equals(KvArguments.COMMAND));
+        kv.ifPresent(arguments -> arguments.protect(commandLine));
+        commandLine.setExecutionExceptionHandler((exception, command, result) -> reportFailure(exception, command));
+        commandLine.setParameterExceptionHandler((exception, arguments) -> reportWrongUsage(exception, kv));
         if (name.equals("watch")) { // it never ends by itself, and clears the screen
             return reportDamagedMerge(commandLine) ? ExitCode.FAILURE : commandLine.execute(args);
         }
@@ -239,17 +257,20 @@ public final class Lab implements Callable<Integer> {
         return trace.length > 0 && trace[0].getClassName().startsWith("io.multiraft.");
     }
 
-    private static int reportWrongUsage(ParameterException exception) {
-        CommandLine command = exception.getCommandLine();
-        command.getErr()
-                .println(Text.format(
-                        "cli.wrong-usage",
-                        describe(exception),
-                        command.getCommandSpec().qualifiedName()));
+    private static int reportWrongUsage(ParameterException exception, Optional<KvArguments> kv) {
+        CommandSpec command = exception.getCommandLine().getCommandSpec();
+        Text problem = describe(exception);
+        if (kv.isPresent() && kv.get().mayHaveMistakenText(command)) {
+            problem = Text.of("cli.end-of-options", problem);
+        }
+        exception.getCommandLine().getErr().println(Text.format("cli.wrong-usage", problem, command.qualifiedName()));
         return ExitCode.CANNOT_START;
     }
 
     private static Text describe(ParameterException exception) {
+        if (exception instanceof KvArguments.AmbiguousException ambiguous) {
+            return ambiguous.reason();
+        }
         if (exception instanceof UnmatchedArgumentException unmatched) {
             Optional<Text> suggestion =
                     unmatched.getSuggestions().stream().findFirst().map(name -> Text.of("names.suggestion", name));

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import io.multiraft.grader.harness.TxnWords;
+import io.multiraft.grader.text.Text;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import picocli.CommandLine;
+import picocli.CommandLine.IExecutionStrategy;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Keeps {@code ./lab kv} from taking a key or value for an option. Such a command could succeed without doing its job.
+ *
+ * @param typed all arguments, including those that are handled before the parser
+ */
+record KvArguments(List<String> typed) {
+    static final String COMMAND = "kv";
+    private static final String END_OF_OPTIONS = "--";
+
+    /** A command that has been parsed, but may have been meant in another way. */
+    static final class AmbiguousException extends CommandLine.ParameterException {
+        private final transient Text reason;
+
+        private AmbiguousException(ParseResult command, Text reason) {
+            super(command.commandSpec().commandLine(), reason.shown());
+            this.reason = reason;
+        }
+
+        Text reason() {
+            return reason;
+        }
+    }
+
+    void protect(CommandLine lab) {
+        lab.setExpandAtFiles(false); // a key or value may begin with @
+        lab.getSubcommands().get(COMMAND).getSubcommands().values().stream()
+                .filter(command -> takesText(command.getCommandSpec()))
+                .forEach(command -> command.setPosixClusteredShortOptionsAllowed(false)); // -hello is not -h
+        IExecutionStrategy strategy = lab.getExecutionStrategy();
+        lab.setExecutionStrategy(parsed -> {
+            ParseResult command = parsed.subcommand().subcommand();
+            if (command != null && takesText(command.commandSpec())) {
+                findAmbiguity(command).ifPresent(reason -> {
+                    throw new AmbiguousException(command, reason);
+                });
+            }
+            return strategy.execute(parsed);
+        });
+    }
+
+    private static boolean takesText(CommandSpec command) {
+        return !command.positionalParameters().isEmpty();
+    }
+
+    /** Whether a key or value that looks like an option may be why {@code command} is refused. */
+    boolean mayHaveMistakenText(CommandSpec command) {
+        return takesText(command) && typed.stream().anyMatch(word -> word.startsWith("-"));
+    }
+
+    private Optional<Text> findAmbiguity(ParseResult command) {
+        List<String> words = command.matchedPositionalsSet().stream()
+                .sorted((one, other) -> one.index().compareTo(other.index()))
+                .map(ArgSpec::originalStringValues)
+                .flatMap(List::stream)
+                .toList();
+        if (command.hasMatchedOption('h') || command.hasMatchedOption('V')) {
+            boolean isAlone = command.matchedArgs().stream()
+                                    .filter(argument -> !argument.inherited())
+                                    .count()
+                            == 1
+                    && command.unmatched().isEmpty();
+            return isAlone ? Optional.empty() : Optional.of(Text.of("cli.help-with-arguments"));
+        }
+        return switch (command.commandSpec().name()) {
+            case "put", "append" ->
+                words.size() > 1
+                        ? Optional.empty()
+                        : findOptionNextTo(words.get(0))
+                                .filter(option -> isInputEmpty())
+                                .map(option -> Text.of("cli.option-or-value", option));
+            case "txn" -> findProblemOfTransaction(words);
+            default -> Optional.empty();
+        };
+    }
+
+    /** Without this option, the key would have a value. One of two words would leave a word too many. */
+    private Optional<String> findOptionNextTo(String key) {
+        return IntStream.range(0, typed.size())
+                .filter(i -> (i > 0 && typed.get(i - 1).equals(key))
+                        || (i + 1 < typed.size()
+                                && typed.get(i + 1).equals(key)
+                                && !typed.get(i).equals(END_OF_OPTIONS)))
+                .filter(i -> !typed.subList(0, i).contains(END_OF_OPTIONS))
+                .mapToObj(typed::get)
+                .filter(word -> word.equals(END_OF_OPTIONS) || isOptionWithValue(word))
+                .findFirst();
+    }
+
+    private static boolean isOptionWithValue(String word) {
+        return word.startsWith("--") && word.contains("=");
+    }
+
+    private Optional<Text> findProblemOfTransaction(List<String> words) {
+        try {
+            TxnWords.parse(words);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return typed.stream().anyMatch(word -> word.equals(END_OF_OPTIONS) || isOptionWithValue(word))
+                    ? Optional.of(Text.verbatim(e.getMessage()))
+                    : Optional.empty(); // the command reports it, without advice about options
+        }
+    }
+
+    private static boolean isInputEmpty() {
+        try {
+            System.in.mark(1);
+            boolean isEmpty = System.in.read() < 0;
+            System.in.reset();
+            return isEmpty;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
