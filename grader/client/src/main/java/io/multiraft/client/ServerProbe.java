@@ -2,7 +2,6 @@
 package io.multiraft.client;
 
 import com.google.common.base.Splitter;
-import io.multiraft.host.HostListener;
 import io.multiraft.host.rpc.DescribeRequest;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.GroupView;
@@ -49,15 +48,17 @@ final class ServerProbe implements Node {
                 .splitToStream(addresses)
                 .map(ServerProbe::parse)
                 .toList());
-        ClientHost<Node> host = SessionPool.openHost(HostListener.SILENT, UnaryOperator.identity(), List.of(probe));
+        ConnectFailures failures = new ConnectFailures();
+        ClientHost<Node> host = SessionPool.openHost(failures, UnaryOperator.identity(), List.of(probe));
         try (host) {
             return probe.firstReply.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailedException("interrupted while connecting to " + addresses, e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new CommandFailedException("no server has answered at " + addresses + " within " + timeout.toMillis()
-                    + " ms: start the cluster, or check the addresses");
+            throw new CommandFailedException(
+                    failures.addTo("no server has answered at " + addresses + " within " + timeout.toMillis() + " ms")
+                            + ": start the cluster, or check the addresses");
         }
     }
 

@@ -51,6 +51,12 @@ final class SessionPool {
     private final boolean hasTransactions;
     private final CallQueue queue;
     private final ClientHost<Node> host;
+    private final ConnectFailures connections = new ConnectFailures() {
+        @Override
+        public void streamClosed(Address node, Address peer) {
+            flowControl.streamClosed(peer);
+        }
+    };
 
     /** Runs neither a program's code nor a client's, so timeouts hold whatever these do. */
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
@@ -87,14 +93,8 @@ final class SessionPool {
         this.queue = new CallQueue(limits.callsPerGroup(), limits.timeout().toNanos());
         Stream.generate(newSession).limit(limits.sessionsAtStart()).forEach(idleSessions::add);
         this.hasTransactions = idleSessions.element().txnClient().isPresent();
-        HostListener listener = new HostListener() {
-            @Override
-            public void streamClosed(Address node, Address peer) {
-                flowControl.streamClosed(peer);
-            }
-        };
         this.host = openHost(
-                listener,
+                connections,
                 network -> flowControl = new FlowControl(network, cluster),
                 Stream.concat(Stream.of(cluster), idleSessions.stream().flatMap(Session::nodes))
                         .toList());
@@ -127,11 +127,27 @@ final class SessionPool {
                 (session, onResult) -> session.client()
                         .execute(
                                 command,
-                                result -> onResult.accept(exceedsLogEntry(result) ? tooLarge(command) : result)));
+                                result -> onResult.accept(
+                                        exceedsLogEntry(result) ? tooLarge(command) : explained(result))));
         if (call.bytes > MAX_COMMAND_BYTES) {
             return admit(call, isHeldBack, Optional.of(tooLarge(command)));
         }
         return admit(call, isHeldBack, Optional.empty());
+    }
+
+    private KvResult explained(KvResult result) {
+        return result instanceof KvResult.GaveUp gaveUp
+                ? new KvResult.GaveUp(connections.addTo(gaveUp.reason()))
+                : result;
+    }
+
+    private TxnResult explained(TxnResult result) {
+        if (result instanceof TxnResult.Aborted aborted) {
+            return new TxnResult.Aborted(connections.addTo(aborted.reason()));
+        }
+        return result instanceof TxnResult.Unknown unknown
+                ? new TxnResult.Unknown(connections.addTo(unknown.reason()))
+                : result;
     }
 
     /** Raft refuses such a command before the store sees it, and names a limit that the store would not accept. */
@@ -153,7 +169,9 @@ final class SessionPool {
                 TxnMessages.bytesOf(operations),
                 /* isTransaction= */ true,
                 transaction.isReadOnly(),
-                (session, onResult) -> session.txnClient().orElseThrow().execute(transaction, onResult));
+                (session, onResult) -> session.txnClient()
+                        .orElseThrow()
+                        .execute(transaction, result -> onResult.accept(explained(result))));
         return admit(call, isHeldBack, resultWithoutServers(transaction));
     }
 
@@ -271,7 +289,7 @@ final class SessionPool {
     }
 
     private void expire(Call<?> call) {
-        abandon(call, "no result within " + limits.timeout().toMillis() + " ms", null);
+        abandon(call, connections.addTo("no result within " + limits.timeout().toMillis() + " ms"), null);
     }
 
     private void abandonIfBroken(Call<?> call) {

@@ -343,6 +343,11 @@ public final class Host implements AutoCloseable {
         }
 
         @Override
+        public void connectFailed(Address peer, Throwable cause) {
+            config.listener().connectFailed(address, peer, cause);
+        }
+
+        @Override
         public void streamClosed(Address peer) {
             config.listener().streamClosed(address, peer);
         }

@@ -51,6 +51,9 @@ class ServerEnvironmentTest {
         outputOf("kv put" + atServer, atFile, atFile);
         assertThat(outputOf("kv get --raw" + atServer, atFile)).isEqualTo(atFile);
         assertThat(lab("kv get content" + atServer).err()).contains("no such key");
+        outputOf("kv put" + atServer + " -- -h -hello");
+        outputOf("kv append" + atServer + " -- -h --lang=zh");
+        assertThat(outputOf("kv get --raw" + atServer + " -- -h")).isEqualTo("-hello--lang=zh");
         assertThat(servicesByOldReflection()).contains("KvService");
 
         // the sectors of zeros make the record look as if it had not been written completely
@@ -115,12 +118,29 @@ class ServerEnvironmentTest {
     void aServerStartsAlthoughAHostInItsPeersIsUnknown() throws Exception {
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 one\n");
         String peers = addresses.get(0) + "," + addresses.get(1).replace("127.0.0.1", "two");
-        servers.start(
-                        List.of(),
-                        List.of("-Djdk.net.hosts.file=" + hosts),
-                        "server kv --id 1 --peers " + peers,
-                        folder.resolve("1"))
-                .awaitReady();
+        LabProcess server = servers.start(
+                List.of(),
+                List.of("-Djdk.net.hosts.file=" + hosts),
+                "server kv --id 1 --peers " + peers,
+                folder.resolve("1"));
+        server.awaitReady();
+        assertThat(server.awaitLine("cannot connect to two:")).endsWith("unknown host");
+    }
+
+    @Test
+    void serversAndCommandsAcceptHostNamesThatAreInvalidInAUri() throws Exception {
+        Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 kv_1 kv.2b\n");
+        List<String> names = List.of("-Djdk.net.hosts.file=" + hosts);
+        String peers = addresses.get(0).replace("127.0.0.1", "kv_1") + ","
+                + addresses.get(1).replace("127.0.0.1", "kv.2b");
+        servers.start(List.of(), names, "server kv --id 1 --peers " + peers, folder.resolve("1"));
+        servers.start(List.of(), names, "server kv --id 2 --peers " + peers, folder.resolve("2"));
+
+        for (String command : List.of("kv put k v --impl reference", "cluster status --wait 120 --check-data")) {
+            LabProcess process =
+                    LabProcess.start(List.of(), names, List.of((command + " --servers " + peers).split(" ")));
+            assertThat(process.awaitExitCode()).as("%s", process.err()).isZero();
+        }
     }
 
     @Test

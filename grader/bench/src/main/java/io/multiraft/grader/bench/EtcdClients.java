@@ -7,16 +7,18 @@ import com.google.protobuf.UnknownFieldSet;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.multiraft.grader.cluster.TemporaryCluster;
+import io.multiraft.host.transport.Channels;
+import io.multiraft.host.transport.SocketAddresses;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -58,10 +60,8 @@ record EtcdClients(ManagedChannel channel, Duration timeout) implements LoadClie
 
     private static EtcdClients connect(String address, Duration timeout) {
         return new EtcdClients(
-                ManagedChannelBuilder.forTarget(address)
-                        .usePlaintext()
-                        .directExecutor()
-                        .build(),
+                Channels.openWithDirectCallbacks(
+                        SocketAddresses.tryResolve(new Address(address)).orElseThrow()),
                 timeout);
     }
 

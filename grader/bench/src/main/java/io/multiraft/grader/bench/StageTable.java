@@ -2,7 +2,7 @@
 package io.multiraft.grader.bench;
 
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.StatusQuery;
@@ -10,6 +10,8 @@ import io.multiraft.host.rpc.StageLatency;
 import io.multiraft.host.rpc.StagesReply;
 import io.multiraft.host.rpc.StagesRequest;
 import io.multiraft.host.rpc.StatusServiceGrpc;
+import io.multiraft.host.transport.Channels;
+import io.multiraft.node.Address;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,7 +67,7 @@ record StageTable(LabClients clients, List<StatusQuery.ServerStatus> servers) {
 
     private static StagesReply resetTimer(String address, boolean enable) {
         ManagedChannel channel =
-                ManagedChannelBuilder.forTarget(address).usePlaintext().build();
+                Channels.open(new Address(address)).orElseThrow(Status.UNAVAILABLE::asRuntimeException);
         try {
             return StatusServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)

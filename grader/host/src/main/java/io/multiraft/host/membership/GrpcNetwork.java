@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
-import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
 import io.grpc.Status;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.MembershipServiceGrpc;
+import io.multiraft.host.transport.Channels;
 import io.multiraft.host.transport.Transport;
 import io.multiraft.node.Address;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
-import java.net.ConnectException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -65,10 +63,7 @@ final class GrpcNetwork implements Network {
         if (Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED) {
             return NoReply.NOT_UNDERSTOOD;
         }
-        Throwable cause = Throwables.getRootCause(error);
-        return cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)
-                ? NoReply.NOT_LISTENING
-                : NoReply.UNREACHABLE;
+        return Channels.isNotListening(error) ? NoReply.NOT_LISTENING : NoReply.UNREACHABLE;
     }
 
     @Override

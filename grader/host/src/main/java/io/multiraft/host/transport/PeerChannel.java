@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The gRPC channel to an address whose host name may be unknown at first, or may later stand for another machine. Used
@@ -22,6 +24,7 @@ final class PeerChannel {
     private final Executor loop;
     private final Function<InetSocketAddress, ManagedChannel> channelFactory;
     private final Runnable onReplaced;
+    private final Consumer<Throwable> onFailure;
     private Optional<InetSocketAddress> resolved = Optional.empty();
     private Optional<ManagedChannel> channel = Optional.empty();
     private long nextLookupNanos = System.nanoTime();
@@ -29,16 +32,18 @@ final class PeerChannel {
     private boolean lookingUp;
     private boolean closed;
 
-    /** Prepares the channel; {@code onReplaced} is called whenever there is a new one. */
+    /** {@code onReplaced} is called whenever there is a new channel, and {@code onFailure} if none could be created. */
     PeerChannel(
             Address address,
             Executor loop,
             Function<InetSocketAddress, ManagedChannel> channelFactory,
-            Runnable onReplaced) {
+            Runnable onReplaced,
+            Consumer<Throwable> onFailure) {
         this.address = address;
         this.loop = loop;
         this.channelFactory = channelFactory;
         this.onReplaced = onReplaced;
+        this.onFailure = onFailure;
     }
 
     /** The channel; empty until the host name has been resolved. */
@@ -49,35 +54,44 @@ final class PeerChannel {
     /** Tries to connect again now, and resolves the host name again unless that has just been done. */
     void reconnect() {
         channel.ifPresent(ManagedChannel::resetConnectBackoff);
-        if (!lookingUp && System.nanoTime() - nextLookupNanos >= 0) {
-            lookingUp = true;
-            CompletableFuture<Void> unused =
-                    SocketAddresses.resolveInBackground(address).thenAcceptAsync(this::handleLookup, loop);
-        }
+        lookUpIfDue(() -> SocketAddresses.resolveInBackground(address));
     }
 
     /** Follows the host name even while the channel works, because another server may have taken the old IP address. */
     void followName() {
-        if (isNamed && !lookingUp && System.nanoTime() - nextLookupNanos >= 0) {
-            lookingUp = true;
-            CompletableFuture<Void> unused = SocketAddresses.hasMoved(resolved.orElseThrow())
+        if (isNamed) {
+            InetSocketAddress present = resolved.orElseThrow();
+            lookUpIfDue(() -> SocketAddresses.hasMoved(present)
                     .thenCompose(hasMoved -> hasMoved
                             ? SocketAddresses.resolveInBackground(address)
-                            : CompletableFuture.completedFuture(Optional.<InetSocketAddress>empty()))
-                    .thenAcceptAsync(this::handleLookup, loop);
+                            : CompletableFuture.completedFuture(present)));
         }
     }
 
-    private void handleLookup(Optional<InetSocketAddress> found) {
-        lookingUp = false;
-        nextLookupNanos = System.nanoTime() + LOOKUP_INTERVAL_NANOS;
-        if (!closed && found.isPresent() && !found.equals(resolved)) {
+    private void lookUpIfDue(Supplier<CompletableFuture<InetSocketAddress>> lookup) {
+        if (!lookingUp && System.nanoTime() - nextLookupNanos >= 0) {
+            lookingUp = true;
+            CompletableFuture<Void> unused =
+                    lookup.get().thenAcceptAsync(this::use, loop).whenCompleteAsync(this::endLookup, loop);
+        }
+    }
+
+    private void use(InetSocketAddress found) {
+        if (!closed && !Optional.of(found).equals(resolved)) {
             Optional<ManagedChannel> previous = channel;
-            resolved = found;
-            isNamed = !InetAddresses.isInetAddress(found.get().getHostString());
-            channel = found.map(channelFactory);
+            channel = Optional.of(channelFactory.apply(found)); // first, so that a failure leads to another attempt
+            resolved = Optional.of(found);
+            isNamed = !InetAddresses.isInetAddress(found.getHostString());
             previous.ifPresent(ManagedChannel::shutdownNow);
             onReplaced.run();
+        }
+    }
+
+    private void endLookup(Void result, Throwable failure) {
+        lookingUp = false;
+        nextLookupNanos = System.nanoTime() + LOOKUP_INTERVAL_NANOS;
+        if (failure != null && !closed) {
+            onFailure.accept(failure.getCause());
         }
     }
 

@@ -60,7 +60,8 @@ final class PeerConnection {
             TransportListener listener,
             ConnectionGuard guard) {
         this.peer = peer;
-        this.channel = new PeerChannel(route, loop, channelFactory, this::endBackoff);
+        this.channel = new PeerChannel(
+                route, loop, channelFactory, this::endBackoff, cause -> listener.connectFailed(peer, cause));
         this.guard = guard;
         this.headers = headers;
         this.loop = loop;

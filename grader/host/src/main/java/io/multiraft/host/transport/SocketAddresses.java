@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
@@ -34,9 +35,12 @@ public final class SocketAddresses {
         }
     }
 
-    /** Like {@link #tryResolve}, but on another thread. */
-    static CompletableFuture<Optional<InetSocketAddress>> resolveInBackground(Address address) {
-        return CompletableFuture.supplyAsync(() -> tryResolve(address), LOOKUPS);
+    /** Like {@link #tryResolve}, but on another thread. Fails with an {@link UnknownHostException} if that is empty. */
+    static CompletableFuture<InetSocketAddress> resolveInBackground(Address address) {
+        return CompletableFuture.supplyAsync(
+                () -> tryResolve(address)
+                        .orElseThrow(() -> new CompletionException(new UnknownHostException(address.text()))),
+                LOOKUPS);
     }
 
     /** Finds out on another thread whether the host name of {@code resolved} now stands only for other machines. */

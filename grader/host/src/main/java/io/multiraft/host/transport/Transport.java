@@ -2,6 +2,7 @@
 package io.multiraft.host.transport;
 
 import com.google.common.base.Suppliers;
+import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
@@ -12,8 +13,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
@@ -22,10 +23,9 @@ import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -118,7 +118,9 @@ public final class Transport {
             started = builder.build().start();
         } catch (IOException e) {
             throw new IOException(
-                    "cannot listen on " + listen + ": " + rootCauseOf(e).getMessage(), e);
+                    "cannot listen on " + listen + ": "
+                            + Throwables.getRootCause(e).getMessage(),
+                    e);
         }
         server = Optional.of(started);
         Address bound = SocketAddresses.withPort(
@@ -150,14 +152,6 @@ public final class Transport {
                         HostServiceGrpc.getExchangeMethod(),
                         new ExchangeHandler(limits, listener, guard, loop, pendingFlushes::add))
                 .build();
-    }
-
-    private static Throwable rootCauseOf(Throwable e) {
-        Throwable root = e;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
     }
 
     /**
@@ -198,7 +192,14 @@ public final class Transport {
         Optional<PeerConnection> created = Optional.of(routes.routeTo(peer))
                 .filter(SocketAddresses::isWellFormed)
                 .map(route -> new PeerConnection(
-                        peer, route, this::channelTo, () -> headers(peer), loop, limits, listener, guard));
+                        peer,
+                        route,
+                        found -> channelTo(peer, found, Channels.CONNECT_TIMEOUT),
+                        () -> headers(peer),
+                        loop,
+                        limits,
+                        listener,
+                        guard));
         created.ifPresent(connection -> connections.put(peer, connection));
         return created;
     }
@@ -212,9 +213,17 @@ public final class Transport {
         return SocketAddresses.resolveInBackground(routes.routeTo(to))
                 .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .thenComposeAsync(
-                        found -> closed || found.isEmpty()
-                                ? CompletableFuture.failedFuture(new UnknownHostException(to.text()))
-                                : callAndClose(channelTo(found.get()), method, request, timeout),
+                        found -> closed
+                                ? CompletableFuture.<R>failedFuture(new ClosedChannelException())
+                                : callAndClose(channelTo(to, found, timeout), method, request, timeout),
+                        loop)
+                .whenCompleteAsync(
+                        (reply, failure) -> {
+                            // a status means that there was a channel, which reports its own attempts
+                            if (failure != null && !(failure.getCause() instanceof StatusRuntimeException)) {
+                                reportFailure(to, failure.getCause());
+                            }
+                        },
                         loop);
     }
 
@@ -252,18 +261,23 @@ public final class Transport {
         pendingFlushes.clear();
     }
 
-    private ManagedChannel channelTo(InetSocketAddress socketAddress) {
-        return NettyChannelBuilder.forAddress(socketAddress)
-                .channelType(NioSocketChannel.class, InetSocketAddress.class)
+    private ManagedChannel channelTo(Address peer, InetSocketAddress socketAddress, Duration connectTimeout) {
+        return Channels.builderFor(socketAddress, connectTimeout)
+                .channelFactory(ConnectObserver.sockets(cause -> reportFailure(peer, cause)), InetSocketAddress.class)
                 .eventLoopGroup(loop)
                 .directExecutor()
-                .usePlaintext()
                 .disableRetry()
                 .maxInboundMessageSize(limits.maxMessageBytes() + limits.maxFrameBytes())
                 .flowControlWindow(FLOW_CONTROL_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .build();
+    }
+
+    private void reportFailure(Address peer, Throwable cause) {
+        if (!closed) {
+            listener.connectFailed(peer, cause);
+        }
     }
 
     private Metadata headers(Address peer) {

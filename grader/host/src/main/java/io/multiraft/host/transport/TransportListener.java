@@ -37,6 +37,9 @@ public interface TransportListener {
      */
     void messageDropped(Address peer, String method, String reason);
 
+    /** An attempt to connect to {@code peer} has failed. It is repeated for as long as the connection is needed. */
+    default void connectFailed(Address peer, Throwable cause) {}
+
     /** The stream to {@code peer} has ended, so the requests that were sent on it will get no reply. */
     default void streamClosed(Address peer) {}
 

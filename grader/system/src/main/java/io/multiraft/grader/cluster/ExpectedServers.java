@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.multiraft.config.ConfigLayers;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.StatusReply;
+import io.multiraft.host.transport.Channels;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardLayers;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public enum ExpectedServers {
      */
     public List<Address> require(String source, List<Address> servers) {
         List<ManagedChannel> channels = servers.stream()
-                .flatMap(server -> StatusQuery.channelTo(server).stream())
+                .flatMap(server -> Channels.open(server).stream())
                 .toList();
         try {
             List<String> others = findOtherKinds(channels);

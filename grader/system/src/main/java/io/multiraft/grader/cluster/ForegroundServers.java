@@ -176,6 +176,11 @@ public final class ForegroundServers {
             }
 
             @Override
+            public void connectFailed(Address node, Address peer, Throwable cause) {
+                printer.connectFailed(node, peer, cause);
+            }
+
+            @Override
             public void nodeFailed(Address node, String during, Throwable cause) {
                 if (cause instanceof RefusedException) {
                     refused.add(name);

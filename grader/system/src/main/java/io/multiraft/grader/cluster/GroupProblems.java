@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.base.Throwables;
 import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.transport.Channels;
+import io.multiraft.node.Address;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +30,7 @@ final class GroupProblems {
         boolean hasMajority = hasMajority(servers, hasLeader);
         for (ServerStatus server : servers) {
             if (!server.reachable()) {
+                problems.addAll(server.problems());
                 problems.add(Text.format(
                         hasMajority ? "cluster.server-does-not-reply" : "cluster.needed-server-does-not-reply",
                         server.address()));
@@ -43,6 +49,15 @@ final class GroupProblems {
             problems.add(Text.format("cluster.majority-lost", Text.page("docs/export.md")));
         }
         return new ArrayList<>(problems);
+    }
+
+    /** What the failure of a query shows about the way to {@code server}; nothing if the server is merely stopped or slow. */
+    static List<String> ofConnection(Address server, Throwable failure) {
+        Throwable cause = Throwables.getRootCause(failure);
+        return (cause instanceof SocketException || cause instanceof UnknownHostException)
+                        && !Channels.isNotListening(cause)
+                ? List.of(Text.format("cluster.server-not-reached", server, Channels.describe(cause)))
+                : List.of();
     }
 
     /** Whether the group can still change its members. A server that does not reply may be a mere learner. */

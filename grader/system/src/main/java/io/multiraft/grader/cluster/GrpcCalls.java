@@ -6,8 +6,8 @@ import com.google.common.util.concurrent.Futures;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.multiraft.host.transport.Channels;
 import io.multiraft.host.transport.SocketAddresses;
 import io.multiraft.node.Address;
 import java.net.InetSocketAddress;
@@ -40,9 +40,7 @@ final class GrpcCalls implements UnaryCalls {
         if (resolved.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        ManagedChannel channel = channels.computeIfAbsent(
-                resolved.get(),
-                found -> NettyChannelBuilder.forAddress(found).usePlaintext().build());
+        ManagedChannel channel = channels.computeIfAbsent(resolved.get(), Channels::open);
         channel.resetConnectBackoff();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         CompletableFuture<Optional<R>> result = new CompletableFuture<>();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.multiraft.config.WrongNumberOfBucketsException;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.CodeUnderTest;
@@ -9,11 +11,13 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.membership.RefusedException;
 import io.multiraft.host.storage.DiskFullException;
+import io.multiraft.host.transport.Channels;
 import io.multiraft.node.Address;
 import io.multiraft.node.TodoException;
 import io.multiraft.node.TraceEvent;
 import io.multiraft.raft.RaftEvent;
 import io.multiraft.txn.layer.TxnStore;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -24,10 +28,15 @@ import java.util.stream.Stream;
 
 /** Prints a line for each important event of a node. */
 final class NodeEventPrinter implements HostListener {
+    /** Attempts to connect are repeated several times a second, so not each failure gets a line. */
+    private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+
     private final String name;
     private final boolean printsTrace;
     private final Consumer<String> out;
     private final Consumer<String> err;
+    private final Cache<String, Boolean> recentFailures =
+            CacheBuilder.newBuilder().expireAfterWrite(REPORT_INTERVAL).build();
     private Class<?> lastDescribedType = Void.class;
 
     /**
@@ -45,8 +54,23 @@ final class NodeEventPrinter implements HostListener {
     @Override
     public void traceEmitted(Address node, long nowMicros, TraceEvent event) {
         Optional<String> text = printsTrace ? Optional.of(event.toString()) : describeUnlessRepeated(event);
-        text.ifPresent(description -> out.accept(
-                LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + name + " " + description));
+        text.ifPresent(this::print);
+    }
+
+    /** That a peer is not running is usual, for example while a group starts. So only a trace shows it. */
+    @Override
+    public void connectFailed(Address node, Address peer, Throwable cause) {
+        if (printsTrace || !Channels.isNotListening(cause)) {
+            String description = Text.format("cluster.cannot-connect", peer, Channels.describe(cause));
+            if (recentFailures.asMap().putIfAbsent(description, true) == null) {
+                print(description);
+            }
+        }
+    }
+
+    private void print(String description) {
+        out.accept(
+                LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MILLIS) + " " + name + " " + description);
     }
 
     /**

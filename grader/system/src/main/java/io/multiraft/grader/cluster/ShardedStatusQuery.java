@@ -10,6 +10,7 @@ import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.transport.Channels;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
@@ -215,7 +216,7 @@ public final class ShardedStatusQuery {
                         .findFirst());
         return serverToQuery
                 .filter(server -> needsBuckets.test(status))
-                .flatMap(server -> StatusQuery.channelTo(new Address(server)))
+                .flatMap(server -> Channels.open(new Address(server)))
                 .map(channel -> queryBuckets(status, channel))
                 .orElseGet(() -> new ShardGroupStatus(status, null, List.of()));
     }

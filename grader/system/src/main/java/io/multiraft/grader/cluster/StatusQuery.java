@@ -4,15 +4,16 @@ package io.multiraft.grader.cluster;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusRequest;
 import io.multiraft.host.rpc.StatusServiceGrpc;
-import io.multiraft.host.transport.SocketAddresses;
+import io.multiraft.host.transport.Channels;
 import io.multiraft.node.Address;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +38,8 @@ public final class StatusQuery {
     private StatusQuery() {}
 
     /**
-     * The status of a server. If the server is not reachable, all components except {@code address} and {@code
-     * reachable} are null.
+     * The status of a server. If the server is not reachable, all components except {@code address}, {@code
+     * reachable} and {@code problems} are null.
      *
      * @param address address of the server
      * @param reachable whether the server has replied
@@ -48,7 +49,7 @@ public final class StatusQuery {
      * @param firstIndex index of the first log entry that is not compacted; {@code lastIndex + 1} if there is none
      * @param cluster id of the cluster; null until the server is admitted to its group
      * @param members addresses of all servers of its group; empty if the server runs an earlier release
-     * @param problems what the server refuses or waits for
+     * @param problems what the server refuses or waits for, or what has kept the query from reaching it
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ServerStatus(
@@ -75,7 +76,7 @@ public final class StatusQuery {
             return reachable && cluster == null && !members.isEmpty();
         }
 
-        private static ServerStatus unreachable(Address address) {
+        private static ServerStatus unreachable(Address address, List<String> problems) {
             return new ServerStatus(
                     address.text(),
                     false,
@@ -92,7 +93,7 @@ public final class StatusQuery {
                     null,
                     null,
                     null,
-                    null);
+                    problems);
         }
 
         private static ServerStatus of(Address address, StatusReply reply) {
@@ -210,26 +211,16 @@ public final class StatusQuery {
     /** Queries all {@code servers} at once; those that do not reply within a few seconds count as unreachable. */
     public static GroupStatus query(List<Address> servers) {
         List<Optional<ManagedChannel>> channels =
-                servers.stream().map(StatusQuery::channelTo).toList();
-        List<Optional<ListenableFuture<StatusReply>>> replies = channels.stream()
-                .map(each -> each.map(StatusQuery::askForStatus))
+                servers.stream().map(Channels::open).toList();
+        List<ListenableFuture<StatusReply>> replies = channels.stream()
+                .map(each -> each.map(StatusQuery::askForStatus)
+                        .orElseGet(() -> Futures.immediateFailedFuture(new UnknownHostException())))
                 .toList();
-        List<ServerStatus> statuses = new ArrayList<>();
-        for (int i = 0; i < servers.size(); i++) {
-            Address server = servers.get(i);
-            statuses.add(replies.get(i)
-                    .map(reply -> awaitStatus(server, reply))
-                    .orElseGet(() -> ServerStatus.unreachable(server)));
-        }
+        List<ServerStatus> statuses = IntStream.range(0, servers.size())
+                .mapToObj(i -> awaitStatus(servers.get(i), replies.get(i)))
+                .toList();
         channels.forEach(each -> each.ifPresent(ManagedChannel::shutdownNow));
         return GroupStatus.of(statuses);
-    }
-
-    /** A direct channel to {@code server}; empty if its host is unknown. */
-    static Optional<ManagedChannel> channelTo(Address server) {
-        return SocketAddresses.tryResolve(server)
-                .map(found ->
-                        NettyChannelBuilder.forAddress(found).usePlaintext().build());
     }
 
     static ListenableFuture<StatusReply> askForStatus(ManagedChannel channel) {
@@ -242,10 +233,10 @@ public final class StatusQuery {
         try {
             return ServerStatus.of(server, reply.get());
         } catch (ExecutionException e) {
-            return ServerStatus.unreachable(server); // any error counts as "no reply"
+            return ServerStatus.unreachable(server, GroupProblems.ofConnection(server, e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return ServerStatus.unreachable(server);
+            return ServerStatus.unreachable(server, List.of());
         }
     }
 }

@@ -127,6 +127,11 @@ final class MeasuredNode implements Node, HostListener {
         listener.messageDropped(server, peer, method, reason);
     }
 
+    @Override
+    public void connectFailed(Address server, Address peer, Throwable cause) {
+        listener.connectFailed(server, peer, cause);
+    }
+
     private final class MeasuredServices implements Services {
         private final Services services;
 

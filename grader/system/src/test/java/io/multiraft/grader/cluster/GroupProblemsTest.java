@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
+import io.multiraft.node.Address;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +50,17 @@ class GroupProblemsTest {
         assertThat(GroupProblems.ofLag(leader, before, server(role, 20)).orElseThrow())
                 .contains("still catching up", "index 20");
         assertThat(GroupProblems.ofLag(leader, before, server(role, COMMIT_INDEX)))
+                .isEmpty();
+    }
+
+    @Test
+    void aFailedAttemptToConnectIsAProblemUnlessTheServerIsMerelyStopped() {
+        Address server = new Address("a:1");
+        assertThat(GroupProblems.ofConnection(server, new IOException(new NoRouteToHostException("No route to host"))))
+                .singleElement()
+                .asString()
+                .startsWith("a:1 cannot be reached: No route to host.");
+        assertThat(GroupProblems.ofConnection(server, new ConnectException("Connection refused")))
                 .isEmpty();
     }
 

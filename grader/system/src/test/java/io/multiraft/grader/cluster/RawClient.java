@@ -24,6 +24,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.host.rpc.Frame;
 import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.host.rpc.Item;
+import io.multiraft.host.transport.Channels;
 import io.multiraft.node.Address;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class RawClient implements AutoCloseable {
     }
 
     RawClient(Address server) {
-        channel = StatusQuery.channelTo(server).orElseThrow();
+        channel = Channels.open(server).orElseThrow();
     }
 
     Result call(MethodDescriptor<?, ?> method, Message.Builder request) {

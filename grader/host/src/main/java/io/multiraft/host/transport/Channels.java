@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.host.transport;
+
+import com.google.common.base.Throwables;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.multiraft.node.Address;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+/** Creates the gRPC channels of all servers, commands and clients. */
+public final class Channels {
+    /**
+     * While packets are dropped, the kernel repeats an attempt to connect after ever longer pauses. Only a new attempt
+     * notices soon that the link is back.
+     */
+    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+    private Channels() {}
+
+    /** A channel with gRPC's own threads; empty if the host is unknown. Blocks while the name is looked up. */
+    public static Optional<ManagedChannel> open(Address server) {
+        return SocketAddresses.tryResolve(server).map(Channels::open);
+    }
+
+    /** A channel with gRPC's own threads, to a resolved address. */
+    public static ManagedChannel open(InetSocketAddress server) {
+        return builderFor(server, CONNECT_TIMEOUT).build();
+    }
+
+    /** Like {@link #open(InetSocketAddress)}, but its callbacks run on the network's thread, and must not block. */
+    public static ManagedChannel openWithDirectCallbacks(InetSocketAddress server) {
+        return builderFor(server, CONNECT_TIMEOUT).directExecutor().build();
+    }
+
+    static NettyChannelBuilder builderFor(InetSocketAddress server, Duration connectTimeout) {
+        NettyChannelBuilder builder;
+        try {
+            builder = NettyChannelBuilder.forAddress(server);
+        } catch (IllegalArgumentException e) {
+            // gRPC wants a host that is valid in a URI, which kv_1, for example, is not
+            builder = NettyChannelBuilder.forAddress(
+                    new InetSocketAddress(renamed(server.getAddress()), server.getPort()));
+        }
+        return builder.usePlaintext()
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()));
+    }
+
+    /** The same machine, with its IP address as its name. The name has no scope, because that may be invalid, too. */
+    private static InetAddress renamed(InetAddress host) {
+        try {
+            String name = InetAddress.getByAddress(host.getAddress()).getHostAddress();
+            return host instanceof Inet6Address scoped && scoped.getScopeId() != 0
+                    ? Inet6Address.getByAddress(name, host.getAddress(), scoped.getScopeId())
+                    : InetAddress.getByAddress(name, host.getAddress());
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException(host + " has an invalid length", e);
+        }
+    }
+
+    /** Whether an attempt to connect has reached the machine, and has found that no server listens at the port. */
+    public static boolean isNotListening(Throwable failure) {
+        Throwable cause = Throwables.getRootCause(failure);
+        return cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
+    }
+
+    /** Why an attempt to connect has failed, in a few words. */
+    public static String describe(Throwable failure) {
+        Throwable cause = Throwables.getRootCause(failure);
+        if (cause instanceof UnknownHostException) {
+            return "unknown host";
+        } else if (cause instanceof ConnectTimeoutException || cause instanceof TimeoutException) {
+            return "timed out";
+        }
+        return cause instanceof IOException && cause.getMessage() != null ? cause.getMessage() : cause.toString();
+    }
+}
