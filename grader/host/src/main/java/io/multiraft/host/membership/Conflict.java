@@ -19,8 +19,9 @@ import java.util.Optional;
  * @param culprit the id of the directory that must not be used; empty if the two servers cannot tell which is wrong
  */
 record Conflict(String message, Optional<String> culprit) {
-    private static final String RESTORE_OR_REPLACE = " Put its own directory back, or leave it stopped and give the"
-            + " group a new server, at another address, with ./lab group replace.";
+    private static final String RESTORE_OR_REPLACE =
+            " Put its own directory back. If that is lost, and a majority of the"
+                    + " group is left, leave it stopped and give the group a new server, at another address, with ./lab group replace.";
     private static final String BEGIN_ANEW = " To begin anew, stop all servers and move all their directories aside.";
 
     private static Optional<Conflict> mutual(String message) {
@@ -166,8 +167,8 @@ record Conflict(String message, Optional<String> culprit) {
         if (KnownGroups.isLost(own, known.getGeneration())) {
             return mutual("the data directory of " + server.getAddress() + " belongs to an earlier group '"
                     + server.getGroup() + "', which was given up with ./lab config forget. It may have the only copy"
-                    + " of some writes, so move it aside; ./lab kv export FILE --data DIRECTORY saves its keys. Then"
-                    + " start the server with the directory of the new group, or with a new one if that group has not"
+                    + " of some writes, so move it aside; ./lab kv export FILE --data DIRECTORY saves the buckets that"
+                    + " it serves, and says how to save its frozen copies. Then start the server with the directory of the new group, or with a new one if that group has not"
                     + " run yet.");
         }
         return KnownGroups.isForgotten(known) || KnownGroups.isSameGroup(known, own)

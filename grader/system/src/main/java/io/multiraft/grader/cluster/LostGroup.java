@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import com.google.common.collect.Sets;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.cluster.BucketHolders.Holder;
@@ -14,6 +15,8 @@ import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,9 +57,10 @@ public final class LostGroup {
      * @param acceptsLoss whether buckets may fall back to frozen copies although the group might only be stopped
      * @param local the folder of a local cluster, which may show that the directories are gone
      * @param warnings is told the buckets that fall back, before anything changes
+     * @return what has happened, and how the group can start again
      * @throws GroupChangeException if the group runs, if it may have data that is needed, or if servers do not reply
      */
-    public static void forget(
+    public static Text forget(
             long gid,
             List<Address> configServers,
             LongFunction<Config> history,
@@ -64,12 +68,12 @@ public final class LostGroup {
             LocalMembers local,
             Consumer<Text> warnings) {
         try (UnaryCalls calls = new GrpcCalls()) {
-            new LostGroup(gid, configServers, calls)
+            return new LostGroup(gid, configServers, calls)
                     .forget(history, acceptsLoss || local.hasLostDirectories(configServers, gid), warnings);
         }
     }
 
-    void forget(LongFunction<Config> history, boolean isGivenUp, Consumer<Text> warnings) {
+    Text forget(LongFunction<Config> history, boolean isGivenUp, Consumer<Text> warnings) {
         if (!config.isMajority(config.views().keySet())) {
             throw unconfirmed(Text.of("cluster.forget-unconfirmed"));
         }
@@ -78,7 +82,13 @@ public final class LostGroup {
         requireSilence(known, servers);
 
         long latest = history.apply(ConfigCommands.LATEST).version();
-        LongStream.rangeClosed(1, latest).mapToObj(history).forEach(holders::advanceTo);
+        Map<List<Address>, Long> lastVersionByAddresses = new HashMap<>();
+        LongStream.rangeClosed(1, latest).mapToObj(history).forEach(each -> {
+            holders.advanceTo(each);
+            if (each.groups().containsKey(gid)) {
+                lastVersionByAddresses.put(each.groups().get(gid), each.version());
+            }
+        });
         boolean isRepeated = KnownGroups.isForgotten(known);
         Generation next = isRepeated
                 ? known.getGeneration()
@@ -88,35 +98,59 @@ public final class LostGroup {
                         .addAllLostDirectories(known.getDirectoriesList())
                         .build();
         List<Holder> fallingBack = heldSince(next.getFirstVersion());
-        if (!fallingBack.isEmpty()) {
-            requireFrozenCopies(fallingBack);
+        requireFrozenCopies(fallingBack);
+        List<Holder> atRisk = notPassedOn(fallingBack);
+        if (!atRisk.isEmpty()) {
+            long since = atRisk.stream().mapToLong(Holder::firstVersion).min().orElseThrow();
             if (!isRepeated && !isGivenUp && !config.isMajority(config.refusing(gid))) {
-                throw refusal(Text.of(
-                        "cluster.group-may-be-stopped",
-                        gid,
-                        Addresses.format(servers),
-                        name(fallingBack),
-                        next.getFirstVersion()));
+                throw refusal(
+                        Text.of("cluster.group-may-be-stopped", gid, Addresses.format(servers), name(atRisk), since));
             }
-            warnings.accept(Text.of("cluster.falls-back", name(fallingBack), next.getFirstVersion(), gid));
+            warnings.accept(Text.of("cluster.falls-back", name(atRisk), since));
+            warnings.accept(Text.of("cluster.rescue-of-forgotten-group", gid, BucketNumbers.ranges(bucketsOf(atRisk))));
         }
         announce(next, fallingBack);
+        long firstNeeded = fallingBack.isEmpty() ? latest : next.getFirstVersion();
+        lastVersionByAddresses.values().removeIf(version -> version < firstNeeded);
+        return Text.sentences(Text.of("cluster.forgotten", gid), describeStart(lastVersionByAddresses));
+    }
+
+    /** Clients and other groups look for the group only at the addresses in the configurations that they still need. */
+    private Text describeStart(Map<List<Address>, Long> lastVersionByAddresses) {
+        List<String> latestFirst = lastVersionByAddresses.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(entry -> Addresses.format(entry.getKey()))
+                .toList();
+        if (latestFirst.isEmpty()) {
+            return Text.of("cluster.may-join-again");
+        }
+        List<String> earlier = latestFirst.subList(1, latestFirst.size());
+        return Text.sentences(
+                Text.of("cluster.must-start-at", latestFirst.get(0)),
+                earlier.isEmpty() ? Text.EMPTY : Text.of("cluster.had-other-addresses", Text.list(earlier)));
     }
 
     private void requireSilence(KnownGroup known, List<Address> servers) {
         GroupSurvey group = new GroupClient(servers, calls).survey();
         if (group.isOf(known)) {
-            throw refusal(Text.of(
-                    "cluster.group-is-not-lost",
-                    gid,
-                    Addresses.format(List.copyOf(group.views().keySet()))));
+            String running = Addresses.format(List.copyOf(group.views().keySet()));
+            throw refusal(
+                    group.isMajority(group.views().keySet())
+                            ? Text.of("cluster.group-is-not-lost", gid, running)
+                            : Text.of("cluster.minority-is-left", gid, running, Text.page("docs/export.md")));
         }
+    }
+
+    /** Those of {@code held} whose data no later owner is known to have received. */
+    private List<Holder> notPassedOn(List<Holder> held) {
+        return held.stream()
+                .filter(holder -> holders.after(holder).noneMatch(reports::hasReceived))
+                .toList();
     }
 
     /** The latest version at which a group without data can begin. */
     private long findFirstVersion(long latest) {
-        long version = holders.ofGroup(gid).stream()
-                .filter(holder -> holders.after(holder).noneMatch(reports::hasReceived))
+        long version = notPassedOn(holders.ofGroup(gid)).stream()
                 .mapToLong(Holder::firstVersion)
                 .min()
                 .orElse(latest + 1);
@@ -140,9 +174,11 @@ public final class LostGroup {
     }
 
     private void requireFrozenCopies(List<Holder> needed) {
-        if (needed.stream()
-                .allMatch(holder ->
-                        holders.before(holder).filter(reports::canSend).isPresent())) {
+        List<Holder> withoutCopy = needed.stream()
+                .filter(holder ->
+                        holders.before(holder).filter(reports::canSend).isEmpty())
+                .toList();
+        if (withoutCopy.isEmpty()) {
             return;
         }
         List<Long> silent = needed.stream()
@@ -152,10 +188,25 @@ public final class LostGroup {
                 .distinct()
                 .sorted()
                 .toList();
+        Text atRisk = describeRisk(needed, withoutCopy);
         throw refusal(
                 silent.isEmpty()
-                        ? Text.of("cluster.only-copy-is-lost", gid, name(needed), Text.page("docs/export.md"))
-                        : Text.of("cluster.copies-unconfirmed", gid, name(needed), Text.list(silent)));
+                        ? Text.of("cluster.only-copy-is-lost", gid, atRisk, Text.page("docs/export.md"))
+                        : Text.of("cluster.copies-unconfirmed", gid, atRisk, Text.list(silent)));
+    }
+
+    /** What only the lost group may have: whole buckets, and the writes that a frozen copy lacks. */
+    private Text describeRisk(List<Holder> needed, List<Holder> withoutCopy) {
+        Set<Integer> whole = bucketsOf(notPassedOn(withoutCopy));
+        Set<Integer> writes = Sets.difference(bucketsOf(notPassedOn(needed)), whole);
+        if (whole.isEmpty()) {
+            return writes.isEmpty()
+                    ? name(withoutCopy)
+                    : Text.of("cluster.writes-without-fallback", BucketNumbers.name(writes), name(withoutCopy));
+        }
+        return writes.isEmpty()
+                ? BucketNumbers.name(whole)
+                : Text.of("cluster.buckets-and-writes", BucketNumbers.name(whole), BucketNumbers.name(writes));
     }
 
     /** The previous owners must refuse the lost directories, too. These could otherwise have the frozen copies deleted. */
@@ -189,7 +240,11 @@ public final class LostGroup {
     }
 
     private static Text name(List<Holder> held) {
-        return BucketNumbers.name(held.stream().map(Holder::bucket).toList());
+        return BucketNumbers.name(bucketsOf(held));
+    }
+
+    private static Set<Integer> bucketsOf(List<Holder> held) {
+        return held.stream().map(Holder::bucket).collect(Collectors.toSet());
     }
 
     private static GroupChangeException unconfirmed(Text reason) {

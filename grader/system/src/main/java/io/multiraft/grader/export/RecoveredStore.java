@@ -4,6 +4,7 @@ package io.multiraft.grader.export;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.rpc.ConfigRecord;
+import io.multiraft.grader.cluster.BucketNumbers;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.listing.KeyLister;
 import io.multiraft.grader.listing.ListingStore;
@@ -60,6 +61,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /** The store of one server after it has applied its whole log, read through the server's own code. */
@@ -191,29 +193,62 @@ final class RecoveredStore {
         } else if (chosen.isEmpty()) {
             gaps.addAll(listServedBuckets(lister));
         } else {
-            chosen.forEach(bucket -> gaps.addAll(listChosenBucket(bucket, lister)));
+            gaps.addAll(listChosenBuckets(chosen, lister));
         }
         findUnreadRecords().ifPresent(gaps::add);
         return gaps;
     }
 
     private List<String> listServedBuckets(KeyLister lister) {
+        LongAdder keys = new LongAdder();
+        KeyLister counting = lister.counting(keys);
         List<Integer> served = new ArrayList<>();
         List<String> gaps = new ArrayList<>();
         buckets.forEach((bucket, state) -> {
             if (state.getStatus() == BucketStatus.SERVING) {
-                gaps.addAll(listServedBucket(bucket, lister));
+                gaps.addAll(listServedBucket(bucket, counting));
                 served.add(bucket);
             } else if (state.getStatus() == BucketStatus.PULLING) {
                 gaps.add(Text.format("export.bucket-not-received", bucket, state.getFromGid()));
             }
-            if (hasFrozenCopy(state)) {
-                notices.accept(Text.format("export.frozen-copy-left-out", bucket));
-            }
         });
         notices.accept(
-                Text.format("export.served-buckets", gid.getAsLong(), served.size(), bucketCount, served.toString()));
+                served.isEmpty()
+                        ? Text.format("export.no-served-buckets", gid.getAsLong(), bucketCount)
+                        : Text.format(
+                                "export.served-buckets",
+                                gid.getAsLong(),
+                                served.size(),
+                                bucketCount,
+                                BucketNumbers.ranges(served)));
+        reportFrozenCopies(keys.sum()).ifPresent(gaps::add);
         return gaps;
+    }
+
+    /** Frozen copies may be outdated, so they are left out. That is a gap if the directory has no other keys. */
+    private Optional<String> reportFrozenCopies(long listedKeys) {
+        List<Integer> frozen = buckets.keySet().stream()
+                .filter(bucket -> hasFrozenCopy(buckets.get(bucket)))
+                .toList();
+        if (listedKeys == 0 && mayHaveKeys(frozen)) {
+            return Optional.of(
+                    Text.format("export.only-frozen-copies", BucketNumbers.name(frozen), BucketNumbers.ranges(frozen)));
+        } else if (!frozen.isEmpty()) {
+            notices.accept(Text.format(
+                    "export.frozen-copy-left-out", BucketNumbers.name(frozen), BucketNumbers.ranges(frozen)));
+        }
+        return Optional.empty();
+    }
+
+    private boolean mayHaveKeys(List<Integer> frozen) {
+        LongAdder keys = new LongAdder();
+        KeyLister counting = new KeyLister(bucketCount, false, page -> keys.add(page.size()));
+        try {
+            return frozen.stream()
+                    .anyMatch(bucket -> !listFrozenCopy(bucket, counting).isEmpty() || keys.sum() > 0);
+        } catch (IncompleteException e) {
+            return true; // an export of these buckets will say why they cannot be read
+        }
     }
 
     private List<String> listServedBucket(int bucket, KeyLister lister) {
@@ -234,18 +269,31 @@ final class RecoveredStore {
                         : Text.format("export.unfinished-locks", bucket, Text.list(keys)));
     }
 
-    private List<String> listChosenBucket(int bucket, KeyLister lister) {
-        BucketState state = buckets.getOrDefault(bucket, BucketState.getDefaultInstance());
-        if (state.getStatus() == BucketStatus.SERVING) {
-            return listServedBucket(bucket, lister);
-        } else if (hasFrozenCopy(state)) {
-            return listFrozenCopy(
-                    bucket,
-                    state.getFrozenCopyVersion() > 0 ? state.getFrozenCopyVersion() : state.getVersion(),
-                    lister);
-        } else {
-            throw new IncompleteException(Text.format("export.bucket-not-here", bucket));
+    /** A missing bucket is only a gap, because the administrator cannot know which ones had arrived. */
+    private List<String> listChosenBuckets(SortedSet<Integer> chosen, KeyLister lister) {
+        List<String> gaps = new ArrayList<>();
+        List<Integer> missing = new ArrayList<>();
+        for (int bucket : chosen) {
+            BucketState state = buckets.getOrDefault(bucket, BucketState.getDefaultInstance());
+            if (state.getStatus() == BucketStatus.SERVING) {
+                gaps.addAll(listServedBucket(bucket, lister));
+            } else if (hasFrozenCopy(state)) {
+                notices.accept(Text.format("export.frozen-copy", bucket, frozenVersionOf(state)));
+                gaps.addAll(listFrozenCopy(bucket, lister));
+            } else {
+                missing.add(bucket);
+            }
         }
+        if (missing.size() == chosen.size()) {
+            throw new IncompleteException(Text.format("export.bucket-not-here", BucketNumbers.name(missing)));
+        } else if (!missing.isEmpty()) {
+            gaps.add(Text.format("export.other-buckets-only", BucketNumbers.name(missing)));
+        }
+        return gaps;
+    }
+
+    private static long frozenVersionOf(BucketState state) {
+        return state.getFrozenCopyVersion() > 0 ? state.getFrozenCopyVersion() : state.getVersion();
     }
 
     private static boolean hasFrozenCopy(BucketState state) {
@@ -253,12 +301,11 @@ final class RecoveredStore {
     }
 
     /** No Get reaches a frozen copy, so it is pulled as its next owner would. */
-    private List<String> listFrozenCopy(int bucket, long version, KeyLister lister) {
-        notices.accept(Text.format("export.frozen-copy", bucket, version));
+    private List<String> listFrozenCopy(int bucket, KeyLister lister) {
         PullRequest.Builder request = PullRequest.newBuilder()
                 .setGid(buckets.get(bucket).getFrozenCopyNextGid())
                 .setBucket(bucket)
-                .setVersion(version);
+                .setVersion(frozenVersionOf(buckets.get(bucket)));
         Application<KvCommand> store = stores.create(KvLimits.DEFAULT);
         List<String> gaps = new ArrayList<>();
         PullReply reply;

@@ -16,6 +16,7 @@ import io.multiraft.storage.Keys;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -49,6 +50,11 @@ public final class KeyLister {
             onPage.accept(
                     page.stream().filter(entry -> !LostValues.isLost(entry)).toList());
         });
+    }
+
+    /** A lister that also counts its keys in {@code count}. */
+    public KeyLister counting(LongAdder count) {
+        return new KeyLister(bucketCount(), withValues, onPage.andThen(page -> count.add(page.size())));
     }
 
     /** The number of buckets in the cluster. */

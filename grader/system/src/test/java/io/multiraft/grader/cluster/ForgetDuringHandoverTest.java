@@ -88,7 +88,8 @@ class ForgetDuringHandoverTest {
         assertThat(newKeys).isNotEmpty();
 
         assertThatThrownBy(() -> cluster.forget(2, false))
-                .hasMessageContainingAll("may only be stopped", "bucket 1", "Start its servers", "--accept-data-loss");
+                .hasMessageContainingAll(
+                        "may only be stopped", "bucket 1", "Start its servers", "--accept-data-loss", "A transaction");
         two.start();
         require(oldKeys);
         require(newKeys);
@@ -118,7 +119,8 @@ class ForgetDuringHandoverTest {
         cluster.run(10);
         two.wipe();
 
-        assertThatThrownBy(() -> cluster.forget(2, true)).hasMessageContaining("only copy of buckets 0-1");
+        assertThatThrownBy(() -> cluster.forget(2, true))
+                .hasMessageContaining("only copy of bucket 0, and of the latest writes to bucket 1.");
     }
 
     static Stream<Arguments> everyCase() {
@@ -156,7 +158,8 @@ class ForgetDuringHandoverTest {
         boolean isForgotten = requests <= DELETE;
         if (isForgotten) {
             assertThat(cluster.forget(2, !isWiped))
-                    .contains("frozen copies of bucket 1", "any write to these keys since version 2 is lost");
+                    .contains("frozen copies of bucket 1", "any write to these keys since version 2 is lost")
+                    .contains("--data DIRECTORY --bucket 1 ", "overwrites later writes", "A transaction");
         } else {
             assertThatThrownBy(() -> cluster.forget(2, !isWiped)).hasMessageContaining("only copy of bucket 1");
         }

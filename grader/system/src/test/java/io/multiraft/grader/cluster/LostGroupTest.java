@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster;
 import static io.multiraft.grader.cluster.SimulatedCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
@@ -13,7 +14,9 @@ import io.multiraft.grader.cluster.SimulatedCluster.Client;
 import io.multiraft.grader.cluster.SimulatedCluster.Group;
 import io.multiraft.grader.cluster.SimulatedCluster.Kind;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -172,6 +175,87 @@ class LostGroupTest {
         everySequenceHasAWayOut(List.of("replace", "leave", "wipe", "join"));
     }
 
+    @Test
+    void aGroupWithoutAMajorityIsNotAdvisedToReplaceServers() {
+        start(3);
+        one.founders.get(0).wipe();
+        assertThatThrownBy(this::forget).hasMessageContaining("./lab group replace");
+        one.founders.get(1).wipe();
+        assertThatThrownBy(this::forget)
+                .hasMessageContainingAll("no majority", "export the keys")
+                .hasMessageNotContaining("replace");
+    }
+
+    @Test
+    void aBucketThatHasArrivedElsewhereIsNotCalledLost() {
+        start(1);
+        change(ConfigCommands.move(bucketOf(2), 1));
+        change(ConfigCommands.move(0, 2));
+        wipe();
+        assertThatThrownBy(this::forget).hasMessageContainingAll("only copy of bucket 1.", "can block healthy buckets");
+    }
+
+    @Test
+    void theAdviceNamesTheAddressesOfTheConfigurationUnlessTheGroupIsNotNeeded() {
+        start(1);
+        one.replace(one.founders.get(0));
+        change(leave());
+        wipe();
+        List<Text> results = new ArrayList<>();
+        cluster.forget(1, true, results::add);
+        apply(join());
+        apply(leave());
+        cluster.forget(1, true, results::add);
+        apply(ConfigCommands.join(Map.of(1L, List.of(new Address("elsewhere:1")))));
+        cluster.forget(1, true, results::add);
+
+        String first = one.founders.get(0).address.text();
+        assertThat(results.get(0).toString()).contains("join again").doesNotContain("--peers");
+        assertThat(results.get(1).toString()).contains("--peers " + first + ",").doesNotContain("earlier addresses");
+        assertThat(results.get(2).toString()).contains("--peers elsewhere:1,", "earlier addresses " + first);
+    }
+
+    @Test
+    void aChangeWarnsIfAGroupThatGivesOrGetsBucketsWaitsForASilentOne() {
+        start(1);
+        int healthy = bucketOf(2);
+        Group three = cluster.addGroup(Kind.SHARD, 1);
+        three.founders.get(0).start(true);
+        ConfigCommand.Builder join = ConfigCommands.join(Map.of(3L, three.addresses())).toBuilder();
+        join.getJoinBuilder().setNoRebalance(true);
+        apply(join.build());
+        one.founders.forEach(SimulatedServer::stop);
+
+        assertThat(blockedBy(ConfigCommands.move(1 - healthy, 2))).isEmpty();
+        assertThat(blockedBy(ConfigCommands.move(healthy, 3)))
+                .singleElement(STRING)
+                .contains("bucket " + healthy + " unavailable", "group 2 is still waiting", "from group 1");
+        // group 3 waits for group 2, which runs
+        assertThat(blockedBy(ConfigCommands.move(healthy, 2)))
+                .hasSize(2)
+                .allMatch(warning -> warning.contains("from group 1"));
+
+        startFounders();
+        assertThat(blockedBy(ConfigCommands.move(healthy, 3))).isEmpty();
+        requireAllKeys();
+    }
+
+    private List<String> blockedBy(ConfigCommand change) {
+        assertThat(cluster.configure(change, PATIENCE)).isTrue();
+        try (SimulatedClient calls = new SimulatedClient(cluster.hosts, (context, services) -> {})) {
+            return Lists.transform(
+                    new BlockedBuckets(config.addresses(), calls)
+                            .warnings(
+                                    cluster::query,
+                                    cluster.query(ConfigCommands.LATEST).version()),
+                    Text::toString);
+        }
+    }
+
+    private int bucketOf(long gid) {
+        return cluster.query(ConfigCommands.LATEST).buckets().indexOf(gid);
+    }
+
     static List<List<String>> sequences() {
         return Lists.cartesianProduct(STEPS, STEPS, STEPS, STEPS);
     }
@@ -222,8 +306,7 @@ class LostGroupTest {
     }
 
     private ConfigCommand move() {
-        return ConfigCommands.move(
-                Math.max(0, cluster.query(ConfigCommands.LATEST).buckets().indexOf(2L)), 1);
+        return ConfigCommands.move(Math.max(0, bucketOf(2)), 1);
     }
 
     private void change(ConfigCommand command) {

@@ -11,6 +11,7 @@ import io.multiraft.config.ConfigResult;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.digest.DigestingService;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.SimulatedHosts;
@@ -227,9 +228,14 @@ final class SimulatedCluster {
 
     /** Runs {@code ./lab config forget}, and returns its warnings. */
     String forget(long gid, boolean acceptsLoss) {
+        return forget(gid, acceptsLoss, result -> {});
+    }
+
+    String forget(long gid, boolean acceptsLoss, Consumer<Text> onResult) {
         StringBuilder warnings = new StringBuilder();
         try (SimulatedClient calls = new SimulatedClient(hosts, (context, services) -> {})) {
-            new LostGroup(gid, groups.get(0).addresses(), calls).forget(this::query, acceptsLoss, warnings::append);
+            onResult.accept(new LostGroup(gid, groups.get(0).addresses(), calls)
+                    .forget(this::query, acceptsLoss, warnings::append));
         }
         return warnings.toString();
     }

@@ -115,6 +115,24 @@ class RecoveredStoreTest {
         assertThat(entries).containsExactly("a1");
     }
 
+    @Test
+    void leavingOutTheOnlyKeysIsAGap() {
+        receive(config(1, 1L, 1L), append("a", "1"), config(2, 2L, 2L));
+        assertThat(export())
+                .singleElement()
+                .asString()
+                .contains("all keys of this directory are left out")
+                .endsWith("--bucket 0-1");
+        assertThat(export(0, 1)).isEmpty();
+        assertThat(entries).containsExactly("a1");
+    }
+
+    @Test
+    void leavingOutEmptyFrozenCopiesIsNoGap() {
+        receive(config(1, 1L, 1L), config(2, 2L, 2L));
+        assertThat(export()).isEmpty();
+    }
+
     private static ByteString inBucket1(TxnRequest request) {
         return GroupCommands.clientCommand(TxnCommands.wrap(Keys.ofText("a"), request));
     }
@@ -166,6 +184,8 @@ class RecoveredStoreTest {
         assertThat(export()).singleElement().asString().contains("bucket 1 is missing", "group 2");
         assertThat(entries).containsExactly("d2");
         assertThatThrownBy(() -> export(1)).hasMessageContaining("no complete copy");
+        assertThat(export(0, 1)).singleElement().asString().contains("no complete copy of bucket 1");
+        assertThat(entries).containsExactly("d2");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.BlockedBuckets;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.ChangeCheck;
@@ -64,6 +65,7 @@ final class ConfigCommandRunner extends CommandOutput {
             int exitCode = print(result, command, config -> "");
             if (result instanceof ConfigResult.Changed changed) {
                 warnOfSilentGroups(client, changed.version(), CurrentMembers.knownTo(configServers));
+                warnOfBlockedBuckets(client, configServers, changed.version());
             }
             return exitCode;
         });
@@ -85,14 +87,14 @@ final class ConfigCommandRunner extends CommandOutput {
         return withClient((client, configServers) -> {
             try {
                 query(client, configServers, ConfigCommands.LATEST); // waits for config servers that are starting
-                LostGroup.forget(
+                Text result = LostGroup.forget(
                         gid,
                         configServers,
                         version -> query(client, configServers, version),
                         acceptsLoss,
                         new LocalMembers(localFolder()),
                         warning -> printNotice(Text.format("usage.warning", warning)));
-                return print(Text.format("cluster.forgotten", gid));
+                return print(result.shown());
             } catch (GroupChangeException | CannotRunException e) {
                 return printError(e.getMessage());
             }
@@ -137,6 +139,15 @@ final class ConfigCommandRunner extends CommandOutput {
                 && client.execute(ConfigCommands.query(version)) instanceof ConfigResult.Found after) {
             ChangeCheck.warnings(members.in(before.config()), members.in(after.config()))
                     .forEach(line -> printError(Text.format("usage.warning", line)));
+        }
+    }
+
+    private void warnOfBlockedBuckets(BlockingConfigClient client, List<Address> configServers, long version) {
+        try {
+            BlockedBuckets.warnings(configServers, earlier -> query(client, configServers, earlier), version)
+                    .forEach(warning -> printNotice(Text.format("usage.warning", warning)));
+        } catch (CannotRunException e) {
+            printNotice(Text.format("usage.warning", e.getMessage())); // the change itself has succeeded
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
+import io.multiraft.grader.cluster.BucketNumbers;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.export.ExportTarget;
@@ -22,7 +23,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
 /** Executes {@code ./lab kv export} and {@code ./lab kv keys}, and has their options. */
 @Command(sortOptions = false)
 final class ExportRunner extends CommandOutput {
-    @Option(names = "--bucket", paramLabel = "N", split = ",", descriptionKey = "bucket-to-list")
-    private List<Integer> buckets = List.of();
+    @Option(names = "--bucket", paramLabel = "N[-M]", split = ",", descriptionKey = "bucket-to-list")
+    private List<String> buckets = List.of();
 
     @Mixin
     private ConnectionOptions connection;
@@ -94,12 +94,8 @@ final class ExportRunner extends CommandOutput {
     private boolean list(boolean withValues, Consumer<List<KeyAndValue>> onPage) {
         try (KeySource source = openSource()) {
             int bucketCount = source.bucketCount();
-            for (int bucket : buckets) {
-                if (bucket < 0 || bucket >= bucketCount) {
-                    throw new CannotRunException(Text.format("export.no-such-bucket", bucket, bucketCount - 1));
-                }
-            }
-            List<String> gaps = source.list(new TreeSet<>(buckets), new KeyLister(bucketCount, withValues, onPage));
+            List<String> gaps = source.list(
+                    BucketNumbers.parse(buckets, bucketCount), new KeyLister(bucketCount, withValues, onPage));
             gaps.forEach(this::printNotice);
             return gaps.isEmpty();
         }
