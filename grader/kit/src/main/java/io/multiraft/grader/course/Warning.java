@@ -26,6 +26,12 @@ public enum Warning {
     /** The client of lab 4 stays with a former owner that keeps giving the same reply. */
     ROUTING_HELD_BY_GROUP("routingHeldByGroup", "", "course.remark-routing-held-by-group"),
 
+    /** The client of lab 2 ends an attempt before its timeout. */
+    CLIENT_RETRIES_EARLY("clientRetriesEarly", "", "course.remark-client-retries-early"),
+
+    /** The same for the client of lab 4. */
+    ROUTING_RETRIES_EARLY("routingRetriesEarly", "", "course.remark-routing-retries-early"),
+
     /** A transfer of lab 4 keeps using the servers that the other group has replaced. */
     TRANSFER_KEEPS_OLD_ADDRESSES("transferKeepsOldAddresses", "", "course.remark-transfer-keeps-old-addresses");
 

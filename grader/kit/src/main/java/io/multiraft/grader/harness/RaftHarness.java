@@ -50,6 +50,9 @@ public final class RaftHarness implements Node {
     /** Report with the number of open snapshots, whenever it changes. */
     public static final String OPEN_SNAPSHOTS = "open-snapshots";
 
+    /** The detail of the report of a snapshot whose records are not the state at its index. */
+    public static final String WRONG_STATE = "wrong-state";
+
     private static final List<ByteString> SLOT_KEYS = IntStream.range(0, StateHash.SLOTS)
             .mapToObj(slot -> Keys.ofText("slot" + slot))
             .toList();
@@ -232,8 +235,13 @@ public final class RaftHarness implements Node {
             storage.write(
                     Durability.RELAXED,
                     WriteBatch.builder().replace(KEYSPACE, keyspace).build());
+            long before = appliedIndex;
             recover();
-            report.accept(new NodeEffect.Report("installed", appliedIndex, hashes()));
+            // incomplete records have no index, or that of an earlier snapshot
+            report.accept(
+                    appliedIndex > before || appliedIndex == lastIncludedIndex
+                            ? new NodeEffect.Report("installed", appliedIndex, hashes())
+                            : new NodeEffect.Report("installed", lastIncludedIndex, WRONG_STATE));
         }
     }
 }

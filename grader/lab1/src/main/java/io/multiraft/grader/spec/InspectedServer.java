@@ -52,8 +52,12 @@ final class InspectedServer implements Node {
     /** Task that requests a read index for the oldest read that {@link #addRead} has queued. */
     static final String READ = "read";
 
-    /** A call of {@link Raft#propose} and its result. */
-    record Proposed(ByteString command, Proposal result) {}
+    /**
+     * A call of {@link Raft#propose} and its result.
+     *
+     * @param hasNestedCall whether the service has proposed another command before this call returned
+     */
+    record Proposed(ByteString command, Proposal result, boolean hasNestedCall) {}
 
     /** A call of the role listener, and the server's status during this call. */
     record RoleCall(long term, Role role, RaftStatus status) {}
@@ -163,7 +167,7 @@ final class InspectedServer implements Node {
         // during the call, Raft may apply the command, and the service may propose another one
         int position = proposals.size();
         Proposal result = raft.propose(command);
-        proposals.add(position, new Proposed(command, result));
+        proposals.add(position, new Proposed(command, result, proposals.size() > position));
     }
 
     private void onRoleChange(long term, Role role) {
@@ -290,7 +294,7 @@ final class InspectedServer implements Node {
                     Durability.RELAXED,
                     WriteBatch.builder().replace(KEYSPACE, keyspace).build());
             recover();
-            report.accept(new NodeEffect.Report("installed", appliedIndex()));
+            report.accept(new NodeEffect.Report("installed", lastIncludedIndex));
         }
     }
 }

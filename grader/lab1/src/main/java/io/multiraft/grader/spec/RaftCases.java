@@ -79,6 +79,7 @@ final class RaftCases {
         } else if (profile == RaftTestProfile.COMPACTION) {
             cases.addAll(chunkRepliesInEachRole());
             cases.addAll(longLossOfChunks());
+            cases.addAll(repliesToOlderSnapshot());
         } else if (profile == RaftTestProfile.READS) {
             cases.addAll(readsFromCallbacks());
         }
@@ -204,6 +205,19 @@ final class RaftCases {
                                 ELECTION,
                                 List.of(ALL_REPLY, new RaftStep.LongWait(seconds, /* answersHeartbeats= */ true))),
                         Situation.EMPTY))
+                .toList();
+    }
+
+    /** A chunk is lost, and the late done for the previous snapshot arrives, whose last chunk had the same offset. */
+    private static List<Case> repliesToOlderSnapshot() {
+        RaftStep lag = new RaftStep.LeaveBehind(Pick.FIRST);
+        RaftStep finish = new FinishWork(List.of(), /* hasBareMajority= */ false);
+        List<RaftStep> steps = Cases.concat(
+                ELECTION,
+                List.of(lag, new RaftStep.DelayChunkReply(Pick.FIRST, RaftStep.ALL), finish),
+                List.of(lag, new RaftStep.ReplaceChunkReply(Pick.FIRST, Pick.FIRST), finish));
+        return Stream.of(64, 4_000) // many chunks, or a single one
+                .map(chunkBytes -> new Case(steps, Situation.EMPTY.with(RaftDimensions.PAYLOAD_BYTES, chunkBytes)))
                 .toList();
     }
 

@@ -152,7 +152,7 @@ record RaftFinalChecks(
         long snapshotDeadline = n1.nowMicros() + SNAPSHOT_START_TIMEOUT;
         while (isLeader()
                 && slowest.log().lastIndex() < n1.compactedIndex()
-                && !isSendingSnapshotTo(slowest)
+                && slowest.openChunk().isEmpty()
                 && n1.nowMicros() < snapshotDeadline) {
             scriptedFollowers.replyToPendingRequests(peers, Set.of("InstallSnapshot"));
             test.run(5 * MILLI);
@@ -164,7 +164,7 @@ record RaftFinalChecks(
             require(
                     n1.nowMicros() < end,
                     Property.LIVENESS,
-                    () -> isSendingSnapshotTo(slowest)
+                    () -> slowest.openChunk().isPresent()
                             ? Text.of("raft-spec.snapshot-blocks-commit", index, RECOVERY_SECONDS, slowest.name())
                             : Text.of("raft-spec.no-commit", index, RECOVERY_SECONDS));
             scriptedFollowers.replyToPendingRequests(followers.subList(0, n1.majority() - 1), Set.of());
@@ -193,10 +193,6 @@ record RaftFinalChecks(
 
     private boolean isLeader() {
         return n1.role() == Role.LEADER;
-    }
-
-    private static boolean isSendingSnapshotTo(ScriptedRaftPeer peer) {
-        return peer.requests().stream().anyMatch(request -> request.methodName().equals("InstallSnapshot"));
     }
 
     private boolean followersAreUpToDate() {

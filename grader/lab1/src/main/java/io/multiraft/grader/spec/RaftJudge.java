@@ -68,6 +68,10 @@ final class RaftJudge implements Observer {
         return repliedTo.contains(request);
     }
 
+    RaftSnapshotRules snapshotRules() {
+        return snapshotRules;
+    }
+
     RaftChunkRules chunkRules() {
         return chunkRules;
     }

@@ -20,6 +20,7 @@ import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -61,7 +62,12 @@ final class RaftLogRules {
 
     /** Checks the proposals and the log. The latest snapshot from a leader ended at {@code installedIndex}. */
     void checkStatus(RaftStatus status, long installedIndex) {
-        n1.server().takeProposals().forEach(this::checkProposal);
+        List<Proposed> proposals = n1.server().takeProposals();
+        long accepted = proposals.stream()
+                .filter(proposed -> proposed.result() instanceof Proposal.Accepted)
+                .count();
+        boolean hasNoOp = status.lastIndex() > n1.log().lastIndex() + accepted;
+        proposals.forEach(proposed -> checkProposal(proposed, hasNoOp));
         boolean hasCompacted = status.firstIndex() - 1 != previousCompactedIndex;
         checkLog(status, installedIndex);
         checkWrites(hasCompacted || hasReceivedChunk);
@@ -73,7 +79,8 @@ final class RaftLogRules {
         hasReceivedChunk = true;
     }
 
-    private void checkProposal(Proposed proposed) {
+    /** {@code hasNoOp} says whether the log has grown by more entries than the server has accepted commands. */
+    private void checkProposal(Proposed proposed, boolean hasNoOp) {
         int size = proposed.command().size();
         int limit = n1.options().maxCommandBytes();
         if (proposed.result() instanceof Proposal.Accepted accepted) {
@@ -81,13 +88,17 @@ final class RaftLogRules {
                     () -> Text.of("raft-spec.accepts-without-leadership", name(n1.role()), n1.term());
             require(n1.role() == Role.LEADER, acceptsWithoutLeadership);
             require(size <= limit, Property.SIZE_BUDGET, () -> Text.of("raft-spec.accepts-large-command", size, limit));
-            if (accepted.index() == n1.log().lastIndex() + 2) {
+            if (hasNoOp && accepted.index() == n1.log().lastIndex() + 2) {
                 appendNoOp();
             }
             long next = n1.log().lastIndex() + 1;
-            Supplier<Text> wrongEntry =
-                    () -> Text.of("raft-spec.wrong-proposed-entry", accepted.index(), accepted.term(), next, n1.term());
-            require(accepted.index() == next && accepted.term() == n1.term(), wrongEntry);
+            require(accepted.index() == next && accepted.term() == n1.term(), () -> {
+                Text facts =
+                        Text.of("raft-spec.wrong-proposed-entry", accepted.index(), accepted.term(), next, n1.term());
+                return proposed.hasNestedCall() && accepted.index() != next
+                        ? Text.sentences(facts.asSentence(), Text.of("raft-spec.nested-proposal"))
+                        : facts;
+            });
             n1.become(n1.state().withNewEntry(proposed.command()));
         } else if (proposed.result() instanceof Proposal.NotLeader notLeader) {
             Optional<String> hint = notLeader.leaderHint().map(Object::toString);

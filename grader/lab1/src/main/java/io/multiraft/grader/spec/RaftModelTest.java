@@ -54,7 +54,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
 
     private static final List<PlainValues<?>> PLAIN_VALUES = List.of(
-            PlainValues.of(RaftDimensions.SERVERS, 3).called("spec.three-servers"),
+            PlainValues.of(RaftDimensions.SERVERS, 3),
             PlainValues.of(RaftDimensions.HEARTBEAT_MILLIS, USUAL_HEARTBEAT_MILLIS),
             PlainValues.lowest(RaftDimensions.COMMAND_BYTES).called("spec.short-commands"),
             PlainValues.of(RaftDimensions.BINARY, false).called("spec.text-commands"),
@@ -168,7 +168,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     protected Folding folding() {
         return Folding.NONE
                 .withResults("raft-spec.new-role", "raft-spec.now-leader")
-                .withIntroductions("raft-spec.final-checks");
+                .withIntroductions("spec.group-size", "raft-spec.all-reply", "raft-spec.final-checks");
     }
 
     @Override
@@ -194,6 +194,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                     report);
             return server;
         });
+        GroupSize.recordIfUnusual(this, config.members().size());
         try {
             if (stage.isPresent()) {
                 executeAt(stage.get(), steps);
@@ -257,7 +258,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         } else if (step instanceof RaftStep.CompactEarlier earlier) {
             compactUpTo(Math.max(0, server.appliedCommands().size() - earlier.back()));
         } else if (step instanceof RaftStep.FinishWork work) {
-            new RaftProgressCheck(this, n1, readJudge, peers, followers).execute(work);
+            new RaftProgressCheck(this, n1, judge.snapshotRules(), readJudge, peers, followers).execute(work);
         } else if (step instanceof RaftStep.Read read) {
             read(read.hasFollowUp());
         } else if (!peers.isEmpty()) {
@@ -289,9 +290,19 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             followers.replyInHigherTerm(higher.reply());
         } else if (step instanceof RaftStep.AllReply replies) {
             followers.replyFromAll(replies);
+        } else if (step instanceof RaftStep.LeaveBehind lag) {
+            lagging(lag.peer()).leaveBehind();
+        } else if (step instanceof RaftStep.DelayChunkReply delay) {
+            lagging(delay.peer()).delayReply(delay.answeredChunks());
+        } else if (step instanceof RaftStep.ReplaceChunkReply replacement) {
+            lagging(replacement.peer()).replaceReply(replacement.reply());
         } else {
             followers.deliverLateReply(((RaftStep.DeliverLateReply) step).reply());
         }
+    }
+
+    private LaggingFollower lagging(Pick peer) {
+        return new LaggingFollower(this, n1, peers, followers, peer.from(peers));
     }
 
     void run(long micros) {

@@ -15,6 +15,7 @@ import java.util.Set;
 record RaftProgressCheck(
         RaftModelTest test,
         JudgedServer n1,
+        RaftSnapshotRules snapshotRules,
         ReadJudge readJudge,
         List<ScriptedRaftPeer> peers,
         ScriptedRaftFollowers followers) {
@@ -62,7 +63,7 @@ record RaftProgressCheck(
             if (peer.log().lastIndex() < index) {
                 return Optional.of(
                         peer.log().lastIndex() < n1.compactedIndex()
-                                ? Text.of("raft-spec.snapshot-starved", peer.name(), TIMEOUT_SECONDS)
+                                ? snapshotRules.describeStarved(peer.name(), TIMEOUT_SECONDS)
                                 : Text.of("raft-spec.follower-starved", peer.name(), index, TIMEOUT_SECONDS));
             }
         }

@@ -31,6 +31,13 @@ final class RaftSnapshotRules {
             return request.getTerm() == other.getTerm()
                     && request.getLastIncludedIndex() == other.getLastIncludedIndex();
         }
+
+        /** A leader may also go back after a late reply for another snapshot, which only repeats some chunks. */
+        SentChunk afterReply(InstallSnapshotRequest answered, InstallSnapshotReply reply) {
+            long offset =
+                    isOfSameSnapshot(answered) ? reply.getNextOffset() : Math.min(nextOffset, reply.getNextOffset());
+            return new SentChunk(request, sentAt, offset, compactedUpTo);
+        }
     }
 
     private final JudgedServer n1;
@@ -39,6 +46,9 @@ final class RaftSnapshotRules {
 
     /** The latest chunk that the server has sent to each follower. */
     private final Map<String, SentChunk> lastChunks = new HashMap<>();
+
+    /** For each follower that has replied done to an older snapshot since that chunk, the index of that snapshot. */
+    private final Map<String, Long> lateConfirmations = new HashMap<>();
 
     /** The records of each snapshot, by its last index. Applied entries never change. */
     private final Map<Long, List<SnapshotRecord>> recordsByIndex = new HashMap<>();
@@ -53,15 +63,25 @@ final class RaftSnapshotRules {
         String sender = message.from().text();
         electionRules.adoptTerm(reply.getTerm());
         if (leaderRules.acceptReply(message, chunk.getTerm())) {
-            lastChunks.computeIfPresent(
-                    sender,
-                    (follower, last) -> last.isOfSameSnapshot(chunk)
-                            ? new SentChunk(last.request(), last.sentAt(), reply.getNextOffset(), last.compactedUpTo())
-                            : last);
+            lastChunks.computeIfPresent(sender, (follower, last) -> last.afterReply(chunk, reply));
             if (reply.getDone()) {
                 leaderRules.recordMatch(sender, chunk.getLastIncludedIndex());
+                SentChunk last = lastChunks.get(sender);
+                if (last != null && last.request().getLastIncludedIndex() > chunk.getLastIncludedIndex()) {
+                    lateConfirmations.put(sender, chunk.getLastIncludedIndex());
+                }
             }
         }
+    }
+
+    /** The finding for a follower that has waited for a snapshot in vain. */
+    Text describeStarved(String follower, long seconds) {
+        Long olderIndex = lateConfirmations.get(follower);
+        if (olderIndex == null || n1.server().openSnapshots() > 0) {
+            return Text.of("raft-spec.snapshot-starved", follower, seconds);
+        }
+        long index = lastChunks.get(follower).request().getLastIncludedIndex();
+        return Text.of("raft-spec.transfer-ends-after-late-reply", follower, olderIndex, index, seconds);
     }
 
     void checkSentChunk(String follower, InstallSnapshotRequest chunk) {
@@ -81,6 +101,7 @@ final class RaftSnapshotRules {
                 chunk.getRecordsList(),
                 record -> record.getKey().size() + record.getValue().size());
         checkOffset(follower, chunk);
+        lateConfirmations.remove(follower);
         List<SnapshotRecord> records = recordsByIndex.computeIfAbsent(
                 index, last -> CommandList.ofLog(n1.log().prefix(last)).records());
         long end = chunk.getOffset() + chunk.getRecordsCount();

@@ -100,7 +100,10 @@ public enum RaftStage {
     /** It sends all chunks, to a follower that may lose some of them. */
     TRANSFER(
             RaftTestProfile.COMPACTION,
-            Map.of(ALL_REPLY, 6, REPLY, 8, DELIVER_LATE_REPLY, 2, WAIT, 2, PROPOSE, 1, COMPACT, 1));
+            Map.of(ALL_REPLY, 6, REPLY, 8, DELIVER_LATE_REPLY, 2, WAIT, 2, PROPOSE, 1, COMPACT, 1)),
+
+    /** It sends one follower several snapshots, and replies to the earlier ones arrive late. */
+    REPEATED_TRANSFERS(RaftTestProfile.COMPACTION, Map.of(REPLY, 4, DELIVER_LATE_REPLY, 1, WAIT, 1, PROPOSE, 1));
 
     private final RaftTestProfile profile;
     private final ImmutableMap<Kind, Integer> weights;
@@ -147,7 +150,11 @@ public enum RaftStage {
         int payload = drawn.get(RaftDimensions.PAYLOAD_BYTES);
         // two such commands exceed a small payload, even for a server that counts only the bytes of the commands
         int commandBytes = needsLeader() && payload <= 200 ? payload * 2 / 3 : drawn.get(RaftDimensions.COMMAND_BYTES);
-        return drawn.with(RaftDimensions.COMMAND_BYTES, commandBytes)
+        // with the pauses of RaftStep.FinishWork, a leader needs conflict hints and the usual heartbeat interval
+        Situation paced = this == REPEATED_TRANSFERS
+                ? drawn.with(RaftDimensions.HINTS, true).with(RaftDimensions.HEARTBEAT_MILLIS, 50)
+                : drawn;
+        return paced.with(RaftDimensions.COMMAND_BYTES, commandBytes)
                 .with(
                         RaftDimensions.SERVERS,
                         switch (this) {

@@ -47,6 +47,9 @@ final class RaftStageSteps {
         if (stage != RaftStage.TIMEOUTS && situation.get(RaftDimensions.FIRST_TERM) > 0) {
             steps.add(new RaftStep.RaiseTerms(situation.get(RaftDimensions.FIRST_TERM)));
         }
+        if (stage == RaftStage.REPEATED_TRANSFERS) {
+            return Cases.concat(steps, drawTransfers());
+        }
         if (sendsSnapshots()) {
             steps.add(FIRST_ENTRIES);
             steps.add(new RaftStep.FillLog(RaftDimensions.TRAILING_ENTRIES + 4, /* lags= */ true));
@@ -68,6 +71,26 @@ final class RaftStageSteps {
             }
         }
         steps.add(RaftStep.Wait.LONGEST);
+        return steps;
+    }
+
+    /** Each round is a transfer to the first peer, in which one reply is delayed, and an earlier one arrives. */
+    private List<RaftStep> drawTransfers() {
+        List<Kind> kinds = stage.kinds();
+        List<RaftStep> steps = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            if (round == 0 || random.chancePermille(200)) {
+                steps.addAll(List.of(RIVAL, RaftStep.Wait.LONGEST, ALL_REPLY, ALL_REPLY));
+            }
+            steps.add(new RaftStep.LeaveBehind(Pick.FIRST));
+            steps.add(new RaftStep.ReplaceChunkReply(Pick.FIRST, new Pick(Draw.number(random))));
+            for (int i = random.nextBoolean() ? 0 : random.nextInt(MAX_STEPS_OF_ROUND); i > 0; i--) {
+                steps.add(drawStep(kinds.get(random.nextInt(kinds.size()))));
+            }
+            steps.add(
+                    new RaftStep.DelayChunkReply(Pick.FIRST, random.nextBoolean() ? RaftStep.ALL : random.nextInt(3)));
+            steps.add(new RaftStep.FinishWork(List.of(), /* hasBareMajority= */ false));
+        }
         return steps;
     }
 

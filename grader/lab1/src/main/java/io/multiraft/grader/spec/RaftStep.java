@@ -57,6 +57,15 @@ sealed interface RaftStep {
     /** A reply that seemed to be lost arrives after all. */
     record DeliverLateReply(Pick reply) implements RaftStep {}
 
+    /** The leader commits many commands without this peer, and compacts them. */
+    record LeaveBehind(Pick peer) implements RaftStep {}
+
+    /** The peer answers so many chunks, but not the last one. Its reply to the next chunk is delayed. */
+    record DelayChunkReply(Pick peer, @Plain("0") int answeredChunks) implements RaftStep {}
+
+    /** A transfer goes on up to the offset of a delayed reply. The chunk there is lost, and that reply arrives instead. */
+    record ReplaceChunkReply(Pick peer, Pick reply) implements RaftStep {}
+
     /** Nothing happens for {@code millis}, if the heartbeat interval is 50 ms. Otherwise it changes in proportion. */
     record Wait(long millis) implements RaftStep {
         /** Longer than any election timeout. */

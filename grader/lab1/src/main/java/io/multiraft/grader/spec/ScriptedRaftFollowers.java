@@ -4,6 +4,8 @@ package io.multiraft.grader.spec;
 import static io.multiraft.grader.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.spec.RaftModelTest.SERVER;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.protobuf.MessageLite;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -17,6 +19,7 @@ import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -150,7 +153,29 @@ final class ScriptedRaftFollowers implements Observer {
         if (lateReplies.isEmpty()) {
             return;
         }
-        LateReply late = which.removeFrom(lateReplies);
+        deliver(which.removeFrom(lateReplies));
+    }
+
+    /** The peer handles {@code request}, but its reply does not arrive now. */
+    void replyLate(ScriptedRaftPeer peer, Message request) {
+        peer.requests().remove(request);
+        sendReply(peer, request, peer.handleRequest(request, n1.log()), /* isLate= */ true, /* isRecorded= */ true);
+    }
+
+    /** The chunks to which a reply of {@code peer} is still on its way, the latest first. */
+    List<Message> chunksWithLateReply(ScriptedRaftPeer peer) {
+        return Lists.reverse(lateReplies).stream()
+                .filter(late -> late.peer() == peer)
+                .map(LateReply::request)
+                .filter(request -> request.methodName().equals("InstallSnapshot"))
+                .toList();
+    }
+
+    void deliverLateReplyTo(Message request) {
+        deliver(lateReplies.remove(Iterables.indexOf(lateReplies, late -> late.request() == request)));
+    }
+
+    private void deliver(LateReply late) {
         test.record(Text.of(
                 "raft-spec.late-reply", describe(late.request()), late.peer().name(), describe(late.reply())));
         late.peer().endpoint().reply(new ScriptedPeer.Incoming<>(late.request(), null), late.reply());
@@ -193,8 +218,12 @@ final class ScriptedRaftFollowers implements Observer {
     }
 
     private Text describe(Message request) {
-        return Text.of(
-                "raft-spec.earlier-request", request.methodName(), (n1.nowMicros() - request.sentMicros()) / MILLI);
+        long millis = (n1.nowMicros() - request.sentMicros()) / MILLI;
+        if (!request.methodName().equals("InstallSnapshot")) {
+            return Text.of("raft-spec.earlier-request", request.methodName(), millis);
+        }
+        InstallSnapshotRequest chunk = request.parse(InstallSnapshotRequest.parser());
+        return Text.of("raft-spec.earlier-chunk", chunk.getOffset(), chunk.getLastIncludedIndex(), millis);
     }
 
     private static Text describe(MessageLite reply) {

@@ -13,6 +13,7 @@ import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -80,6 +81,13 @@ final class ScriptedRaftPeer {
 
     List<Message> requests() {
         return requests;
+    }
+
+    /** The latest of the {@link #requests} that is a chunk. */
+    Optional<Message> openChunk() {
+        return requests.stream()
+                .filter(request -> request.methodName().equals("InstallSnapshot"))
+                .reduce((earlier, later) -> later);
     }
 
     /**

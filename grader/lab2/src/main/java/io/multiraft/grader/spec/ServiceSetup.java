@@ -30,7 +30,7 @@ record ServiceSetup(Situation situation) {
             PlainValues.lowest(KvDimensions.ROLLOVER).called(PlainValues.SMALL_NUMBERS),
             PlainValues.of(PLAIN_KEYS, true).called("spec.plain-keys"),
             PlainValues.of(KvDimensions.SCOPES, false).called("spec.one-scope"),
-            PlainValues.of(KvDimensions.SERVERS, 3).called("spec.three-servers"),
+            PlainValues.of(KvDimensions.SERVERS, 3),
             PlainValues.of(KvDimensions.LOG, KvDimensions.LogSize.UNLIMITED).called("spec.no-compaction"),
             PlainValues.of(KvDimensions.SILENCE, false));
 

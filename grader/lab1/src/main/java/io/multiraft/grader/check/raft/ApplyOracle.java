@@ -6,6 +6,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.harness.StateHash;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
@@ -61,6 +62,11 @@ final class ApplyOracle extends RaftOracle {
         return Optional.ofNullable(commands.get(index)).map(AppliedCommand::command);
     }
 
+    /** The server that was the first to apply the command at {@code index}. */
+    Address firstServerAt(long index) {
+        return commands.get(index).server();
+    }
+
     int snapshotsInstalled() {
         return snapshotsInstalled;
     }
@@ -82,6 +88,10 @@ final class ApplyOracle extends RaftOracle {
             Supplier<Text> installedOlderSnapshot =
                     () -> Text.of("raft.installed-older-snapshot", node, before, number);
             Violation.require(number >= before, Property.STATE_MACHINE_SAFETY, installedOlderSnapshot);
+            Violation.require(
+                    !RaftHarness.WRONG_STATE.equals(detail),
+                    Property.STATE_MACHINE_SAFETY,
+                    () -> Text.of("raft.wrong-state-installed", node, number));
             appliedIndex.put(node.address(), number);
             checkRestoredState(node.address(), true, number, detail);
         }

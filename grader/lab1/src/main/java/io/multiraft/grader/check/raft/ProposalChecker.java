@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -58,11 +59,13 @@ public final class ProposalChecker {
     }
 
     private void check(long index, ByteString command) {
-        Supplier<Text> neverProposed = () -> Text.of("raft.never-proposed", ApplyOracle.describe(command), index);
+        Address server = monitor.firstServerAt(index);
+        Supplier<Text> neverProposed =
+                () -> Text.of("raft.never-proposed", ApplyOracle.describe(command), index, server);
         Violation.require(proposed.contains(command), Property.STATE_MACHINE_SAFETY, neverProposed);
         long accepted = acceptedIndex.getOrDefault(command, index);
         Supplier<Text> appliedAtOtherIndex =
-                () -> Text.of("raft.applied-at-other-index", ApplyOracle.describe(command), index, accepted);
+                () -> Text.of("raft.applied-at-other-index", ApplyOracle.describe(command), index, accepted, server);
         Violation.require(accepted == index, Property.STATE_MACHINE_SAFETY, appliedAtOtherIndex);
     }
 }

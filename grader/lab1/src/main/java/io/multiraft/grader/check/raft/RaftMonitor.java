@@ -154,6 +154,11 @@ public final class RaftMonitor implements Observer {
         return applies.commandAt(index);
     }
 
+    /** The server that was the first to apply the command at {@code index}. */
+    Address firstServerAt(long index) {
+        return applies.firstServerAt(index);
+    }
+
     /** Number of snapshots that servers have installed. */
     public int snapshotsInstalled() {
         return applies.snapshotsInstalled();

@@ -425,11 +425,19 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void expectVotesOfNodeWhoseLogEndsAtIndex4(RaftNodeUnderTest n1, long firstTerm) {
-        expectVote(n1, peer(N3).inTerm(firstTerm).voteRequest().lastEntry("3@2"), /* granted= */ false);
-        expectVote(n1, peer(N3).inTerm(firstTerm + 1).voteRequest().lastEntry("9@1"), /* granted= */ false);
-        expectVote(n1, peer(N3).inTerm(firstTerm + 2).voteRequest(), /* granted= */ false);
-        expectVote(n1, peer(N3).inTerm(firstTerm + 3).voteRequest().lastEntry("4@2"), /* granted= */ true);
-        expectVote(n1, peer(N3).inTerm(firstTerm + 4).voteRequest().lastEntry("1@3"), /* granted= */ true);
+        expectVoteDenied(n1, peer(N3).inTerm(firstTerm).voteRequest().lastEntry("3@2"));
+        expectVoteDenied(n1, peer(N3).inTerm(firstTerm + 1).voteRequest().lastEntry("9@1"));
+        expectVoteDenied(n1, peer(N3).inTerm(firstTerm + 2).voteRequest());
+        expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 3).voteRequest().lastEntry("4@2"));
+        expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 4).voteRequest().lastEntry("1@3"));
+    }
+
+    private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.RequestVote request) {
+        expectVote(n1, request, /* granted= */ true);
+    }
+
+    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.RequestVote request) {
+        expectVote(n1, request, /* granted= */ false);
     }
 
     private static void expectVote(RaftNodeUnderTest n1, Peer.RequestVote request, boolean granted) {

@@ -31,11 +31,13 @@ final class Lab1ScenarioReplicationTests {
                 cluster.require(!cluster.isClientCommand(index), Property.STATE_MACHINE_SAFETY, facts);
             }
             long first = cluster.commit(1).onServers(size);
-            cluster.require(
-                    cluster.commit(1).onServers(size) == first + 1
-                            && cluster.commit(1).onServers(size) == first + 2,
-                    Property.PROTOCOL,
-                    Text.of("raft-tests.gap-in-indices", first, first + 1, first + 2));
+            for (long expected = first + 1; expected <= first + 2; expected++) {
+                long index = cluster.commit(1).onServers(size);
+                cluster.require(
+                        index == expected,
+                        Property.PROTOCOL,
+                        Text.of("raft-tests.gap-in-indices", first, first + 1, first + 2, index));
+            }
             int leader = size == 1 ? 1 : cluster.awaitLeader();
             expectAllApplied(cluster, proposeBurst(cluster, leader, 50, 10), size);
         }

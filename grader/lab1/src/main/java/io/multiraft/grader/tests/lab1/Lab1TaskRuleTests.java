@@ -116,7 +116,7 @@ final class Lab1TaskRuleTests {
     }
 
     @Order(112)
-    @Graded(step = "1B", points = 0, rules = "1B.7 1B.9 1B.10 1B.11 1B.15 1B.16", runs = 256)
+    @Graded(step = "1B", points = 0, rules = "1B.7 1B.9 1B.10 1B.11 1B.16", runs = 256)
     void aLeaderHandlesAcknowledgementsInAnyOrder(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.ACKNOWLEDGEMENTS);
     }
@@ -223,5 +223,11 @@ final class Lab1TaskRuleTests {
     @Graded(step = "1D", points = 0, rules = "1D.8 1D.9 1D.10 1D.11 1D.12 1D.13", runs = 128)
     void aLeaderFinishesEachTransferOfASnapshot(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.TRANSFER);
+    }
+
+    @Order(127)
+    @Graded(step = "1D", points = 0, rules = "1D.9 1D.10", runs = 64)
+    void aReplyConfirmsOnlyItsOwnSnapshot(RaftTrial trial) {
+        trial.runRandomEvents(RaftStage.REPEATED_TRANSFERS);
     }
 }

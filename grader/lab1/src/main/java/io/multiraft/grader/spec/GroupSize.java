@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import io.multiraft.grader.text.Text;
+
+/** A reader of a story assumes that a group has three servers, unless its first event says otherwise. */
+final class GroupSize {
+    private static final int USUAL = 3;
+
+    private GroupSize() {}
+
+    static void recordIfUnusual(ModelBasedTest<?> test, int servers) {
+        if (servers != USUAL) {
+            test.record(Text.of("spec.group-size", servers));
+        }
+    }
+}
