@@ -34,7 +34,11 @@ final class ClientCases {
             under(reply(ErrorCode.NOT_LEADER, Hint.MEMBER)),
             errorAfterTimeout(ErrorCode.NOT_LEADER),
             underLateReplies(ErrorCode.OK),
-            underLateReplies(ErrorCode.NOT_LEADER));
+            underLateReplies(ErrorCode.NOT_LEADER),
+            // with three servers, the fourth attempt usually goes to the same server as the first
+            errorDuringAttempt(4, ErrorCode.TIMEOUT),
+            resultDuringEqualCommand(2),
+            resultDuringEqualCommand(4));
 
     static final List<List<ClientStep>> OF_SHARDS = Cases.concat(
             OF_ONE_GROUP,
@@ -63,9 +67,27 @@ final class ClientCases {
 
     /** An error for the first attempt arrives just after the second one has begun. It must not start a third one. */
     static List<ClientStep> errorAfterTimeout(ErrorCode error) {
+        return errorDuringAttempt(2, error);
+    }
+
+    private static List<ClientStep> errorDuringAttempt(int attempt, ErrorCode error) {
         ClientStep late = new Reply(Optional.of(Pick.FIRST), error, Hint.NOBODY, Pick.FIRST, false);
         // the first command lets a client of lab 4 get its configuration
-        return List.of(EXECUTE, new Wait(10), FIRST_ATTEMPT, OK, EXECUTE, new AwaitAttempts(2), late, new Wait(100));
+        return List.of(
+                EXECUTE, new Wait(10), FIRST_ATTEMPT, OK, EXECUTE, new AwaitAttempts(attempt), late, new Wait(100));
+    }
+
+    /** A command ends with this attempt. The result of its first attempt arrives during an equal command. */
+    private static List<ClientStep> resultDuringEqualCommand(int attempt) {
+        ClientStep late = new Reply(Optional.of(Pick.FIRST), ErrorCode.OK, Hint.NOBODY, Pick.FIRST, false);
+        return List.of(
+                EXECUTE,
+                new Wait(10),
+                new AwaitAttempts(attempt),
+                OK,
+                new ClientStep.ExecuteAgain(),
+                FIRST_ATTEMPT,
+                late);
     }
 
     private static ClientStep reply(ErrorCode error, Hint hint) {

@@ -115,11 +115,18 @@ final class ClientCommand {
      */
     void complete(KvResult newResult, long nowMicros) {
         if (result.isPresent()) {
-            throw CallbackFailure.of(Text.of(
-                    "kv-spec.client-second-result", name, ResultText.of(result.get()), ResultText.of(newResult)));
+            throw CallbackFailure.of(
+                    Text.of("kv-spec.client-second-result", name, describe(result.get()), describe(newResult)));
         }
         result = Optional.of(newResult);
         completedMicros = nowMicros;
+    }
+
+    /** The reason for giving up is quoted, because these are the words of the code under test. */
+    static Text describe(KvResult result) {
+        return result instanceof KvResult.GaveUp gaveUp
+                ? Text.of("result.gave-up-because", gaveUp.reason())
+                : ResultText.of(result);
     }
 
     /** Whether the command has got its result at this moment, at which no reply to it has arrived. */

@@ -10,7 +10,6 @@ import static io.multiraft.grader.check.Violation.require;
 
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
@@ -159,12 +158,7 @@ final class ClientJudge implements Observer {
         }
         checkProgress();
         KvRequest request = message.parse(KvRequest.parser());
-        ClientCommand command = commands.stream()
-                .filter(each -> each.command().equals(request.getCommand()))
-                .findFirst()
-                .orElseThrow(() -> new Violation(
-                        PROTOCOL,
-                        Text.of("kv-spec.client-invents-command", ScriptedClients.describe(request.getCommand()))));
+        ClientCommand command = commandOf(request);
         if (command.hasCompletedOnTimer(simulation.nowMicros())) {
             // a client that handles several replies or timeouts at once may have sent this before it had the result
             command.attempts().add(new Attempt(message, request.getSequence(), totalConfigCount()));
@@ -189,6 +183,21 @@ final class ClientJudge implements Observer {
         expectedServer = expectedServer.filter(server -> !server.equals(attempt.server()));
     }
 
+    /** Of several equal commands, a request belongs to the one with its number, or else to the first without a result. */
+    private ClientCommand commandOf(KvRequest request) {
+        List<ClientCommand> equal = commands.stream()
+                .filter(each -> each.command().equals(request.getCommand()))
+                .toList();
+        require(
+                !equal.isEmpty(),
+                PROTOCOL,
+                () -> Text.of("kv-spec.client-invents-command", ScriptedClients.describe(request.getCommand())));
+        return equal.stream()
+                .filter(each -> each.result().isEmpty() || highestSequence(Stream.of(each)) == request.getSequence())
+                .findFirst()
+                .orElse(equal.get(equal.size() - 1));
+    }
+
     /** How many configurations the client has received since the start of the run. */
     private long totalConfigCount() {
         return cluster.countConfigsSince(0);
@@ -198,7 +207,8 @@ final class ClientJudge implements Observer {
     private void checkOrder(ClientCommand command) {
         command.result().ifPresent(result -> {
             throw new Violation(
-                    RPC_BUDGET, Text.of("kv-spec.client-sends-after-result", command.name(), ResultText.of(result)));
+                    RPC_BUDGET,
+                    Text.of("kv-spec.client-sends-after-result", command.name(), ClientCommand.describe(result)));
         });
         ClientCommand current = pendingCommand().orElseThrow();
         require(
@@ -492,7 +502,7 @@ final class ClientJudge implements Observer {
         require(
                 command.attempts().stream().anyMatch(attempt -> isResultOf(command, attempt, result)),
                 LINEARIZABILITY,
-                () -> Text.of("kv-spec.client-invents-result", name, ResultText.of(result)));
+                () -> Text.of("kv-spec.client-invents-result", name, ClientCommand.describe(result)));
     }
 
     // ==== Progress ===================================================================================================

@@ -8,7 +8,6 @@ import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
@@ -85,6 +84,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     private KvClient client;
     private int valueCounter;
 
+    /** Whether the next command is equal to the previous one. */
+    private boolean repeatsCommand;
+
     private ClientModelTest(
             boolean endsWithSilence, KvClientOptions options, Simulation simulation, ScriptedCluster cluster) {
         this.endsWithSilence = endsWithSilence;
@@ -157,7 +159,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     protected Folding folding() {
         return Folding.NONE
                 .withResults("kv-spec.client-sends", "kv-spec.client-reports")
-                .withIntroductions("kv-spec.config-servers-recover")
+                .withIntroductions("spec.group-size", "kv-spec.config-servers-recover")
                 .withRepetitive("kv-spec.client-sends", "kv-spec.client-gets", "kv-spec.server-replies");
     }
 
@@ -172,6 +174,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         simulation.addObserver(new RequestCollector());
         cluster.servers().forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
         simulation.addNode(CLIENT, ignored -> new ClientNode());
+        if (cluster instanceof SingleGroup) {
+            GroupSize.recordIfUnusual(this, cluster.servers().size());
+        }
         if (stage == ClientStage.ROUTING_QUEUE) {
             execute(new ClientStep.ToggleConfigServers());
         }
@@ -226,7 +231,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             judge.submitted(command);
             client.execute(command.command(), result -> {
                 command.complete(result, simulation.nowMicros());
-                record(Text.of("kv-spec.client-reports", command.name(), ResultText.of(result)));
+                record(Text.of("kv-spec.client-reports", command.name(), ClientCommand.describe(result)));
                 judge.completed(command, result);
                 completed.add(command);
                 if (followUps > 0) {
@@ -239,16 +244,20 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     private ClientCommand newCommand(int followUps) {
         List<Operation> operations = List.of(Operation.APPEND, Operation.GET, Operation.DELETE);
         int number = commands.size() + 1;
-        KvCommand command = KvCommand.newBuilder()
-                .setOperation(new Pick(commands.size()).from(operations))
-                .setKey(ByteString.copyFromUtf8("k" + number))
-                .build();
+        KvCommand command = repeatsCommand
+                ? Iterables.getLast(commands).command()
+                : KvCommand.newBuilder()
+                        .setOperation(new Pick(commands.size()).from(operations))
+                        .setKey(ByteString.copyFromUtf8("k" + number))
+                        .build();
         Text name = Text.of("kv-spec.numbered-command", number, command.getOperation());
         ClientCommand created = new ClientCommand(name, command);
         commands.add(created);
         record(Text.sentences(
                 Text.of("kv-spec.client-gets", name),
+                repeatsCommand ? Text.of("kv-spec.equal-command") : Text.EMPTY,
                 followUps == 0 ? Text.EMPTY : Text.of("kv-spec.callback-submits")));
+        repeatsCommand = false;
         return created;
     }
 
@@ -257,6 +266,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     private void execute(ClientStep step) {
         if (step instanceof ClientStep.Execute command) {
             submit(command.followUps());
+        } else if (step instanceof ClientStep.ExecuteAgain) {
+            repeatsCommand = !commands.isEmpty();
+            submit(0);
         } else if (step instanceof ClientStep.Reply reply) {
             reply(reply);
         } else if (step instanceof ClientStep.ManyCommands many) {

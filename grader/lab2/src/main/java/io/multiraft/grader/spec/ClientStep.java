@@ -10,6 +10,9 @@ sealed interface ClientStep {
     /** The client gets a command, and {@code followUps} more, each in the callback of the previous one. */
     record Execute(@Plain({"0", "1"}) int followUps) implements ClientStep {}
 
+    /** The client gets a command that is equal to the previous one. */
+    record ExecuteAgain() implements ClientStep {}
+
     /**
      * A server replies to {@code request}, or to the client's latest request if that is empty.
      *

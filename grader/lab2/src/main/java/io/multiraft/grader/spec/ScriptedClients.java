@@ -116,21 +116,29 @@ public final class ScriptedClients {
         return new ServiceRequest(Method.PROPOSE, logged, describe(logged), 0);
     }
 
-    private static ServiceRequest submit(Client client, long increment, KvCommand command, int followUps) {
+    private ServiceRequest submit(Client client, long increment, KvCommand command, int followUps) {
         client.lastSequence += increment;
         ServiceRequest request = numbered(Method.SUBMIT, client, command, followUps);
         client.sent.add(request);
         return request;
     }
 
-    private static ServiceRequest read(Client client, ByteString key) {
+    private ServiceRequest read(Client client, ByteString key) {
         client.lastSequence++;
         return numbered(Method.READ, client, command(Operation.GET, key, ""), 0);
     }
 
-    private static ServiceRequest numbered(Method method, Client client, KvCommand command, int followUps) {
+    private ServiceRequest numbered(Method method, Client client, KvCommand command, int followUps) {
         LoggedCommand logged = new LoggedCommand(client.id, client.lastSequence, command);
-        return new ServiceRequest(method, logged, describe(logged), followUps);
+        Text text = setup.hasScopes()
+                ? Text.of(
+                        "kv-spec.command-in-scope",
+                        logged.sequence(),
+                        logged.clientId(),
+                        ScopedStore.scopeOf(command, setup.scopes()),
+                        describe(command))
+                : describe(logged);
+        return new ServiceRequest(method, logged, text, followUps);
     }
 
     KvCommand commandOf(ServiceStep.Write write) {

@@ -211,6 +211,11 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     @Override
+    protected Folding folding() {
+        return Folding.NONE.withIntroductions("spec.group-size");
+    }
+
+    @Override
     public Optional<Simulation> simulation() {
         return Optional.of(simulation);
     }
@@ -229,6 +234,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         for (GroupMember member : members) {
             simulation.addNode(member.address(), nodeFactory(member));
         }
+        GroupSize.recordIfUnusual(this, setup.situation().get(KvDimensions.SERVERS));
         elect(members.get(0));
         if (isAt(ServiceStage.PROPOSALS)) {
             runUpToGap(() -> steps.forEach(this::execute));

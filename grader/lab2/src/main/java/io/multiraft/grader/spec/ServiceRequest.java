@@ -94,7 +94,8 @@ final class ServiceRequest {
     void complete(Outcome outcome, long nowMicros) {
         if (completion.isPresent()) {
             Outcome first = completion.get().outcome();
-            throw CallbackFailure.of(Text.of("kv-spec.second-outcome", text, describe(first), describe(outcome)));
+            throw CallbackFailure.of(
+                    Text.of("kv-spec.second-outcome", text, describe(first), describe(outcome), member.address()));
         }
         completion = Optional.of(new Completion(outcome, nowMicros, member.appliedIndex(), member.isLeader()));
     }

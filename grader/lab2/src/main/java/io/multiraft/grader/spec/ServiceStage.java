@@ -6,7 +6,7 @@ import io.multiraft.grader.campaign.Situation;
 
 /** What the service can handle after a task of lab 2. A {@link ServiceModelTest} lets nothing else happen. */
 public enum ServiceStage {
-    /** Step 2A: a run ends when an accepted command reaches the gap of the pending requests. */
+    /** Step 2A: no time passes, and a run ends when an accepted command reaches the gap of the pending requests. */
     PROPOSALS(ServiceTestProfile.OPERATIONS),
     /** Step 2A: commands that are never committed. */
     PENDING(ServiceTestProfile.OPERATIONS),
@@ -41,14 +41,17 @@ public enum ServiceStage {
 
     boolean permits(ServiceStep step) {
         if (step instanceof ServiceStep.Traffic steady) {
-            return this != EXECUTION && steady.traffic().stream().allMatch(this::permits);
+            return this != PROPOSALS
+                    && this != EXECUTION
+                    && steady.traffic().stream().allMatch(this::permits);
         }
         return switch (this) {
             case EXECUTION ->
                 step instanceof ServiceStep.Command command
                         ? command.followUps() == 0
                         : !(step instanceof ServiceStep.ManyCommands);
-            case PROPOSALS, PENDING -> step instanceof ServiceStep.Command || step instanceof ServiceStep.Wait;
+            case PROPOSALS -> step instanceof ServiceStep.Command;
+            case PENDING -> step instanceof ServiceStep.Command || step instanceof ServiceStep.Wait;
             case DUPLICATES ->
                 !(step instanceof ServiceStep.ChangeScope change)
                         || change.change() == ScopedStore.Change.CLOSE

@@ -17,6 +17,7 @@ import io.multiraft.grader.spec.ServiceModelTest;
 import io.multiraft.grader.spec.ServiceStage;
 import io.multiraft.grader.spec.ServiceTask;
 import io.multiraft.grader.spec.ServiceTestProfile;
+import io.multiraft.grader.spec.SlowReplyTest;
 import io.multiraft.grader.spec.SmallStoreTest;
 import io.multiraft.grader.spec.StoreModelTest;
 import io.multiraft.grader.spec.StoreStateTest;
@@ -26,6 +27,7 @@ import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.service.Application;
 import io.multiraft.service.ServiceOptions;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -148,12 +150,15 @@ public final class KvTrial extends Trial {
 
     /**
      * Checks that the client finds the majority of scripted servers, whichever minority has the old leader.
-     * Warns if another reply can make the client get stuck.
+     * Warns if another reply can make the client get stuck, or if it does not wait for a slow one.
      */
     public void checkClientInEachPartition() {
         executeAll(ClientPartitionTest.all(implementations().kvClient(), seed()));
         warnIfAnyFails(
                 Warning.CLIENT_HELD_BY_SERVERS,
                 RepeatedReplyTest.ofOneGroup(implementations().kvClient(), seed()));
+        warnIfAnyFails(
+                Warning.CLIENT_RETRIES_EARLY,
+                List.of(SlowReplyTest.of(implementations().kvClient(), seed())));
     }
 }

@@ -48,7 +48,7 @@ final class Lab2TaskRuleTests {
     }
 
     @Order(107)
-    @Graded(step = "2B", points = 0, rules = "2B.12 2B.14 2B.18 2B.19")
+    @Graded(step = "2B", points = 0, rules = "2B.12 2B.14 2B.16 2B.18 2B.19")
     void aClientReportsTheResultOfEachCommandOnce(KvTrial trial) {
         trial.runClientSteps(ClientStage.RESULTS);
     }
@@ -90,13 +90,13 @@ final class Lab2TaskRuleTests {
     }
 
     @Order(114)
-    @Graded(step = "2D", points = 0, rules = "2D.1 2D.4 2D.6")
+    @Graded(step = "2D", points = 0, rules = "2D.1 2D.4")
     void readsWaitOnTheLeaderAndCauseOneNoOp(RaftTrial trial) {
         Lab2ReadTests.checkWaitingReads(trial);
     }
 
     @Order(115)
-    @Graded(step = "2D", points = 0, rules = "2D.1 2D.2 2D.3 2D.4 2D.6", runs = 128)
+    @Graded(step = "2D", points = 0, rules = "2D.1 2D.2 2D.3 2D.4", runs = 128)
     void aLeaderConfirmsEachRead(RaftTrial trial) {
         trial.runRandomEvents(RaftTestProfile.READS);
     }
