@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tests of lab 4 judge what the code does, whether it pulls or pushes. */
@@ -68,6 +69,25 @@ class OtherDesignsTest {
                 .run("aPreviousOwnerSendsItsFrozenCopy", 1, 1);
 
         assertThat(outcome.message()).contains("has not lost the bucket with this version");
+    }
+
+    @Tag("release")
+    @ParameterizedTest
+    @CsvSource({
+        "other.version == version, anyFrozenCopyIsSentCompletelyAndNotTooEarly",
+        "other.bucket == bucket, aReceivedBucketHasExactlyTheDataOfItsChunks"
+    })
+    void aLateOkForAPushConfirmsNoOtherHandover(String isTakenForSame, String test) {
+        String late = "if (number != ended && reply.getError() == TransferError.OK) transfers.values().stream()"
+                + ".filter(other -> other != this && " + isTakenForSame + ")"
+                + ".findFirst().ifPresent(other -> other.acknowledged(chunk));";
+        RunOutcome outcome = PUSH.with("Sender", ".withDeadline(options.transferTimeout())", "")
+                .with("Sender", "if (number == ended) {", late + "if (number == ended) {")
+                .compileIn(home)
+                .run(test, 1, 1);
+
+        assertThat(outcome).isInstanceOf(RunOutcome.FailedInRun.class);
+        assertPasses(PUSH, test);
     }
 
     @Test

@@ -110,7 +110,7 @@ final class GroupUnderTest {
 
         /** The reply to the RPC Status. */
         StatusReply status(int firstBucket) {
-            return StatusWithoutKeys.of(member, firstBucket, bucketsWithoutKeys);
+            return StatusWithoutKeys.of(address, member, firstBucket, bucketsWithoutKeys);
         }
 
         StoreProbe store() {

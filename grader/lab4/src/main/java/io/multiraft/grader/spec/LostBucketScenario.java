@@ -161,7 +161,7 @@ public final class LostBucketScenario {
         send(client, leader, 101, KvCommands.command(Operation.PUT, KEY, "v"));
         await(earlier, () -> findClientCommand(group.log()).isPresent());
         ClientRequest put = findClientCommand(group.log())
-                .orElseThrow(() -> new Violation(LIVENESS, Text.of("shard-spec.put-not-submitted", KEY)));
+                .orElseThrow(() -> new Violation(LIVENESS, Text.of("shard-spec.put-not-submitted", KEY, leader)));
         send(client, leader, 102, KvCommands.command(Operation.GET, KEY, ""));
         await(earlier, () -> leader.replica().lastRead().isPresent());
         AcceptedCommands accepted = new AcceptedCommands(put, leader.replica().lastRead());

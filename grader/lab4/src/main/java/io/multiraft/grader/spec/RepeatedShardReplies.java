@@ -10,7 +10,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** A {@link RepeatedReplyTest} with each kind of reply, for a client of lab 4. */
+/** A {@link RepeatedReplyTest} with each kind of reply, and a {@link SlowReplyTest}, for a client of lab 4. */
 public final class RepeatedShardReplies {
     private static final Set<RepeatedReplyTest.Answer> ANSWERS = EnumSet.allOf(RepeatedReplyTest.Answer.class);
 
@@ -20,6 +20,12 @@ public final class RepeatedShardReplies {
     public static List<RandomSteps<?>> ofMinority(ShardClientFactory factory, long seed) {
         return RepeatedReplyTest.of(
                 (options, hasFailed) -> factory.create(new FixedConfigClient(SERVERS), options), ANSWERS, seed);
+    }
+
+    /** The only group replies slowly, so the client must wait. */
+    public static List<RandomSteps<?>> ofSlowGroup(ShardClientFactory factory, long seed) {
+        return List.of(
+                SlowReplyTest.of((servers, options) -> factory.create(new FixedConfigClient(servers), options), seed));
     }
 
     /** The failing servers are a group that has left, so the client must reach a newer configuration. */

@@ -421,7 +421,7 @@ final class ScriptedNeighbours implements Observer {
         test.run(2 * MILLI);
     }
 
-    private void reply(NeighbourGroup neighbour, Message request, Answer answer, boolean isLate) {
+    void reply(NeighbourGroup neighbour, Message request, Answer answer, boolean isLate) {
         if (request.methodName().equals("Pull")) {
             Handover handover = handoverOf(request);
             Optional.ofNullable(neighbour.state().copies().get(handover))

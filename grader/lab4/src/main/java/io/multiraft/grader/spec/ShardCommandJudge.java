@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /** Checks how the group under test executes and answers the commands of clients (steps 4A and 4C). */
 final class ShardCommandJudge {
@@ -55,6 +56,9 @@ final class ShardCommandJudge {
 
     /** The index of the entry with which a command took effect; 0 if another group executed it. */
     private final Map<BucketCommand, Long> executedAt = new HashMap<>();
+
+    /** What the store of the group has returned for each command that it has executed. */
+    private final Map<BucketCommand, ErrorCode> storeResults = new HashMap<>();
 
     /** The session scope that the group has chosen for each bucket. */
     private final Map<Integer, Long> scopes = new TreeMap<>();
@@ -169,6 +173,7 @@ final class ShardCommandJudge {
                 EXACTLY_ONCE,
                 () -> Text.of("shard-spec.duplicate-executed", server, command.text(), bucket, lastSequence));
         executedAt.putIfAbsent(command, index);
+        storeResults.putIfAbsent(command, decode(execution.reply()).getError());
         return ShardSpecification.execute(before, bucket, command);
     }
 
@@ -241,35 +246,53 @@ final class ShardCommandJudge {
                 if (command.operation() == Operation.GET) {
                     checkRead(server, command, bucket, reply, arrival);
                 } else {
-                    checkAcknowledgement(server, command, reply);
+                    checkAcknowledgement(server, command, bucket, reply);
                 }
             }
-            case WRONG_GROUP -> {
-                long appliedIndex = server.replica().appliedIndex();
-                boolean alwaysServed = states.subList((int) arrival.appliedIndex(), (int) appliedIndex + 1).stream()
-                        .allMatch(state -> ShardSpecification.serves(state, bucket) && !mayRefuse(state));
-                // the client finds the new owner if the group rejects a command on a bucket that it is about to lose
+            case WRONG_GROUP -> checkWrongGroup(server, message, command, bucket, arrival);
+            // these promise nothing, and the client retries; a step in which they have no reason must check for them
+            case NOT_LEADER, TIMEOUT -> {}
+            default -> {
+                boolean isSuperseded = reply.getError() == ErrorCode.SUPERSEDED
+                        && commands.containsKey(List.of(command.clientId(), command.sequence() + 1));
                 require(
-                        !alwaysServed
-                                || wrongGroupReplies.containsEntry(message.from(), command)
-                                || ShardSpecification.losesWithNextVersion(
-                                        states.get((int) appliedIndex), history, bucket),
-                        AVAILABILITY,
+                        isSuperseded,
+                        PROTOCOL,
                         LIVENESS,
                         () -> Text.of(
-                                "shard-spec.own-bucket-rejected",
-                                server,
-                                command.text(),
-                                bucket,
-                                states.get((int) appliedIndex).version(),
-                                !state().awaitedHandovers().isEmpty()));
-                wrongGroupReplies.put(message.to(), command);
+                                "shard-spec.valid-command-refused", server, reply.getError(), command.text(), bucket));
             }
-            default -> {}
         }
     }
 
-    private void checkAcknowledgement(Server server, BucketCommand command, KvReply reply) {
+    private void checkWrongGroup(Server server, Message message, BucketCommand command, int bucket, Arrival arrival) {
+        long appliedIndex = server.replica().appliedIndex();
+        GroupModel current = states.get((int) appliedIndex);
+        boolean alwaysServed = statesBetween(arrival.appliedIndex(), appliedIndex)
+                .allMatch(state -> ShardSpecification.serves(state, bucket) && !mayRefuse(state));
+        // the client finds the new owner if the group rejects a command on a bucket that it is about to lose
+        require(
+                !alwaysServed
+                        || wrongGroupReplies.containsEntry(message.from(), command)
+                        || ShardSpecification.losesWithNextVersion(current, history, bucket),
+                AVAILABILITY,
+                LIVENESS,
+                () -> Text.of(
+                        "shard-spec.own-bucket-rejected",
+                        server,
+                        command.text(),
+                        bucket,
+                        current.version(),
+                        !state().awaitedHandovers().isEmpty()));
+        wrongGroupReplies.put(message.to(), command);
+    }
+
+    /** The states after these two entries, and after all entries between them. */
+    private Stream<GroupModel> statesBetween(long firstIndex, long lastIndex) {
+        return states.subList((int) firstIndex, (int) lastIndex + 1).stream();
+    }
+
+    private void checkAcknowledgement(Server server, BucketCommand command, int bucket, KvReply reply) {
         Long index = executedAt.get(command);
         require(
                 index != null,
@@ -277,6 +300,15 @@ final class ShardCommandJudge {
                 EXACTLY_ONCE,
                 () -> Text.of("shard-spec.acknowledged-without-execution", server, reply.getError(), command.text()));
         acknowledgedIndex = Math.max(acknowledgedIndex, index);
+        ErrorCode result = storeResults.getOrDefault(command, reply.getError());
+        // the sessions that come back from a scripted group have lost their replies
+        require(
+                reply.getError() == result
+                        || !statesBetween(index, states.size() - 1L)
+                                .allMatch(state -> ShardSpecification.serves(state, bucket)),
+                LINEARIZABILITY,
+                PROTOCOL,
+                () -> Text.of("shard-spec.reply-differs-from-store", server, reply.getError(), command.text(), result));
     }
 
     /** A read must see all writes that were acknowledged before it arrived. */

@@ -22,6 +22,7 @@ final class ShardFolding {
                         "shard-spec.replies-to-client",
                         "shard-spec.neighbour-adopts")
                 .withIntroductions(
+                        "spec.group-size",
                         "shard-spec.request-again",
                         "shard-spec.config-without-moves",
                         "shard-spec.final-checks",

@@ -227,6 +227,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
 
     @Override
     public void execute(List<ShardStep> steps) {
+        GroupSize.recordIfUnusual(this, situation.get(ShardDimensions.SERVERS));
         boot();
         if (task.isPresent()) {
             new ShardTaskScripts(

@@ -63,6 +63,9 @@ public final class ShardStageInputs {
     private static final ShardStep NEIGHBOUR_ADOPTS = neighbourAppends(0);
     private static final ShardStep PULL = new Pull(GROUP_2, Pick.FIRST, 1);
     private static final ShardStep ONE_CHUNK = new ShardStep.ReplyToAll(Optional.empty(), 1, Answer.chunksOf(1));
+    private static final ShardStep LATE_REPLY =
+            new ShardStep.Reply(GROUP_2, QueuePosition.OLDEST, Answer.chunksOf(100), /* isLate= */ true);
+    private static final ShardStep DELIVER_LATE_REPLY = new ShardStep.DeliverLateReply(Pick.FIRST);
     private static final ShardStep CHECK_STATUS = Kind.CHECK_STATUS.step();
     private static final ShardStep GETS_ONE_BUCKET = Kind.GETS_ONE_BUCKET.step();
 
@@ -231,11 +234,13 @@ public final class ShardStageInputs {
                 command(Operation.DELETE, 4),
                 command(Operation.GET, 2));
         add(ShardStep.Traffic.READS, Kind.NEIGHBOUR_JOINS.step(), ADOPT);
-        for (Kind last : List.of(Kind.READ_OWN_BUCKET, Kind.WRITE_OWN_BUCKET, Kind.READ_UNCONFIRMED)) {
+        for (Kind last : List.of(Kind.READ_OWN_BUCKET, Kind.DELETE_IN_OWN_BUCKET, Kind.READ_UNCONFIRMED)) {
             add(GETS_ONE_BUCKET, ADOPT, last.step());
             add(KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
             add(new ShardStep.AddVersions(2), KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
         }
+        add(GETS_ONE_BUCKET, ADOPT, Kind.PUT_IN_OWN_BUCKET.step());
+        add(GETS_ONE_BUCKET, ADOPT, Kind.APPEND_IN_OWN_BUCKET.step());
     }
 
     private void addKeys() {
@@ -304,6 +309,7 @@ public final class ShardStageInputs {
             }
         }
         addRandom(6);
+        addAfterStart(USE_BUCKETS, new KeepOnly(2), ADOPT, Kind.OVERTAKEN_PUSH.step(), SETTLE);
     }
 
     private void addRequesting() {
@@ -366,6 +372,20 @@ public final class ShardStageInputs {
         addAfterStart(new Fill(1, 2, 300), move(1, 1), SETTLE, USE_BUCKETS);
         addAfterStart(new KeepOnly(1), SETTLE, Kind.OUTDATED_CHUNK.step());
         addRandom(6, roundTrip);
+        addAfterStart(
+                new Fill(1, 2, 0),
+                new Fill(4, 2, 0),
+                new KeepOnly(1),
+                ADOPT,
+                Kind.OVERTAKEN_PULL.step(),
+                SETTLE,
+                USE_BUCKETS);
+        // if the group pushes, the OK for the first handover of a bucket arrives during its third one
+        List<ShardStep> loss = List.of(APPEND, move(0, 2), ADOPT, NEIGHBOUR_ADOPTS, Wait.FOR_CONFIG_POLL);
+        List<ShardStep> gain = List.of(LATE_REPLY, SETTLE, move(0, 1), SETTLE);
+        add(
+                USUAL,
+                Cases.concat(ShardCases.START, loss, gain, loss, List.of(LOSE_REQUESTS, DELIVER_LATE_REPLY, SETTLE)));
     }
 
     /** The only bucket has three owners in a row, and none in between. Then it goes to the group. */
@@ -512,5 +532,12 @@ public final class ShardStageInputs {
                         RESTART,
                         SETTLE,
                         ofGroup2));
+        addAfterStart(new KeepOnly(1), ADOPT, SEND_CHUNKS_ONLY, Kind.OVERTAKEN_DELETE.step(), SETTLE, ofGroup2);
+        // the OK for the first handover of a bucket arrives during its third one
+        List<ShardStep> gain = List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL);
+        List<ShardStep> loss = List.of(LATE_REPLY, Wait.FOR_RETRY, ONE_CHUNK, move(1, 2), SETTLE);
+        add(
+                USUAL,
+                Cases.concat(ShardCases.START, gain, loss, gain, List.of(LOSE_REQUESTS, DELIVER_LATE_REPLY, ofGroup2)));
     }
 }

@@ -64,6 +64,11 @@ record ShardTaskSteps(
         NEIGHBOURS_WRITE,
         /** The events of the {@link OutdatedChunkScript}. */
         OUTDATED_CHUNK,
+        /** The events of the {@link OvertakenReplyScript}, for each request of a handover. */
+        OVERTAKEN_PULL,
+        OVERTAKEN_PUSH,
+        OVERTAKEN_DELETE,
+
         /** The log must not keep growing while the group cannot commit. */
         STALL_COMMITS,
         /** A leader that finds no new configuration must pause between its queries. */
@@ -74,8 +79,10 @@ record ShardTaskSteps(
         CHECK_STATUS,
         /** A last step: a Get of that one bucket must not be rejected. It may reach the gap of the keys. */
         READ_OWN_BUCKET,
-        /** The same for a Delete, which leaves no key behind. */
-        WRITE_OWN_BUCKET,
+        /** The same for each operation that writes. */
+        DELETE_IN_OWN_BUCKET,
+        PUT_IN_OWN_BUCKET,
+        APPEND_IN_OWN_BUCKET,
         /** A last step: a new leader that cannot commit must not execute a Get. */
         READ_UNCONFIRMED,
         /** Clients write each key of each served bucket. A scan of a bucket must return only its own records. */
@@ -123,12 +130,17 @@ record ShardTaskSteps(
                             .run(0, group.servers().get(1));
                 }
             }
+            case OVERTAKEN_PULL -> overtakeReply("Pull");
+            case OVERTAKEN_PUSH -> overtakeReply("Push");
+            case OVERTAKEN_DELETE -> overtakeReply("Delete");
             case STALL_COMMITS -> test.outages().stallCommits(clients);
             case LIMIT_QUERIES -> limitQueries();
             case AWAIT_PROPOSAL -> awaitProposal();
             case CHECK_STATUS -> checkStatus();
             case READ_OWN_BUCKET -> useOwnBucket(Operation.GET);
-            case WRITE_OWN_BUCKET -> useOwnBucket(Operation.DELETE);
+            case DELETE_IN_OWN_BUCKET -> useOwnBucket(Operation.DELETE);
+            case PUT_IN_OWN_BUCKET -> useOwnBucket(Operation.PUT);
+            case APPEND_IN_OWN_BUCKET -> useOwnBucket(Operation.APPEND);
             case READ_UNCONFIRMED -> readUnconfirmed();
             case WRITE_ALL_KEYS -> writeAllKeys();
             case PULL_REPLACED_COPY -> pullReplacedCopy();
@@ -232,11 +244,21 @@ record ShardTaskSteps(
                 .orElse(BucketStatus.ABSENT);
     }
 
+    /** The leader can commit, so it has no reason for the errors that the judge accepts at any time. */
     private void useOwnBucket(Operation operation) {
+        int earlier = clients.replies().size();
         require(
                 sendUpToGap(operation) || group.leader().store().wasCalled(),
                 PROTOCOL,
                 () -> Text.of("shard-task.bypasses-store", group.leader(), operation));
+        handovers.awaitReplies();
+        test.run(MILLI);
+        for (ErrorCode error : Iterables.skip(clients.replies(), earlier)) {
+            require(
+                    error != ErrorCode.NOT_LEADER && error != ErrorCode.TIMEOUT,
+                    LIVENESS,
+                    () -> Text.of("shard-task.leader-refuses-command", group.leader(), operation, error));
+        }
     }
 
     /** Returns false if the command has reached a gap. */
@@ -327,6 +349,12 @@ record ShardTaskSteps(
         handovers.awaitVersion(administrator.latest().version());
         test.execute(ShardCases.APPEND);
         neighbours.pull(neighbours.groups().get(0), group.leader(), loss);
+    }
+
+    private void overtakeReply(String method) {
+        NeighbourGroup neighbour = neighbours.groups().get(0);
+        neighbours.advance(neighbour, Integer.MAX_VALUE);
+        new OvertakenReplyScript(test, neighbours, neighbour, method).run();
     }
 
     /** The handovers for which the group waits, and for which {@code neighbour} is ready. */

@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import io.multiraft.node.TodoException;
 import io.multiraft.shard.ShardMember;
 import io.multiraft.shard.rpc.BucketState;
@@ -18,7 +19,7 @@ import io.multiraft.shard.rpc.StatusRequest;
 final class StatusWithoutKeys {
     private StatusWithoutKeys() {}
 
-    static StatusReply of(ShardMember member, int firstBucket, int bucketCount) {
+    static StatusReply of(Address server, ShardMember member, int firstBucket, int bucketCount) {
         for (int first = firstBucket; ; first++) {
             try {
                 StatusReply reply = member.status(
@@ -31,18 +32,36 @@ final class StatusWithoutKeys {
                         ? reply
                         : reply.toBuilder().addBuckets(skipped).build();
             } catch (TodoException e) {
-                if (first >= bucketCount) {
-                    throw bucketCount > 0 && hasStatusOfNoBucket(member)
-                            ? new Violation(Property.PROTOCOL, Text.of("shard-task.no-such-bucket", bucketCount - 1))
-                            : e;
+                if (first < bucketCount) {
+                    continue;
                 }
+                if (bucketCount == 0 || reachesGapFrom(member, Integer.MAX_VALUE)) {
+                    throw e; // the gap is in the status itself
+                }
+                throw new Violation(
+                        Property.PROTOCOL,
+                        Text.of("shard-task.no-such-bucket", bucketCount - 1, server, highestBucket(member, first)));
             }
         }
     }
 
-    /** False if the gap is in the status itself. */
-    private static boolean hasStatusOfNoBucket(ShardMember member) {
-        return ModelBasedTest.runUpToGap(() -> member.status(
-                StatusRequest.newBuilder().setFirstBucket(Integer.MAX_VALUE).build()));
+    /** The highest bucket that the server reports, if it reports one from {@code lowest} on. */
+    private static int highestBucket(ShardMember member, int lowest) {
+        int reported = lowest;
+        int tooHigh = Integer.MAX_VALUE;
+        while (tooHigh - reported > 1) {
+            int middle = reported + (tooHigh - reported) / 2;
+            if (reachesGapFrom(member, middle)) {
+                reported = middle;
+            } else {
+                tooHigh = middle;
+            }
+        }
+        return reported;
+    }
+
+    private static boolean reachesGapFrom(ShardMember member, int firstBucket) {
+        return !ModelBasedTest.runUpToGap(() -> member.status(
+                StatusRequest.newBuilder().setFirstBucket(firstBucket).build()));
     }
 }

@@ -37,10 +37,15 @@ final class StoreProbe extends StoreWrapper {
      *
      * @param before what the bucket contained before the command
      * @param missedByScan a key of the bucket that a scan of the whole bucket does not return after the command
+     * @param reply the encoded reply of the store
      * @param isRecorded whether the result is recorded in the client's session
      */
     record Execution(
-            KvCommand command, SortedMap<String, String> before, Optional<String> missedByScan, boolean isRecorded) {}
+            KvCommand command,
+            SortedMap<String, String> before,
+            Optional<String> missedByScan,
+            ByteString reply,
+            boolean isRecorded) {}
 
     private final Function<String, Collection<String>> keysOfSameBucket;
     private final Set<String> readKeys;
@@ -101,7 +106,8 @@ final class StoreProbe extends StoreWrapper {
         uncounted.accept(() -> inspection.accept(command, state));
         SortedSet<String> missedByScan = new TreeSet<>();
         uncounted.accept(() -> missedByScan.addAll(missedByScan(keys, state)));
-        executions.add(new Execution(command, before, missedByScan.stream().findFirst(), result.isRecorded()));
+        executions.add(
+                new Execution(command, before, missedByScan.stream().findFirst(), result.reply(), result.isRecorded()));
         return result;
     }
 

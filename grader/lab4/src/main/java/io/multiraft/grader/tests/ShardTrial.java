@@ -154,13 +154,15 @@ public final class ShardTrial extends Trial {
 
     /**
      * Checks that the client finds the majority of a scripted group, whichever minority has the old leader.
-     * Warns if another reply of a minority or of a former owner can make the client get stuck.
+     * Warns if another reply of a minority or of a former owner can make the client get stuck, or if it does not
+     * wait for a slow reply.
      */
     public void checkClientInEachPartition() {
         ShardClientFactory clients = implementations().shardClient();
         executeAll(ShardModelTest.partitionsForClient(clients, seed()));
         warnIfAnyFails(Warning.ROUTING_HELD_BY_SERVERS, RepeatedShardReplies.ofMinority(clients, seed()));
         warnIfAnyFails(Warning.ROUTING_HELD_BY_GROUP, RepeatedShardReplies.ofFormerOwner(clients, seed()));
+        warnIfAnyFails(Warning.ROUTING_RETRIES_EARLY, RepeatedShardReplies.ofSlowGroup(clients, seed()));
     }
 
     /**

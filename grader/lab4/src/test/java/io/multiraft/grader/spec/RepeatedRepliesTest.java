@@ -23,6 +23,12 @@ class RepeatedRepliesTest {
         assertAllPass(RepeatedShardReplies.ofFormerOwner(PairTable.REFERENCE.shardClient(), 1));
     }
 
+    @Test
+    void bothClientsWaitForASlowReply() {
+        assertAllPass(List.of(SlowReplyTest.of(PairTable.REFERENCE.kvClient(), 1)));
+        assertAllPass(RepeatedShardReplies.ofSlowGroup(PairTable.REFERENCE.shardClient(), 1));
+    }
+
     private static void assertAllPass(List<RandomSteps<?>> inputs) {
         assertThat(inputs)
                 .isNotEmpty()

@@ -79,6 +79,17 @@ class RareRunsTest {
                 .containsExactly(Warning.ROUTING_HELD_BY_SERVERS, Warning.ROUTING_HELD_BY_GROUP);
     }
 
+    @Test
+    void aClientThatEndsItsAttemptsEarlyGetsAWarningAndPasses() throws Exception {
+        RunOutcome ofLab2 = run("client-waits-only-for-backoff", "aClientTriesOtherServersIfOneDoesNotReply", 1);
+        RunOutcome ofLab4 =
+                run("routing-client-waits-only-for-backoff", "aClientFindsTheLeaderOfEachGroupAndItsSuccessor", 1);
+
+        assertThat(List.of(ofLab2, ofLab4)).hasOnlyElementsOfType(RunOutcome.Passed.class);
+        assertThat(Warning.in(ofLab2.totals().coverage())).containsExactly(Warning.CLIENT_RETRIES_EARLY);
+        assertThat(Warning.in(ofLab4.totals().coverage())).containsExactly(Warning.ROUTING_RETRIES_EARLY);
+    }
+
     private static RunOutcome run(String variant, String testName, long seed) throws BadPatchException {
         Entry entry = PatchRepository.variants(HOME).select(List.of(variant)).get(0);
         PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.VARIANT);

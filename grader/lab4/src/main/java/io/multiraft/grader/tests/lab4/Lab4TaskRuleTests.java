@@ -66,7 +66,7 @@ final class Lab4TaskRuleTests {
     }
 
     @Order(110)
-    @Graded(step = "4B", points = 0, rules = "4B.5 4B.6 4B.7 4B.8")
+    @Graded(step = "4B", points = 0, rules = "4B.5 4B.6 4B.7 4B.8 4B.14")
     void anyFrozenCopyIsSentCompletelyAndNotTooEarly(ShardTrial trial) {
         trial.checkRules(ShardStage.SENDING);
     }

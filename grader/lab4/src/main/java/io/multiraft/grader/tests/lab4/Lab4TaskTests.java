@@ -41,7 +41,7 @@ final class Lab4TaskTests {
     }
 
     @Order(6)
-    @Graded(step = "4B", points = 1, rules = "4B.12")
+    @Graded(step = "4B", points = 1, rules = "4B.13")
     void aNewOwnerRequestsItsBucket(ShardTrial trial) {
         trial.checkTask(ShardTask.REQUEST_CHUNKS);
     }
