@@ -34,6 +34,10 @@ class HandoutsTest {
             Pattern.compile("(?m)^(?:\\*\\*(?:Check\\.|检查：)\\*\\* `)?(### \\d[A-Z][,，].*?(?= <a |$)|(?<=`)[^`]+)");
     private static final Pattern GRADED = Pattern.compile("\\./lab grade (\\w+)");
 
+    /** What creates or executes one of a group's own commands. */
+    private static final Pattern GROUP_COMMAND =
+            Pattern.compile("GroupCommands\\.(?!clientCommand)|`GroupState\\.install`");
+
     static Stream<Arguments> steps() {
         return LabStep.ALL.stream()
                 .flatMap(step -> Stream.of(Language.values())
@@ -101,6 +105,42 @@ class HandoutsTest {
                     .containsExactly(task.rules());
         }
         assertThat(all(TASK_OR_CHECK, textOf(step, language))).isNotEmpty().isEqualTo(expected);
+    }
+
+    /** A task may state a part of a later rule, and then cites that rule. */
+    @ParameterizedTest
+    @MethodSource("requiredSteps")
+    void aCheckTestsNoRuleThatOnlyALaterTaskStates(LabStep step, Language language) throws IOException {
+        TestCatalogue catalogue = new TestCatalogue();
+        StringBuilder read = new StringBuilder();
+        for (LabTask task : LabTask.of(step.name())) {
+            read.append(textOf(task, language));
+            assertThat(catalogue.select(task.tests()).stream().flatMap(test -> test.rules().stream()))
+                    .as("the rules of the check of %s", task.name())
+                    .filteredOn(rule -> LabTask.of(step.name()).stream()
+                            .anyMatch(stating -> stating.rules().contains(rule)))
+                    .allMatch(rule -> Pattern.compile(Pattern.quote(rule) + "\\b")
+                            .matcher(read)
+                            .find());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("requiredSteps")
+    void aTaskThatAddsACommandToAGroupsLogSaysWhoHandlesIt(LabStep step, Language language) throws IOException {
+        for (LabTask task : LabTask.of(step.name())) {
+            String text = textOf(task, language);
+            if (GROUP_COMMAND.matcher(text).find()) {
+                assertThat(text).as(task.name()).contains("`ShardApplication.execute`");
+            }
+        }
+    }
+
+    private static String textOf(LabTask task, Language language) throws IOException {
+        return Section.allOf(textOf(task.step(), language)).stream()
+                .filter(section -> task.handout().endsWith("#" + section.anchor()))
+                .map(Section::text)
+                .collect(Collectors.joining());
     }
 
     @ParameterizedTest
