@@ -23,7 +23,7 @@ final class CompilerErrors {
     /** The type in which the compiler has looked for a missing symbol, if it is one of the JDK. */
     private static final Pattern IN_JDK = Pattern.compile("location: .*?(?:of type|class|interface|package) javax?\\.");
 
-    private static final Pattern MISSING_TYPE = Pattern.compile("symbol: +(class |variable [A-Z][a-z])");
+    private static final Pattern MISSING_TYPE = Pattern.compile("symbol: +(?:class |variable (?=[A-Z][a-z]))(\\w+)");
 
     private CompilerErrors() {}
 
@@ -55,6 +55,10 @@ final class CompilerErrors {
                 .flatMap(error -> characterRemark(error).stream())
                 .findFirst()
                 .ifPresent(remark -> lines.add(note(remark)));
+        errors.stream()
+                .flatMap(error -> missingType(error).stream())
+                .findFirst()
+                .ifPresent(type -> lines.add(note(Text.of("load.missing-type", type))));
         if (errors.stream().anyMatch(CompilerErrors::mayExceedLimits)) {
             lines.add(note(Text.of("load.java-17-only")));
         }
@@ -87,6 +91,17 @@ final class CompilerErrors {
                 .map(name -> Text.of("load.illegal-character", illegal.group(1), name.toLowerCase(Locale.ROOT)));
     }
 
+    /** The name of a class that the compiler has not found, unless the code says in which package of the JDK it is. */
+    private static Optional<String> missingType(Diagnostic<?> error) {
+        String message = error.getMessage(Locale.ROOT);
+        return MISSING_TYPE
+                .matcher(message)
+                .results()
+                .filter(any -> !IN_JDK.matcher(message).find())
+                .map(type -> type.group(1))
+                .findFirst();
+    }
+
     /**
      * Whether the code may be right for a newer Java or with a library. The compiler of JDK 17 knows neither, so it
      * cannot tell them from a spelling mistake.
@@ -95,8 +110,10 @@ final class CompilerErrors {
         String code = String.valueOf(error.getCode());
         String message = error.getMessage(Locale.ROOT);
         if (code.contains("cant.resolve") || code.contains("invalid.mref") || code.contains("cant.apply")) {
+            if (missingType(error).isPresent()) {
+                return hasWildcardImport(error); // otherwise, the import of such a class is an error of its own
+            }
             return IN_JDK.matcher(message).find()
-                    || MISSING_TYPE.matcher(message).find()
                     || (code.contains("cant.resolve") && !message.contains("location:"))
                     || code.contains("invalid.mref");
         }
@@ -105,6 +122,12 @@ final class CompilerErrors {
                 || code.contains("preview")
                 || code.contains("underscore")
                 || hasRecordPattern(error);
+    }
+
+    private static boolean hasWildcardImport(Diagnostic<?> error) {
+        return error.getSource() instanceof JavaFileObject file
+                && FileAccess.unchecked(() -> file.getCharContent(true).toString())
+                        .contains(".*;");
     }
 
     /** To the compiler of JDK 17, a record pattern or a guard is an ordinary syntax error. */

@@ -53,6 +53,14 @@ class CompilerErrorsTest {
         assertThat(errorsOf(source, "UTF-8")).contains("Java 17", "no further libraries");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"class A { Object x = Duration.ZERO; }", "class A { Duration x; }"})
+    void aMissingImportIsNotBlamedOnJava17(String source) {
+        assertThat(errorsOf(source, "UTF-8"))
+                .contains("check the spelling of Duration, and that the file imports it")
+                .doesNotContain("Java 17");
+    }
+
     @Test
     void fullWidthPunctuationIsNamed() {
         assertThat(errorsOf("class A { int x； }", "UTF-8"))
