@@ -22,60 +22,87 @@ import io.multiraft.shard.rpc.TransferError;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Compares a message of a handover with the configurations, and with the state of its sender. */
 record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc rpc, Handover handover) {
     private static final int MIN_REPETITIONS = 5;
 
     void checkRequest() {
-        boolean isPush = rpc.request() instanceof PushRequest;
-        List<Transfer> own = run.configs
-                .transfersOf(bucket())
-                .filter(each -> (isPush ? each.fromGid() : each.toGid()) == sender.gid())
-                .toList();
-        Optional<Transfer> named =
-                own.stream().filter(each -> each.handover().equals(handover)).findFirst();
-        Optional<Transfer> current = own.stream()
-                .filter(each -> each.gainVersion() <= sender.version())
-                .findFirst();
         Harm harm = rpc.request() instanceof DeleteRequest ? Harm.GARBAGE : Harm.STALL;
-        if (named.isPresent()) {
-            checkRequest(named.get(), isPush ? named.get().toGid() : named.get().fromGid(), harm);
-        } else if (current.isPresent()) {
-            suspect(
-                    Harm.ANY,
-                    Text.of(
-                            "diagnosis.wrong-version",
-                            sender.server(),
-                            requestName(),
-                            bucket(),
-                            handover.version(),
-                            current.get().version(),
-                            current.get().fromGid()));
-        } else {
-            suspect(
-                    harm,
-                    Text.of(
-                            "diagnosis.no-such-handover",
-                            sender.server(),
-                            requestName(),
-                            bucket(),
-                            handover.version()));
-        }
+        List<Transfer> withReceiver = transfersWithReceiver(bucket());
+        withReceiver.stream()
+                .filter(each -> each.handover().equals(handover))
+                .findFirst()
+                .ifPresentOrElse(this::checkRequest, () -> suspectWrongRequest(withReceiver, harm));
     }
 
-    private void checkRequest(Transfer transfer, long otherGid, Harm harm) {
-        if (ConfigHistory.gidOf(rpc.callee()) != otherGid) {
-            suspect(
-                    harm,
-                    Text.of(
-                            "diagnosis.wrong-receiver",
-                            sender.server(),
-                            requestName(),
-                            bucket(),
-                            rpc.callee(),
-                            otherGid));
-        } else if (rpc.request() instanceof PullRequest pull) {
+    /** The transfers of {@code bucket} in which the sender's group has the part that sends such requests. */
+    private Stream<Transfer> ownTransfers(int bucket) {
+        return run.configs
+                .transfersOf(bucket)
+                .filter(each -> (isPush() ? each.fromGid() : each.toGid()) == sender.gid());
+    }
+
+    private List<Transfer> transfersWithReceiver(int bucket) {
+        return ownTransfers(bucket)
+                .filter(each -> otherGid(each) == ConfigHistory.gidOf(rpc.callee()))
+                .toList();
+    }
+
+    private long otherGid(Transfer transfer) {
+        return isPush() ? transfer.toGid() : transfer.fromGid();
+    }
+
+    private boolean isPush() {
+        return rpc.request() instanceof PushRequest;
+    }
+
+    /** Blames the version or the receiver only if no other change of a single field would make the request valid. */
+    private void suspectWrongRequest(List<Transfer> withReceiver, Harm harm) {
+        List<Transfer> withOtherVersion = withReceiver.stream()
+                .filter(each -> each.gainVersion() <= sender.version())
+                .toList();
+        Optional<Transfer> withOtherReceiver = ownTransfers(bucket())
+                .filter(each -> each.handover().equals(handover))
+                .findFirst();
+        boolean fitsOtherBucket = IntStream.range(0, run.configs.bucketCount())
+                .anyMatch(bucket ->
+                        transfersWithReceiver(bucket).stream().anyMatch(each -> each.version() == handover.version()));
+        Text facts = Text.of(
+                "diagnosis.no-such-handover",
+                sender.server(),
+                requestName(),
+                bucket(),
+                handover.version(),
+                rpc.callee());
+        if (!fitsOtherBucket && withOtherReceiver.isEmpty() && withOtherVersion.size() == 1) {
+            Transfer valid = withOtherVersion.get(0);
+            facts = Text.of(
+                    "diagnosis.wrong-version",
+                    sender.server(),
+                    requestName(),
+                    bucket(),
+                    handover.version(),
+                    valid.version(),
+                    valid.fromGid());
+        } else if (!fitsOtherBucket && withOtherReceiver.isPresent() && withOtherVersion.isEmpty()) {
+            facts = Text.of(
+                    "diagnosis.wrong-receiver",
+                    sender.server(),
+                    requestName(),
+                    bucket(),
+                    rpc.callee(),
+                    otherGid(withOtherReceiver.get()));
+        }
+        boolean namesOtherVersion = withOtherReceiver.isEmpty()
+                && ownTransfers(bucket()).anyMatch(each -> each.gainVersion() <= sender.version());
+        suspect(namesOtherVersion ? Harm.ANY : harm, facts);
+    }
+
+    private void checkRequest(Transfer transfer) {
+        if (rpc.request() instanceof PullRequest pull) {
             checkCursor(pull.getCursor(), run.receivedChunks);
         } else if (rpc.request() instanceof PushRequest push) {
             requireField("config_version", push.getConfigVersion(), transfer.gainVersion());
