@@ -151,6 +151,15 @@ class HintsTest {
         }
     }
 
+    /** The method of a hint is printed only if it is known to belong to the broken rule. */
+    @Test
+    void theLastLevelIsClearWithoutTheMethodOfItsHint() {
+        assertThat(ALL.stream().filter(hint -> hint.method().isPresent()))
+                .filteredOn(hint -> hint.check().toString().matches("(Call it|It must) .*")
+                        || hint.check().toString().contains("this method"))
+                .isEmpty();
+    }
+
     @Test
     void allMethodsMentionedInHintsExist() {
         ALL.stream()

@@ -7,6 +7,8 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
+import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.docs.GraderSources;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
@@ -25,22 +27,44 @@ class HintTextTest {
                 .containsExactly("3A.6");
     }
 
+    private static String lastLevel(Path home, String hint, String test) {
+        return HintText.forFailure(
+                        home, Hints.withId(hint).orElseThrow(), Optional.empty(), test, Text.EMPTY, Property.PROTOCOL)
+                .levels()
+                .get(Hint.LEVELS - 1);
+    }
+
     @Test
     void aHintNamesOnlyClassesAndMethodsThatTheStudentHas(@TempDir Path home) {
         Path folder = home.resolve("lab2-kv/src/main/java/io/multiraft/lab2");
-        Hint hint = Hints.withId("hints-lab2.acknowledged-without-execution").orElseThrow();
-        Supplier<String> words =
-                () -> HintText.forFailure(home, hint, Optional.empty(), "aTest", Text.EMPTY, Property.LINEARIZABILITY)
-                        .levels()
-                        .toString();
+        Supplier<String> words = () -> lastLevel(home, "hints-lab2.request-completes", "aTest");
         FileAccess.write(folder.resolve("Replica.java"), "class Replica {}");
-        assertThat(words.get())
-                .contains("Look at your code for \"entry applied\".")
-                .doesNotContain("PendingRequests");
-        FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {}");
-        assertThat(words.get()).doesNotContain("entryApplied");
+        assertThat(words.get()).contains("your code for \"expire\"").doesNotContain("PendingRequests", "Look at");
 
-        FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {\nvoid entryApplied() {\n}}");
-        assertThat(words.get()).contains("Look at PendingRequests.entryApplied (", "PendingRequests.java:2");
+        FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {}");
+        assertThat(words.get()).doesNotContain("PendingRequests", "Look at");
+
+        FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {\nvoid add() {\n}}");
+        assertThat(words.get()).contains("Look at PendingRequests.add (PendingRequests.java:2)");
+    }
+
+    @Test
+    void aHintPointsToAMethodOnlyIfItBelongsToItsSingleRuleAndToTheCheckedTask() {
+        Path home = GraderSources.HOME;
+        String ofTask1 = LabTask.of("1A").get(0).check();
+        String ofTask2 = LabTask.of("1A").get(1).check();
+
+        assertThat(lastLevel(home, "hints-lab1.voted-twice", ofTask2)).contains("Look at RaftNode.requestVote");
+        assertThat(lastLevel(home, "hints-lab1.voted-twice", ofTask1)).doesNotContain("Look at");
+        assertThat(lastLevel(home, "hints-lab1.vote-refused", ofTask2)).doesNotContain("Look at");
+        assertThat(lastLevel(home, "hints-lab1.warm-up-reply", "aTest")).contains("Look at WarmUpNode.replyTo");
+    }
+
+    @Test
+    void aStatusThatIsWrongAfterARestartLeadsToTheMethodThatLoadsIt() {
+        assertThat(Hints.withId("hints-lab4.loaded-state")
+                        .orElseThrow()
+                        .methodOfRule(LabTask.of("4A").get(1).check()))
+                .contains("GroupState.load");
     }
 }

@@ -21,7 +21,6 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ShownSource;
-import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.GradeReport;
@@ -35,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -188,26 +186,20 @@ class RecordedRunsTest {
     }
 
     @Test
-    void theLastHintAndReplayNameTheStudentsOwnMethods() {
+    void replayNamesTheStudentsOwnMethodsAndTheLastHintPicksNoneOfThem() {
         GradeReport.Failure failure = failureOf(
                 text -> text.replace(VOTE, "").replaceAll("(?<!\\.)\\brequestVote\\b", "onBallot"),
                 WorkerPool.FAST_START_OPTIONS);
         Hint hint = Hints.forFinding(failure.finding(), VOTE_TEST.step(), VOTE_TEST.name());
-        Supplier<HintText> text = () ->
+        HintText text =
                 HintText.forFailure(home, hint, Optional.empty(), VOTE_TEST.name(), Text.EMPTY, failure.property());
-        String place = SourceMethods.locate(home, "RaftNode.onBallot").orElseThrow();
 
-        assertThat(Iterables.getLast(text.get().levels()))
-                .contains("Look at RaftNode.onBallot (" + place.substring(place.indexOf("RaftNode.java")) + ")")
-                .doesNotContain("requestVote");
-        assertThat(text.get().place()).contains(place);
+        assertThat(Iterables.getLast(text.levels())).doesNotContain("Look at", "onBallot", "requestVote");
+        assertThat(text.place()).isEmpty();
         CodeSummary summary =
                 CodeSummary.readBeside(home.resolve(failure.picture())).orElseThrow();
         assertThat(String.join("\n", new CodeText(summary).linesOf(1)))
                 .containsPattern("RaftNode.java:\\d+ +return grantVote\\(candidate\\);\n +→ replies to n");
-
-        FileAccess.write(SourceTree.ofStudent(home, Layer.RAFT).folder().resolve("RaftNode.java"), "class RaftNode {}");
-        assertThat(text.get().levels().toString()).doesNotContain("onBallot");
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.multiraft.grader.watch;
 import static io.multiraft.grader.run.RunFixture.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
@@ -56,6 +57,10 @@ class WatchScreenTest {
         return new Finding(Property.VOTE_ONCE, facts);
     }
 
+    private static TestCase voteTest() {
+        return Iterables.find(TESTS, test -> test.name().equals("aServerVotesForAtMostOneCandidateInATerm"));
+    }
+
     private String text() {
         return String.join("\n", screen.lines(100));
     }
@@ -82,7 +87,7 @@ class WatchScreenTest {
         FileAccess.writeAll(folder, SampleFiles.below(SampleFiles.LAB1, SampleFiles.skeleton()));
         WatchScreen inFolder = new WatchScreen(
                 folder, new TestCatalogue(), LabStep.named("1A"), TESTS, Optional.empty(), StepStart.WITHOUT_GAPS);
-        inFolder.finished(failed(TESTS.get(0), "n1 voted twice"));
+        inFolder.finished(failed(voteTest(), "n1 voted twice"));
         assertThat(inFolder.lines(100)).anyMatch(line -> line.contains("RaftNode"));
 
         FileAccess.write(folder.resolve(LabHome.HUNT_FILE), "1A");
@@ -113,7 +118,7 @@ class WatchScreenTest {
 
     @Test
     void hintsAppearOneByOne() {
-        screen.finished(failed(TESTS.get(0), "n1 voted twice"));
+        screen.finished(failed(voteTest(), "n1 voted twice"));
         assertThat(text()).contains("?").doesNotContain("rule 9 of");
         screen.showNextHint();
         assertThat(text()).contains("rule 9 of").doesNotContain("RaftNode.requestVote");

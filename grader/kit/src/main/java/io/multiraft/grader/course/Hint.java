@@ -104,6 +104,23 @@ public record Hint(String id, JsonNode table) {
         return string("method");
     }
 
+    /**
+     * The {@link #method}, if it is known to belong to the rule that a failure of {@code test} has broken. For this, the
+     * hint must cite a single rule, and the method must be one of the checked task, or else of the task with that rule.
+     */
+    public Optional<String> methodOfRule(String test) {
+        if (cites().size() != 1) {
+            return Optional.empty();
+        }
+        String rule = cites().get(0);
+        Optional<LabTask> task = LabTask.checkedBy(test)
+                .or(() -> LabTask.of(rule.split("\\.", 2)[0]).stream()
+                        .filter(each -> each.rules().contains(rule))
+                        .findFirst());
+        return method().filter(
+                        name -> task.map(each -> each.methods().contains(name)).orElse(true));
+    }
+
     /** The first level: a question that makes students think about the cause. */
     public Text question() {
         return Text.of(id + ".question");
@@ -140,7 +157,7 @@ public record Hint(String id, JsonNode table) {
                 : Text.of("course.rules-in-handout", Text.list(rules), Text.page(step.handout()));
     }
 
-    /** The third level: what students should check, in the {@link #method} if there is one. */
+    /** The third level: what students should check. It must be clear without the {@link #method}. */
     public Text check() {
         return Text.of(id + ".check");
     }

@@ -54,15 +54,6 @@ public record CodeText(CodeSummary summary) {
         }
     }
 
-    /** The methods that the panel shows unfolded. */
-    public List<Listing.Method> mainMethodsOf(CodeSummary.Event event) {
-        return event.code().calls().stream()
-                .filter(call -> call.fold() == EventCode.Fold.OPEN)
-                .map(summary::methodOf)
-                .distinct()
-                .toList();
-    }
-
     private static Text actorOf(CodeSummary.Event event) {
         return event.node().isEmpty()
                 ? Text.of("code.of-call", event.number())

@@ -6,13 +6,10 @@ import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.UnusedClasses;
-import io.multiraft.grader.progress.CodeOfFailure.Place;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -25,18 +22,15 @@ import java.util.stream.Stream;
  *
  * @param topic what the hint is about; its English words identify the hint
  * @param levels the levels in the reader's language, which students read one after the other
- * @param place a method of the student to look at, in the form {@code FILE:LINE}; empty if none is known. If the
- *     failed run was recorded, it is one that ran
+ * @param place the method that the last level names, in the form {@code FILE:LINE}; empty if it names none
  */
 public record HintText(Text topic, List<String> levels, Optional<String> place) {
     /** A class with a member, or a class whose name is neither an ordinary word nor that of an RPC. */
     private static final Pattern NAME =
             Pattern.compile("(?:[Tt]he )?(?<![\\w.])(?:([A-Z]\\w+)\\.(\\w+)|(?!PreVote)((?:[A-Z][a-z]+){2,}))");
 
-    private static final int MAX_METHODS = 3;
-
     /**
-     * The hint for a failed test. Its last level ends with methods that the page of the failure shows.
+     * The hint for a failed test.
      *
      * @param aboutBook what the book does differently, if its code can lead to such a failure
      */
@@ -50,52 +44,52 @@ public record HintText(Text topic, List<String> levels, Optional<String> place) 
                 Text.of("report.failure-topic", title, property),
                 hint,
                 rule,
-                new CodeOfFailure(home, test).mainMethods(),
+                hint.methodOfRule(test),
+                "report.look-at",
                 new UnusedClasses(home)::contains);
     }
 
     /** The hint that explains how to begin a step. */
     public static HintText forStep(Path home, String step) {
         Hint hint = Hints.forStep(step);
+        Optional<String> unwritten = hint.method()
+                .filter(method -> SourceMethods.unwrittenMethods(home).stream()
+                        .anyMatch(gap -> gap.name().equals(method) && gap.step().equals(step)));
         // the step may begin to use a class
-        return of(home, Text.of("report.step-topic", step), hint, hint.ruleWithReferences(), List.of(), type -> false);
+        return of(
+                home,
+                Text.of("report.step-topic", step),
+                hint,
+                hint.ruleWithReferences(),
+                unwritten,
+                "report.begin-with",
+                type -> false);
     }
 
+    /** {@code pointer} is the key of the sentence that names the {@code method}, if the student's code has it. */
     private static HintText of(
-            Path home, Text topic, Hint hint, Text rule, List<Place> ran, Predicate<String> isUnused) {
-        Optional<Place> ofHint = hint.method()
-                .filter(method -> !isUnused.test(method.substring(0, method.indexOf('.'))))
-                .flatMap(method -> SourceMethods.locate(home, method).map(line -> new Place(method, line)));
-        List<Place> places = ran.isEmpty() ? ofHint.stream().toList() : ran;
+            Path home,
+            Text topic,
+            Hint hint,
+            Text rule,
+            Optional<String> method,
+            String pointer,
+            Predicate<String> isUnused) {
+        Optional<String> place = method.filter(name -> !isUnused.test(name.substring(0, name.indexOf('.'))))
+                .flatMap(name -> SourceMethods.locate(home, name));
+        Text lookAt = place.map(line -> Text.of(
+                        pointer, Text.of("code.method-at", method.orElseThrow(), line.replaceFirst(".*[/\\\\]", ""))))
+                .orElse(Text.EMPTY);
         Set<String> declared = SourceMethods.typeNames(home);
         Set<String> ofSkeleton = declared.isEmpty() ? Set.of() : Hints.namedClasses();
         BiPredicate<String, String> isMissing = (type, member) ->
                 ofSkeleton.contains(type) && (!declares(home, declared, type, member) || isUnused.test(type));
         return new HintText(
                 topic,
-                Stream.of(hint.question(), rule, Text.sentences(hint.check(), lookAt(hint, places)))
+                Stream.of(hint.question(), rule, Text.sentences(hint.check(), lookAt))
                         .map(level -> without(isMissing, level.shown()))
                         .toList(),
-                places.stream().findFirst().map(Place::line));
-    }
-
-    /** Names as many of the {@code places} as the advice leaves room for. */
-    private static Text lookAt(Hint hint, List<Place> places) {
-        long inAdvice = NAME.matcher(hint.check().toString())
-                .results()
-                .filter(name -> name.group(1) != null)
-                .map(name -> name.group(2))
-                .distinct()
-                .count();
-        Map<String, Text> methods = new LinkedHashMap<>();
-        places.forEach(place -> methods.putIfAbsent(
-                place.method(),
-                Text.of("code.method-at", place.method(), place.line().replaceFirst(".*[/\\\\]", ""))));
-        hint.method().filter(any -> places.isEmpty()).ifPresent(name -> methods.put(name, Text.verbatim(name)));
-        List<Text> named = methods.values().stream()
-                .limit(Math.max(0, MAX_METHODS - inAdvice))
-                .toList();
-        return named.isEmpty() ? Text.EMPTY : Text.of("report.look-at", Text.list(named));
+                place);
     }
 
     private static boolean declares(Path home, Set<String> types, String type, String member) {
