@@ -20,7 +20,7 @@ public record EventCode(List<Call> calls, List<Note> notes, List<String> remarks
      * @param partly those lines of {@code ran} of which only a part has run
      * @param notes what its lines have caused
      * @param values what its lines have read, decided and returned
-     * @param main whether the panel scrolls to this call
+     * @param main whether the page has this event for the sake of this call. The panel scrolls to the first such call
      * @param mainLine the line to which it scrolls then
      */
     public record Call(
@@ -36,10 +36,6 @@ public record EventCode(List<Call> calls, List<Note> notes, List<String> remarks
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int mainLine) {
         public Call {
             values = values == null ? List.of() : values;
-        }
-
-        Call with(Fold other) {
-            return new Call(method, depth, times, ran, partly, notes, values, other, main, mainLine);
         }
     }
 

@@ -9,6 +9,7 @@ import io.multiraft.grader.probe.Recording;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public final class ListingBuilder {
     private final List<Listing.Method> methods = new ArrayList<>();
     private long chars;
 
-    /** What is about other buckets than {@code bucket} is folded, unless this is {@link MethodCall#NO_BUCKET}. */
+    /** Notes about other buckets than {@code bucket} are folded, unless this is {@link MethodCall#NO_BUCKET}. */
     public ListingBuilder(MethodSources sources, int bucket) {
         this.sources = sources;
         this.bucket = bucket;
@@ -38,15 +39,17 @@ public final class ListingBuilder {
      * The code of an event. Its methods are added to the listing.
      *
      * @param values what a call has read, decided and returned
+     * @param mainLines the lines that matter most. The panel scrolls to the first one
      */
-    public EventCode add(RecordedCode code, Function<MethodCall, List<Note>> values, OpenCalls.Choice choice) {
-        Set<MethodCall> open = choice.open();
+    public EventCode add(
+            RecordedCode code, Function<MethodCall, List<Note>> values, List<Recording.CallLine> mainLines) {
+        Set<MethodCall> open = openCalls(code, mainLines);
         List<EventCode.Call> calls = new ArrayList<>();
         for (MethodCall call : code.calls()) {
             Excerpt excerpt = sources.excerptOf(call.method());
-            List<Note> notes = toNotes(code.notesOf(call), choice);
+            List<Note> notes = toNotes(code.notesOf(call), mainLines);
             Optional<Recording.CallLine> main =
-                    choice.main().filter(line -> line.call().equals(call));
+                    mainLines.stream().filter(line -> line.call().equals(call)).findFirst();
             if (!notes.isEmpty() || !excerpt.isGenerated()) {
                 calls.add(new EventCode.Call(
                         positionOf(call.method()),
@@ -56,33 +59,44 @@ public final class ListingBuilder {
                         excerpt.withContinuations(call.partialLines()),
                         notes,
                         counted(values.apply(call)),
-                        foldOf(call, code, open),
+                        foldOf(call, open),
                         main.isPresent(),
                         main.map(Recording.CallLine::line).orElse(0)));
                 chars += CHARS_PER_ITEM;
             }
         }
-        return new EventCode(
-                open.isEmpty() ? CallFolding.apply(calls, methods) : calls,
-                toNotes(code.notesOf(null), choice),
-                code.remarks());
+        return new EventCode(calls, toNotes(code.notesOf(null), mainLines), code.remarks());
     }
 
-    private Fold foldOf(MethodCall call, RecordedCode code, Set<MethodCall> open) {
-        if (open.isEmpty() ? call.exceptionLine() > 0 : open.contains(call)) {
+    /**
+     * Every method that the student has written for this lab is open, because the bug can be in any of them. Only its
+     * further calls about other buckets are folded. If no such method has run, the given code of the lab is open.
+     */
+    private Set<MethodCall> openCalls(RecordedCode code, List<Recording.CallLine> mainLines) {
+        boolean hasOwnCode = code.calls().stream().anyMatch(sources::isOwn);
+        Set<MethodCall> open = new HashSet<>();
+        Set<Integer> methods = new HashSet<>();
+        code.calls().stream()
+                .filter(call -> hasOwnCode ? sources.isOwn(call) : !sources.isOfLowerLayer(call))
+                .sorted(Comparator.comparing(call -> code.isAside(call, bucket)))
+                .filter(call -> methods.add(call.method().id()) || !code.isAside(call, bucket))
+                .forEach(open::add);
+        mainLines.forEach(line -> open.add(line.call()));
+        code.calls().stream()
+                .filter(call -> mainLines.isEmpty() && call.exceptionLine() > 0)
+                .forEach(open::add);
+        return open;
+    }
+
+    private Fold foldOf(MethodCall call, Set<MethodCall> open) {
+        if (open.contains(call)) {
             return Fold.OPEN;
-        } else if (sources.isOfLowerLayer(call)) {
-            return Fold.LOWER_LAYER;
         }
-        boolean isCandidate = open.isEmpty()
-                && sources.isDecision(call)
-                && !code.isAside(call, bucket)
-                && !(code.onlyDispatches(call) && call.method().source().hasBuckets());
-        return isCandidate ? Fold.OPEN : Fold.MINOR;
+        return sources.isOfLowerLayer(call) ? Fold.LOWER_LAYER : Fold.MINOR;
     }
 
     /** If a line has many notes, only a few are shown at first, if possible those about the bucket. */
-    private List<Note> toNotes(List<PendingNote> pending, OpenCalls.Choice choice) {
+    private List<Note> toNotes(List<PendingNote> pending, List<Recording.CallLine> mainLines) {
         List<Note> notes = new ArrayList<>();
         for (PendingNote note : pending) {
             boolean isShown = bucket == MethodCall.NO_BUCKET
@@ -90,8 +104,8 @@ public final class ListingBuilder {
                     || pending.stream()
                             .filter(other ->
                                     other.place().line() == note.place().line())
-                            .sorted(Comparator.comparing(other ->
-                                    !other.mayBeAbout(bucket) && !choice.main().equals(Optional.of(other.place()))))
+                            .sorted(Comparator.comparing(
+                                    other -> !other.mayBeAbout(bucket) && !mainLines.contains(other.place())))
                             .limit(NOTES_PER_LINE)
                             .anyMatch(note::equals);
             notes.add(note.toNote(!isShown));

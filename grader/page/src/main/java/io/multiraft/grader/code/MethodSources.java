@@ -35,30 +35,30 @@ public final class MethodSources {
         return call.method().source().lab() < lab;
     }
 
-    /** Whether the student has written the method for this lab, and it does more than return a field or a constant. */
+    /** Whether the student has written or changed the method for this lab. */
+    public boolean isOwn(MethodCall call) {
+        return !isOfLowerLayer(call)
+                && !excerptOf(call.method()).isGiven()
+                && !excerptOf(call.method()).isGenerated();
+    }
+
+    /** Whether the method is the student's {@linkplain #isOwn own}, and does more than return a field or a constant. */
     public boolean isDecision(MethodCall call) {
-        if (isOfLowerLayer(call)) {
+        if (!isOwn(call)) {
             return false;
         }
         ProbedMethod method = call.method();
-        Excerpt excerpt = excerptOf(method);
         boolean isAccessor = !method.hasBranches()
                 && method.lines().size() == 1
                 && method.hasResult()
                 && !method.blocks().get(method.firstBlock()).content().acts();
-        return !excerpt.isGiven() && !excerpt.isGenerated() && !isAccessor;
-    }
-
-    /** The number of lines of the method. */
-    public int lengthOf(MethodCall call) {
-        return excerptOf(call.method()).listed().source().size();
+        return !isAccessor;
     }
 
     /** Whether the method is a {@linkplain #isDecision decision}, or the student lets it return a constant. */
     public boolean computes(MethodCall call) {
-        Excerpt excerpt = excerptOf(call.method());
         boolean readsField = call.blocks().stream()
                 .anyMatch(block -> !block.content().fields().isEmpty());
-        return isDecision(call) || !(readsField || isOfLowerLayer(call) || excerpt.isGiven() || excerpt.isGenerated());
+        return isDecision(call) || (isOwn(call) && !readsField);
     }
 }

@@ -57,14 +57,6 @@ public record RecordedCode(List<MethodCall> calls, List<PendingNote> notes, List
         return !call.isAbout(bucket) && !call.isAbout(MethodCall.NO_BUCKET) && isAbout(bucket);
     }
 
-    /** Whether {@code call} has only chosen another method with a {@code switch}, or is a lambda that only calls one. */
-    public boolean onlyDispatches(MethodCall call) {
-        return (call.method().hasBranches() || call.method().isLambda())
-                && call.blocks().stream().noneMatch(block -> block.content().hasCondition())
-                && notesOf(call).isEmpty()
-                && within(call).size() > 1;
-    }
-
     /** What the code takes in memory, in calls and notes. */
     public int size() {
         return calls.size() + notes.size();

@@ -12,7 +12,7 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
-import io.multiraft.grader.code.OpenCalls;
+import io.multiraft.grader.code.MainLine;
 import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
@@ -35,20 +35,18 @@ final class DiagnosedRun {
     private static final int EVENTS_OF_ROUND = 3;
     private static final int LATEST_REQUESTS = 200;
 
-    /** The lines that are unfolded in the event at which the page opens, and in each other marked event. */
-    static final int LINES_OF_FOCUS = 100;
-
-    private static final int LINES_OF_OTHERS = 40;
-
     private final RecordedRun run;
     private final Finding finding;
     private final Diagnosis diagnosis;
     private final int bucket;
 
     /** The marked events. The page opens at the first one. */
-    private final Map<Integer, OpenCalls.Choice> marked = new LinkedHashMap<>();
+    private final Map<Integer, List<Recording.CallLine>> marked = new LinkedHashMap<>();
 
     private final Set<Integer> round = new HashSet<>();
+
+    /** The events whose code the page shows first; empty if this is only the first marked one. */
+    private List<Integer> shown = List.of();
 
     DiagnosedRun(RecordedRun run, Finding finding, Diagnosis diagnosis) {
         this.run = run;
@@ -60,9 +58,9 @@ final class DiagnosedRun {
     /** Empty if the run has no event to begin with. */
     Optional<Explanation> explain(Optional<Mistake> mistake) {
         Optional<WrongAction> wrong = diagnosis.wrongAction();
-        wrong.ifPresent(first -> first.event()
+        wrong.ifPresent(action -> action.event()
                 .position()
-                .ifPresent(index -> mark(index, callsOf(index).lineOf(first.action()))));
+                .ifPresent(index -> mark(index, mainLineOf(index).lineOf(action.action()))));
         diagnosis.origin().ifPresent(this::mark);
         Optional<ExpectedAction> expected =
                 ExpectedAction.in(run, finding, diagnosis.missingAction()).or(this::busiestSender);
@@ -81,30 +79,33 @@ final class DiagnosedRun {
         } else {
             Lists.reverse(run.timeline().keyEvents()).forEach(this::mark);
         }
-        CodeSummary.Mistake shown = mistake.map(Explanation::shown).orElse(null);
+        CodeSummary.Mistake first = mistake.map(Explanation::shown).orElse(null);
         String question = expected.filter(stuck -> wrong.isEmpty())
                 .map(ExpectedAction::shownSentence)
                 .orElse(null);
         Timeline.Story story =
-                new Timeline.Story(focus, diagnosis.bucket().orElse(null), question, /* isComplete= */ true, shown);
+                new Timeline.Story(focus, diagnosis.bucket().orElse(null), question, /* isComplete= */ true, first);
         return Optional.of(new Explanation(
-                run.timeline().with(marked.keySet().stream().sorted().toList(), story), marked, round));
+                run.timeline()
+                        .with(marked.keySet().stream().sorted().toList(), shown.isEmpty() ? story : story.at(shown)),
+                marked,
+                round));
     }
 
-    private OpenCalls callsOf(int index) {
-        return new OpenCalls(run.codeOf(index), run.sources(), bucket);
+    private MainLine mainLineOf(int index) {
+        return new MainLine(run.codeOf(index), run.sources(), bucket);
     }
 
     /** What an entry changes matters more than the requests that follow it. */
     private void mark(int index) {
-        OpenCalls calls = callsOf(index);
+        MainLine main = mainLineOf(index);
         boolean isSendingWrong = run.violatingEvent().equals(Optional.of(index))
                 && !run.timeline().messages().isEmpty()
                 && Iterables.getLast(run.timeline().messages()).lost == null
                 && Iterables.getLast(run.timeline().messages()).handlingEvents.isEmpty();
         mark(
                 index,
-                calls.lineOf(
+                main.lineOf(
                         run.event(index).hasMark(MarkKind.APPLY) && !isSendingWrong
                                 ? Action.WRITING
                                 : run.lastSendingIn(index)));
@@ -112,7 +113,7 @@ final class DiagnosedRun {
 
     private void mark(int index, Optional<Recording.CallLine> line) {
         if (marked.size() < MAX_EVENTS && !marked.containsKey(index)) {
-            marked.put(index, callsOf(index).choose(line, marked.isEmpty() ? LINES_OF_FOCUS : LINES_OF_OTHERS));
+            marked.put(index, mainLineOf(index).orFirstCall(line));
         }
     }
 
@@ -125,19 +126,19 @@ final class DiagnosedRun {
                 .ifPresent(
                         last -> mark(last, expected.rpc().isEmpty() ? Optional.empty() : whyNot.closestLineIn(last)));
         for (int index : chances) {
-            mark(index, callsOf(index).lineOf(expected.action()).or(() -> whyNot.closestLineIn(index)));
+            mark(index, mainLineOf(index).lineOf(expected.action()).or(() -> whyNot.closestLineIn(index)));
         }
         whyNot.lastRequests().forEach(this::mark);
         whyNot.lastAction().ifPresent(this::mark);
     }
 
-    /** If a client has got a wrong value from a server under test, that server comes first. */
+    /** If a client has got a wrong reply from a server under test, that server comes first. */
     private void markViolation(int violation) {
-        run.messageOf(violation)
-                .filter(message ->
-                        hasWrongResult() && message.topic == Label.Topic.COMMAND && run.isServer(message.from))
-                .map(message -> message.sendingEventIndex)
-                .ifPresent(this::mark);
+        List<Integer> origins = run.originsOfWrongReply(violation);
+        if (marked.isEmpty()) {
+            shown = origins;
+        }
+        origins.forEach(this::mark);
         mark(violation);
     }
 

@@ -8,14 +8,16 @@ import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.ListingBuilder;
-import io.multiraft.grader.code.OpenCalls;
+import io.multiraft.grader.code.MainLine;
 import io.multiraft.grader.code.RecordedCode;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
+import io.multiraft.grader.probe.Recording.CallLine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,10 +30,10 @@ import java.util.stream.Stream;
  * What a page shows first of a run.
  *
  * @param timeline has the marked events
- * @param openCalls for some events, the calls to unfold. In the others, each event is folded by itself
+ * @param mainLines for some events, the lines that matter most
  * @param round the events whose {@link Conditions} are shown
  */
-record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, Set<Integer> round) {
+record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Set<Integer> round) {
     /** Keeps the marked events of {@code timeline}. */
     static Explanation plain(Timeline timeline) {
         return new Explanation(timeline, Map.of(), Set.of());
@@ -61,34 +63,40 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
                 null,
                 /* isComplete= */ true,
                 cause.mistake().map(Explanation::shown).orElse(null));
-        Map<Integer, OpenCalls.Choice> choices = unfold(
+        Map<Integer, List<CallLine>> lines = linesOf(
                 run,
                 marked,
                 index -> index == focus && cause.facts().isPresent()
                         ? Diagnosis.Action.WRITING
                         : run.lastSendingIn(index));
-        return new Explanation(run.timeline().with(marked, story), choices, Set.of());
+        return new Explanation(run.timeline().with(marked, story), lines, Set.of());
     }
 
     static CodeSummary.Mistake shown(Mistake mistake) {
         return new CodeSummary.Mistake(mistake.event(), mistake.facts().shownSentences());
     }
 
-    /** In each marked event, scrolls to the line that has sent its last message. */
+    /** In each marked event, scrolls to the line that has sent its last message. A wrong reply opens at its server. */
     private static Explanation ofViolation(RecordedRun run) {
         Timeline timeline = LeadingEvents.addTo(run.timeline());
-        return new Explanation(timeline, unfold(run, timeline.keyEvents(), run::lastSendingIn), Set.of());
+        List<Integer> origins = timeline.keyEvents().isEmpty()
+                ? List.of()
+                : run.originsOfWrongReply(LeadingEvents.violationIn(timeline));
+        Set<Integer> marked = new TreeSet<>(timeline.keyEvents());
+        marked.addAll(origins);
+        Explanation general = new Explanation(timeline, linesOf(run, marked, run::lastSendingIn), Set.of());
+        return origins.isEmpty() ? general : general.showing(new LinkedHashSet<>(origins), Map.of(), run);
     }
 
-    private static Map<Integer, OpenCalls.Choice> unfold(
+    private static Map<Integer, List<CallLine>> linesOf(
             RecordedRun run, Collection<Integer> marked, IntFunction<Diagnosis.Action> actionIn) {
-        Map<Integer, OpenCalls.Choice> choices = new HashMap<>();
+        Map<Integer, List<CallLine>> lines = new HashMap<>();
         for (int event : marked) {
             int index = run.nearestWithCode(event);
-            OpenCalls calls = new OpenCalls(run.codeOf(index), run.sources(), MethodCall.NO_BUCKET);
-            choices.put(index, calls.choose(calls.lineOf(actionIn.apply(index)), DiagnosedRun.LINES_OF_FOCUS));
+            MainLine main = new MainLine(run.codeOf(index), run.sources(), MethodCall.NO_BUCKET);
+            lines.put(index, main.orFirstCall(main.lineOf(actionIn.apply(index))));
         }
-        return choices;
+        return lines;
     }
 
     /** Adds the events in which a stuck node could have acted to those that the finding is about. */
@@ -106,30 +114,62 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
                 new Timeline.Story(chances.get(0), null, expected.shownSentence(), /* isComplete= */ false, null);
         return Optional.of(new Explanation(
                 run.timeline().with(List.copyOf(marked), story),
-                unfold(run, marked, run::lastSendingIn),
+                linesOf(run, marked, run::lastSendingIn),
                 Set.copyOf(chances)));
     }
 
     /**
-     * Opens the page at the code of {@code task}, whose check has failed, if any of it has run.
+     * Opens the page at the code of {@code task}, whose check has failed, if any of it has run. The event at which the page
+     * would have opened otherwise follows below it.
      *
      * @param wrongEvent has a known wrong action. If the task's code has run in it, the page already shows the right line
+     * @param preferred an event that is known to have led to the failure
      */
-    Explanation focusedOn(LabTask task, RecordedRun run, Finding finding, Optional<Integer> wrongEvent) {
+    Explanation focusedOn(
+            LabTask task, RecordedRun run, Finding finding, Optional<Integer> wrongEvent, Optional<Integer> preferred) {
         TaskFocus focus = new TaskFocus(run, task, finding);
-        Map<Integer, List<MethodCall>> calls = focus.lastEvents(bucket());
-        if (calls.isEmpty() || wrongEvent.filter(focus::hasRunIn).isPresent()) {
+        if (wrongEvent.filter(focus::hasRunIn).isPresent()) {
             return this;
         }
-        Map<Integer, OpenCalls.Choice> choices = new HashMap<>(openCalls);
+        Optional<Integer> senderOfWrongReply = timeline.keyEvents().stream()
+                .flatMap(index -> run.originsOfWrongReply(index).stream())
+                .filter(index ->
+                        timeline.story() != null && index == timeline.story().focus())
+                .findFirst();
+        Map<Integer, List<MethodCall>> calls = focus.lastEvents(bucket(), preferred.or(() -> senderOfWrongReply));
+        Set<Integer> shown = new LinkedHashSet<>(calls.keySet());
+        Optional.ofNullable(timeline.story()).map(Timeline.Story::focus).ifPresent(shown::add);
+        return calls.isEmpty() ? this : showing(shown, calls, run);
+    }
+
+    /** Opens the page at the exception that has ended the run. The other code of {@code task} follows below it. */
+    Explanation followedBy(LabTask task, RecordedRun run, Finding finding) {
+        Optional<Integer> thrown = run.before(run.size())
+                .limit(2) // the last event may only say that the run has ended
+                .filter(index -> run.codeOf(index).calls().stream().anyMatch(call -> call.exceptionLine() > 0))
+                .boxed()
+                .findFirst();
+        if (thrown.isEmpty()) {
+            return this;
+        }
+        Map<Integer, List<MethodCall>> calls = new TaskFocus(run, task, finding).lastEvents(bucket(), thrown);
+        calls.remove(thrown.get());
+        Set<Integer> shown = new LinkedHashSet<>(List.of(thrown.get()));
+        shown.addAll(calls.keySet());
+        return showing(shown, calls, run);
+    }
+
+    /** Opens at the first of the {@code events}. In some of them, certain {@code calls} matter most. */
+    private Explanation showing(Set<Integer> events, Map<Integer, List<MethodCall>> calls, RecordedRun run) {
+        Map<Integer, List<CallLine>> lines = new HashMap<>(mainLines);
         calls.forEach((index, ofTask) ->
-                choices.put(index, new OpenCalls(run.codeOf(index), run.sources(), bucket()).only(ofTask)));
+                lines.put(index, new MainLine(run.codeOf(index), run.sources(), bucket()).beginningsOf(ofTask)));
         Set<Integer> marked = new TreeSet<>(timeline.keyEvents());
-        marked.addAll(calls.keySet());
+        marked.addAll(events);
         Timeline.Story story = Optional.ofNullable(timeline.story())
                 .orElse(new Timeline.Story(0, null, null, /* isComplete= */ false, null))
-                .at(List.copyOf(calls.keySet()));
-        return new Explanation(timeline.with(List.copyOf(marked), story), choices, round);
+                .at(List.copyOf(events));
+        return new Explanation(timeline.with(List.copyOf(marked), story), lines, round);
     }
 
     int bucket() {
@@ -147,7 +187,7 @@ record Explanation(Timeline timeline, Map<Integer, OpenCalls.Choice> openCalls, 
         run.event(index).code = listing.add(
                 code,
                 call -> run.sources().isDecision(call) ? valuesOf(call, code, conditions) : List.of(),
-                openCalls.getOrDefault(index, OpenCalls.Choice.DEFAULT));
+                mainLines.getOrDefault(index, List.of()));
     }
 
     private List<EventCode.Note> valuesOf(MethodCall call, RecordedCode code, Optional<Conditions> conditions) {

@@ -2,7 +2,9 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.PendingNote;
@@ -14,7 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Finds the lines that have changed the rows of the {@link Variables} in one event. */
 final class FieldNotes {
@@ -43,7 +47,29 @@ final class FieldNotes {
                 fields.add(row, before.get(row), after.rows().get(row));
             }
         }
+        for (NamedChange named : fields.reassignments()) {
+            if (Objects.equals(before.get(named.assignedRow), after.rows().get(named.assignedRow))) {
+                fields.addAssignment(named.change.field(), named.change, named.assignedRow);
+            }
+        }
         return fields.notes;
+    }
+
+    /** The rows that have got different values in one event. They have changed, even if they end as they began. */
+    static Set<String> reassignedRows(Variables after, Recording recording) {
+        return new FieldNotes(recording, after)
+                .reassignments().stream().map(NamedChange::assignedRow).collect(Collectors.toSet());
+    }
+
+    private List<NamedChange> reassignments() {
+        List<NamedChange> assignments = changes.stream()
+                .filter(named -> named.assignedRow != null && after.rows().containsKey(named.assignedRow))
+                .toList();
+        SetMultimap<String, String> values = HashMultimap.create();
+        assignments.forEach(named -> values.put(named.assignedRow, valueOf(named.change)));
+        return assignments.stream()
+                .filter(named -> values.get(named.assignedRow).size() > 1)
+                .toList();
     }
 
     /** The notes for an event before which the fields were not read: the assignments of simple values. */
@@ -132,8 +158,12 @@ final class FieldNotes {
     }
 
     private void addAssignment(String name, ObjectChange change, String row) {
-        String value = LibraryValues.text(LibraryValues.unwrap(change.value())).orElse(Variables.MORE);
+        String value = valueOf(change);
         addNote(change.place(), () -> name + " = " + value, row);
+    }
+
+    private static String valueOf(ObjectChange change) {
+        return LibraryValues.text(LibraryValues.unwrap(change.value())).orElse(Variables.MORE);
     }
 
     private void addNote(Recording.CallLine place, Supplier<String> words, String row) {

@@ -70,7 +70,7 @@ final class FieldRecorder {
             Function<Recording.Output, Optional<PendingNote>> describe) {
         Map<String, String> before = changes.latest(lane);
         code.record(event, recording, before, fields.orElse(UNREAD), describe);
-        fields.ifPresent(read -> changes.record(event, read.rows()));
+        fields.ifPresent(read -> changes.record(event, read.rows(), FieldNotes.reassignedRows(read, recording)));
         event.hasKnownFields = (event.kind == EventKind.START || !before.isEmpty())
                 && !changes.latest(lane).isEmpty();
     }

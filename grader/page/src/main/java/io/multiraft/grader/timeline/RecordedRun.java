@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import io.multiraft.grader.describe.Label;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Diagnosis.Action;
@@ -87,6 +88,32 @@ record RecordedRun(
         boolean isDeferred =
                 event.kind == EventKind.TIMER && event.cause != null && event(event.cause).time == event.time;
         return messageOf(isDeferred ? event.cause : handler).filter(message -> message.label != null);
+    }
+
+    /**
+     * If a client handles a wrong reply in an event: the event in which a server under test has sent it, and the one in
+     * which that server has received the request. A reply is wrong if its result is, or if it calls the command invalid.
+     */
+    List<Integer> originsOfWrongReply(int index) {
+        boolean hasWrongResult = timeline.operations().stream().anyMatch(operation -> operation.problem() != null);
+        Timeline.SentMessage reply = messageOf(index)
+                .filter(message -> message.reply && message.topic == Label.Topic.COMMAND && isServer(message.from))
+                .filter(message ->
+                        hasWrongResult || String.valueOf(message.text).contains("error=BAD_COMMAND"))
+                .filter(message -> message.sendingEventIndex != null)
+                .orElse(null);
+        if (reply == null) {
+            return List.of();
+        }
+        IntStream arrival = before(reply.sendingEventIndex + 1)
+                .filter(earlier -> messageOf(earlier)
+                        .filter(request -> !request.reply && request.from == reply.to && request.to == reply.from)
+                        .isPresent())
+                .limit(1);
+        return IntStream.concat(IntStream.of(reply.sendingEventIndex), arrival)
+                .distinct()
+                .boxed()
+                .toList();
     }
 
     /** The requests above Raft that a node has sent from the event {@code first} on. */

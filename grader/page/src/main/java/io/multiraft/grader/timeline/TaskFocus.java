@@ -82,8 +82,10 @@ final class TaskFocus {
      * The events to show, the most relevant one first. A further event is included only if it has run a method that the
      * events before it have not, and is mapped to the calls of such methods. Empty if the task's code has not run.
      */
-    Map<Integer, List<MethodCall>> lastEvents(int bucket) {
-        Comparator<Integer> mostRelevantFirst = Comparator.comparing((Integer index) -> !concernsNode(index))
+    Map<Integer, List<MethodCall>> lastEvents(int bucket, Optional<Integer> preferred) {
+        Comparator<Integer> mostRelevantFirst = Comparator.comparing(
+                        (Integer index) -> !preferred.equals(Optional.of(index)))
+                .thenComparing(index -> !concernsNode(index))
                 .thenComparing(index -> concernsOtherBuckets(index, bucket))
                 .thenComparing(
                         index -> run.event(index).kind == EventKind.START) // it only loads what others have saved

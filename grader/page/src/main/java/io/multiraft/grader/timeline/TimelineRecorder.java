@@ -346,16 +346,19 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         CodeRecorder code = isDirect ? codeOfDirectCalls : codeOfSimulation;
         RecordedRun run = code.join(timeline);
         Explanation general = causeAmongCalls
-                .map(cause -> Explanation.ofCalls(run, cause))
+                .map(call -> Explanation.ofCalls(run, call))
                 .orElseGet(() -> Explanation.of(run, finding.filter(any -> !isDirect), diagnosis, mistake));
         Optional<Integer> wrongEvent = diagnosis
                 .flatMap(Diagnosis::wrongAction)
-                .flatMap(wrong -> wrong.event().position())
-                .or(() -> causeAmongCalls.map(any -> general.timeline().story().focus()));
+                .flatMap(wrong -> wrong.event().position());
+        Optional<Integer> cause =
+                causeAmongCalls.map(any -> general.timeline().story().focus());
         return code.finish(
                 run,
-                finding.filter(found -> mistake.isEmpty() && found.property() != Property.CRASH)
-                        .flatMap(found -> checked.map(task -> general.focusedOn(task, run, found, wrongEvent)))
+                finding.filter(found -> mistake.isEmpty())
+                        .flatMap(found -> checked.map(task -> found.property() == Property.CRASH
+                                ? general.followedBy(task, run, found)
+                                : general.focusedOn(task, run, found, wrongEvent, cause)))
                         .orElse(general));
     }
 

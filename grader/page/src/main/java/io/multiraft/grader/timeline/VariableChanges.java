@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Adds to each event the {@link Variables} that it has changed. In a very long run, the earliest events lose theirs. */
 final class VariableChanges {
@@ -28,9 +29,14 @@ final class VariableChanges {
     }
 
     void record(Event event, Map<String, String> rows) {
+        record(event, rows, Set.of());
+    }
+
+    /** The rows {@code reassigned} have changed within the event, even if they have their old values again. */
+    void record(Event event, Map<String, String> rows, Set<String> reassigned) {
         Map<String, String> before = Objects.requireNonNullElse(latest.put(event.lane, rows), Map.of());
         rows.forEach((name, value) -> {
-            if (!value.equals(before.get(name))) {
+            if (!value.equals(before.get(name)) || reassigned.contains(name)) {
                 event.variables.put(name, value);
             }
         });

@@ -116,16 +116,16 @@ function codeContent(listing, event) {
 }
 
 /**
- * Only the unfolded calls of an event, to be shown below the code of another.
+ * The main calls of an event, to be shown below the code of another.
  *
  * @param {Listing} listing
  * @param {CodeEvent} event
  * @param {string} title
  */
-export function unfoldedCalls(listing, event, title) {
-  const calls = (event.code?.calls ?? []).filter(({ fold }) => fold === 'OPEN');
+export function mainCalls(listing, event, title) {
+  const calls = (event.code?.calls ?? []).filter(({ main }) => main);
   const views = calls.map((call) => callView({ ...call, main: false }, listing));
-  return [html('div', { class: 'code-head' }, html('h2', { title }, title)), ...views];
+  return views.length ? [html('div', { class: 'code-head' }, html('h2', { title }, title)), ...views] : [];
 }
 
 /**

@@ -14,8 +14,6 @@ const MAX_ARROWS = 300;
 /** The lanes get this share of the width, and the labels the rest. */
 const SHARE_OF_LANES = 0.4;
 
-/** The names of lanes that are narrower are written upwards. */
-const MIN_WIDTH_FOR_NAME = 44;
 /** A story needs the room for its labels. */
 const STORY_LANE_WIDTH = 48;
 const LINE_HEIGHT = 13;
@@ -121,13 +119,16 @@ export class Lanes {
       ),
     );
     const hidden = lanes.filter((lane) => lane.classList.contains('hidden'));
-    this.header.classList.toggle('narrow', this.laneWidth < MIN_WIDTH_FOR_NAME);
+    this.header.classList.remove('narrow');
     this.header.replaceChildren(
       html('span', { class: 'time' }, this.run.hasLineNumbers ? say('line') : say('seconds')),
       ...lanes.filter((lane) => !hidden.includes(lane)),
       ...buckets,
       hidden.length ? html('div', { class: 'hidden-lanes' }, say('hidden-lanes'), ' ', ...hidden) : '',
     );
+    // if a name does not fit, all are written upwards, so that no two are cut to the same letters
+    this.header.classList.toggle('narrow', lanes.some((lane) => lane.scrollWidth > lane.clientWidth));
+    this.header.style.minHeight = `${Math.max(0, ...lanes.map((lane) => lane.offsetHeight)) + 8}px`;
   }
 
   #bucketX(position, group) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Connects the code panel to the failure page.
 
-import { markOrigin, showCode, unfoldedCalls } from './code-panel.js';
+import { mainCalls, markOrigin, showCode } from './code-panel.js';
 import { html } from './elements.js';
 import { say } from './messages.js';
 import { findOrigin, onFieldClick } from './origins.js';
@@ -81,7 +81,7 @@ export class PageCode {
     const isFocus = index === story?.focus;
     /** @type {number[]} */
     const others = (isFocus && story.alsoShown) || [];
-    const further = others.flatMap((other) => unfoldedCalls(listing, events[other], this.#titleOf(other)));
+    const further = others.flatMap((other) => mainCalls(listing, events[other], this.#titleOf(other)));
     showCode(this.panel, listing, events[index], this.#titleOf(index), buttons, further);
   }
 

@@ -3,12 +3,14 @@ package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.Listing;
 import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,6 +54,24 @@ class CodePanelTest {
         browser.open(page.toUri());
     }
 
+    private static void foldAsGivenCode(String method, Timeline shown) {
+        UnaryOperator<EventCode.Call> fold = call -> new EventCode.Call(
+                call.method(),
+                call.depth(),
+                call.times(),
+                call.ran(),
+                call.partly(),
+                call.notes(),
+                call.values(),
+                shown.listing().methods().get(call.method()).name().equals(method) ? EventCode.Fold.MINOR : call.fold(),
+                call.main(),
+                call.mainLine());
+        shown.events().stream()
+                .filter(event -> event.code != null)
+                .forEach(event -> event.code = new EventCode(
+                        event.code.calls().stream().map(fold).toList(), event.code.notes(), event.code.remarks()));
+    }
+
     private static String of(String selector, String expression) throws IOException, InterruptedException {
         return browser.evaluate("document.querySelector(`" + selector + "`)." + expression)
                 .asText();
@@ -59,7 +79,9 @@ class CodePanelTest {
 
     @Test
     void aClickOnAFieldLeadsToItsLineAndOneOnAFoldOpensIt() throws IOException, InterruptedException {
-        open(timeline);
+        Timeline withFold = runs.run("add", "idle", "collect");
+        foldAsGivenCode("Counter.step", withFold);
+        open(withFold);
         of(COUNT, "scrollIntoView()");
         browser.click(COUNT);
 

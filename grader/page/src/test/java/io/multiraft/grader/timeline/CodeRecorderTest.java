@@ -53,8 +53,7 @@ class CodeRecorderTest {
                 .containsExactly("Counter.start", "Counter.add", "Counter.step");
         assertThat(calls.get(1).ran()).contains(lineOf("count > 100")).doesNotContain(lineOf("count = 0"));
         assertThat(calls.get(1).partly()).containsExactly(lineOf("count < 0"));
-        assertThat(calls.get(1).fold()).isEqualTo(EventCode.Fold.OPEN);
-        assertThat(calls.get(2).fold()).isEqualTo(EventCode.Fold.MINOR);
+        assertThat(calls).map(EventCode.Call::fold).containsOnly(EventCode.Fold.OPEN);
     }
 
     @Test

@@ -4,9 +4,11 @@ package io.multiraft.grader.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Diagnosis.Action;
+import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.GivenCode;
+import io.multiraft.grader.code.ListingBuilder;
+import io.multiraft.grader.code.MainLine;
 import io.multiraft.grader.code.MethodSources;
-import io.multiraft.grader.code.OpenCalls;
 import io.multiraft.grader.code.PendingNote;
 import io.multiraft.grader.code.RecordedCode;
 import io.multiraft.grader.probe.MethodCall;
@@ -17,8 +19,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The rules by which calls are unfolded, on code whose names say nothing. */
-class OpenCallsTest {
+/** Where the code panel opens and what it unfolds, on code whose names say nothing. */
+class MainLineTest {
     private static final String METHODS = """
             void idle() { a(); b(); c(); }
             void a() { if (count < 0) count = 0; }
@@ -29,48 +31,40 @@ class OpenCallsTest {
             long f() { return 2; }
             """;
     private static final Action SETS_TIMER = Action.calling("NodeContext.setTimer");
-    private static OpenCalls calls;
+    private static MainLine main;
 
     @BeforeAll
     static void record(@TempDir Path home) {
         Recording recording =
                 new CounterRuns(home, CounterRuns.SOURCE.replace("void idle() {}", METHODS)).record("idle");
         List<PendingNote> notes = FieldNotes.ofAssignments(recording, Variables.read(List.of()));
-        calls = new OpenCalls(
+        main = new MainLine(
                 new RecordedCode(recording.calls(), notes, List.of()),
                 new MethodSources(1, GivenCode.NONE),
                 MethodCall.NO_BUCKET);
     }
 
-    private static List<String> unfolded(Action action, int maxLines) {
-        return calls.choose(calls.lineOf(action), maxLines).open().stream()
-                .map(call -> call.method().declaredName())
-                .toList();
+    @Test
+    void allOfTheStudentsMethodsAreUnfoldedWhereverThePanelOpens() {
+        ListingBuilder builder = new ListingBuilder(main.sources(), MethodCall.NO_BUCKET);
+
+        EventCode code = builder.add(main.code(), call -> List.of(), main.orFirstCall(main.lineOf(SETS_TIMER)));
+
+        assertThat(code.calls())
+                .filteredOn(call -> call.fold() == EventCode.Fold.OPEN)
+                .map(call -> builder.build().methods().get(call.method()).name().replace("Counter.", ""))
+                .containsExactly("start", "idle", "a", "b", "c", "e", "f", "d");
     }
 
     @Test
-    void theActionComesFirstThenItsCallersItsInputsAndTheOtherEffects() {
-        assertThat(unfolded(SETS_TIMER, 100)).containsExactly("d", "c", "idle", "start", "e", "a", "f", "b");
-    }
-
-    @Test
-    void allInputsOfTheActionComeBeforeThoseOfItsCallers() {
-        assertThat(unfolded(Action.calling("Counter.d"), 100)).containsSubsequence("c", "idle", "e", "f", "a");
-    }
-
-    @Test
-    void theLimitDropsTheLastCallsButNeverTheAction() {
-        assertThat(unfolded(SETS_TIMER, 3)).containsExactly("d", "c", "idle");
-        assertThat(unfolded(SETS_TIMER, 0)).containsExactly("d");
-    }
-
-    @Test
-    void withoutAnActionTheCallsWithAnEffectComeFirst() {
-        assertThat(unfolded(Action.UNKNOWN, 100)).startsWith("start", "idle", "b", "a");
+    void withoutAnActionThePanelScrollsToTheFirstCallWithAnEffect() {
+        assertThat(main.orFirstCall(main.lineOf(Action.UNKNOWN)))
+                .map(line -> line.call().method().declaredName())
+                .containsExactly("start");
     }
 
     @Test
     void thePanelScrollsToTheLineOfTheAction() {
-        assertThat(calls.lineOf(SETS_TIMER).orElseThrow().line()).isEqualTo(CounterRuns.lineOf("void idle()") + 4);
+        assertThat(main.lineOf(SETS_TIMER).orElseThrow().line()).isEqualTo(CounterRuns.lineOf("void idle()") + 4);
     }
 }
