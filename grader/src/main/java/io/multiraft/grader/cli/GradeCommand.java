@@ -7,6 +7,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.plan.GradedWork;
@@ -95,15 +96,12 @@ final class GradeCommand extends Subcommand {
         if (sandbox.isEmpty()
                 && !LabHome.isHunt(LabHome.path())
                 && (!brief || layers.choice().defaultImplementation().equals("mine"))) {
-            grading.findTasksIn(stepsWithTasks(work));
+            grading.findTasksIn(wholeSteps(work));
+            grading.describeFailuresOf(namedTasks(work));
         }
         grading.findFirstMistake();
         ProgressFile savedProgress = new ProgressFile(LabHome.path());
-        Supplier<GradeReport> grade = () -> work.grade(
-                grading,
-                schedules == null ? 0 : schedules,
-                brief,
-                layers.choice().defaultImplementation());
+        Supplier<GradeReport> grade = () -> grade(work, grading);
         Optional<GradeReport> report =
                 sandbox.isPresent() ? sandbox.get().callWithin(timeLimit, grade) : Optional.of(grade.get());
         progress.clear();
@@ -129,24 +127,41 @@ final class GradeCommand extends Subcommand {
                 .toList();
         savedProgress.recordResults(
                 schedules == null ? ofCode : ofCode.filterTests(test -> fixedChecks.contains(test.name())));
-        return publish(work, report.get(), grading.brokenTask(), (System.nanoTime() - startNanos) / 1e9);
+        return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
     }
 
-    /** The steps that are selected as a whole, or by the name of a task. A test that is named runs alone. */
-    private Set<String> stepsWithTasks(GradedWork work) {
+    private GradeReport grade(GradedWork work, Grading grading) {
+        try {
+            return work.grade(
+                    grading,
+                    schedules == null ? 0 : schedules,
+                    brief,
+                    layers.choice().defaultImplementation());
+        } catch (ImplementationException e) {
+            if (namedTasks(work).isEmpty() || e.kind() != ImplementationException.Kind.CODE) {
+                throw e;
+            }
+            Text result = Text.verbatim(TextReport.resultOfChecks(namedTasks(work), List.of()));
+            throw new ImplementationException(e.kind(), Text.join("text.join.lines", List.of(e.text(), result)));
+        }
+    }
+
+    /** The steps that are selected as a whole. A task or a test that is named runs alone. */
+    private Set<String> wholeSteps(GradedWork work) {
         Set<String> steps = new HashSet<>(LabStep.namesOf(LabStep.REQUIRED));
         work.catalogue().all().stream()
                 .filter(test -> !work.tests().contains(test))
                 .map(TestCase::step)
                 .forEach(steps::remove);
-        namedTasks(work).forEach(task -> steps.add(task.step().name()));
         return steps;
     }
 
-    private Stream<LabTask> namedTasks(GradedWork work) {
+    private List<LabTask> namedTasks(GradedWork work) {
         return Stream.concat(targets.stream(), Stream.of(String.join(" ", targets)))
                 .filter(target -> !work.catalogue().course().defines(target))
-                .flatMap(target -> LabTask.named(target).stream());
+                .flatMap(target -> LabTask.named(target).stream())
+                .distinct()
+                .toList();
     }
 
     private GradedWork selectedWork() {
@@ -164,18 +179,21 @@ final class GradeCommand extends Subcommand {
     }
 
     /** Prints and stores {@code report}. Returns the exit code. */
-    private int publish(GradedWork work, GradeReport report, Optional<LabTask> brokenTask, double seconds) {
+    private int publish(GradedWork work, GradeReport report, double seconds) {
         if (!work.leftOut().isEmpty()) {
             printLine(Text.format("report.note", Text.of("course.left-out", Text.list(work.leftOut()))));
         }
         // a check has tests without points
-        boolean areTasksDone = namedTasks(work)
+        List<LabTask> tasks = namedTasks(work);
+        boolean areTasksDone = tasks.stream()
                 .allMatch(task ->
                         TaskProgress.of(task.step().name(), report.allTests().toList())
                                         .statusOf(task)
                                 == GradeReport.Status.PASSED);
+        boolean hasOtherTargets = report.allTests()
+                .anyMatch(test -> tasks.stream().noneMatch(task -> task.tests().contains(test.name())));
         new TextReport(out(), LabHome.path(), coverage)
-                .withTasks(areTasksDone, brokenTask)
+                .withChecks(tasks, hasOtherTargets)
                 .print(report, seconds);
         boolean isSuccess = finishHunt(work.isSuccess(report) && areTasksDone);
 

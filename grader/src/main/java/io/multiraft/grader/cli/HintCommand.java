@@ -15,7 +15,9 @@ import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.progress.StepProgress;
 import io.multiraft.grader.report.TextReport;
+import io.multiraft.grader.run.CodeOfPage;
 import io.multiraft.grader.run.EarlierLabHint;
+import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
@@ -51,11 +53,16 @@ final class HintCommand implements Callable<Integer> {
                     Text.format("report.hint-level", level, hint.levels().size()),
                     hint.levels().get(level - 1));
         }
-        progress.lastFailure()
+        Optional<LastFailure> explained = progress.lastFailure()
                 .filter(failure -> failure.property() != null
-                        && progress.hintFor(failure).topic().equals(hint.topic()))
+                        && progress.hintFor(failure).topic().equals(hint.topic()));
+        explained
                 .flatMap(failure -> EarlierLabHint.forStep(failure.step(), new LayerCompiler(LabHome.path())))
                 .ifPresent(sentence -> TextReport.printParagraph(out, "", sentence.shown()));
+        explained
+                .flatMap(failure -> new FailurePages(LabHome.path()).latest(failure.test() + "-"))
+                .flatMap(page -> CodeOfPage.noteOn(page, LabHome.path()))
+                .ifPresent(note -> out.println(Text.format("report.note", note)));
         if (shown < hint.levels().size()) {
             out.println(Text.format("report.next-hint"));
         }

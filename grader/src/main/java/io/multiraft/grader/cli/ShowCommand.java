@@ -6,6 +6,7 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.run.CodeOfPage;
 import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.watch.Browser;
@@ -36,6 +37,7 @@ final class ShowCommand extends Subcommand {
                 .or(() -> pages.latest(prefix))
                 .orElseThrow(() -> new IllegalArgumentException(
                         test.isEmpty() ? Text.format("cli.no-diagram") : Text.format("cli.no-diagram-of-test", test)));
+        CodeOfPage.noteOn(page, LabHome.path()).ifPresent(note -> err().println(Text.format("report.note", note)));
         String address = page.toUri().toString();
         boolean isOpened = !printOnly && Browser.open(address);
         printLine(isOpened || printOnly ? address : Text.format("cli.open-page", address));

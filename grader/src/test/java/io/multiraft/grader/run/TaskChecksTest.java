@@ -5,6 +5,7 @@ import static io.multiraft.grader.testing.SampleFiles.HOME;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
@@ -20,20 +21,25 @@ import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A report leads to the task that is wrong, and tells it from one that is not written. */
+/** A report stays at the task whose check has failed, and tells a wrong task from one that is not written. */
 class TaskChecksTest {
     @TempDir
     private Path repository;
+
+    private final List<TestCase> failedTests = new ArrayList<>();
 
     @Test
     void aTaskSelectsItsCheckWhoseOwnTestsAreInNoWholeGrading() {
@@ -87,36 +93,81 @@ class TaskChecksTest {
 
     @Test
     @Tag("ci")
-    void aFailedCheckLeadsBackToTheFirstWrongTask() {
+    void aFailedCheckKeepsTheStudentAtItsTask() {
         write("4A", 7, "RoutingClient", "isRefreshing = false;", "");
 
-        assertThat(grade("4Atask7")).contains("next is task 5 of 8", "(step 4A): a routing client keeps querying");
+        assertThat(grade("4Atask7"))
+                .contains("next is task 7 of 8", "This test checks task 7 of 8", "#4a-task-7-of-8")
+                .doesNotContain("task 5");
+    }
+
+    @Test
+    @Tag("release")
+    void aWholeStepBeginsAtItsFirstWrongTask() {
+        write("4A", 7, "RoutingClient", "isRefreshing = false;", "");
+
+        assertThat(grade("4A")).contains("next is task 5 of 8", "This test checks task 5 of 8", "#4a-task-5-of-8");
     }
 
     @Test
     @Tag("ci")
-    void aRunThatReachesALaterGapNamesItAndBlamesNothingElse() {
+    void aCheckThatReachesALaterGapSaysWhatHasCalledItAndDrawsTheRun() {
         write("4A", 3, "ShardApplication", "group.serves(bucket) ? store.read", "bucket >= 0 ? store.read");
 
-        assertThat(grade("4Atask3"))
-                .containsPattern("has reached a method that is not written yet: \\S+ BucketKeys.of")
-                .doesNotContain("failed", "Fix this first");
+        assertThat(grade(/* brief= */ false, "4Atask3"))
+                .contains("next is task 3 of 8", "has reached BucketKeys.of, which is not written yet.")
+                .contains("This check does not need that method, which belongs to step 4A, task 4 of 8")
+                .contains("It was called at ", "picture file:");
     }
 
     @Test
     @Tag("ci")
-    void anEarlierTaskIsNamedIfItsOwnCheckFails() {
+    void aForgottenTimerThatLeadsIntoALaterGapIsAFailure() {
+        write("2B", 2, "Client", "context.cancelTimer(ATTEMPT_TIMER);", "");
+
+        assertThat(grade("2Btask2"))
+                .contains("Fix this first", "has reached Client.attemptTimedOut", "handled timer attempt")
+                .doesNotContain("end the attempt, and try another server");
+    }
+
+    @Test
+    @Tag("ci")
+    void aNamedCheckHasItsFailureAndHintEvenIfAllItsTodoCommentsRemain() {
+        new TaskStages(HOME, LabStep.named("4B")).write(5, repository);
+
+        assertThat(grade(/* brief= */ false, "4Btask6"))
+                .contains("has called ShardKv.proposeNoOpIfNeeded", "violated LIVENESS", " hint ");
+    }
+
+    @Test
+    @Tag("ci")
+    void aConstructorThatNeedsNoCodeIsNotNamed() {
+        write("2D", 2, "PendingReads", "peers.forEach(peer -> confirmedRounds.put(peer, 0L));", "// TODO 2D");
+        edit("RaftNode", "follower.peer(), round)", "follower.peer(), leader.pendingReads().round())");
+
+        String report = grade(/* brief= */ false, "2Dtask2");
+
+        assertThat(report.substring(report.indexOf("Fix this first")))
+                .contains("rule 2D.3", " hint ")
+                .doesNotContain("PendingReads");
+    }
+
+    @Test
+    @Tag("ci")
+    void aFailedCheckRunsNoTestOfAnEarlierStep() {
         write("4B", 1, "GroupState", "BUCKET_PREFIX.size()", "0");
 
-        assertThat(grade("4Btask1")).contains("task This test checks task 1 of 6", "Begin there: ./lab grade 4Atask2");
+        assertThat(grade("4Btask1")).contains("task This test checks task 1 of 6");
+        assertThat(failedTests).isNotEmpty().allMatch(test -> test.step().equals("4B"));
     }
 
     @Test
     @Tag("ci")
-    void aFailedCheckHasNoSumOfFullPoints() {
+    void aCheckEndsWithItsResultAndHasNoSumOfPoints() {
         write("4A", 4, "BucketKeys", "substring(CLIENT_KEY_OFFSET)", "substring(CLIENT_KEY_OFFSET - 1)");
 
-        assertThat(grade("4Atask4")).contains("4A failed").doesNotContainPattern("total (\\d+)/\\1");
+        assertThat(grade("4Atask4")).doesNotContain("total").endsWith("of 2 tests passed; the check has not passed ");
+        assertThat(grade("4Atask1")).doesNotContain("total").endsWith("2 of 2 tests passed; the check has passed ");
     }
 
     @Test
@@ -159,9 +210,7 @@ class TaskChecksTest {
     void aBucketNumberThatIsLoadedWronglyIsNotBlamedOnTheMissingKeys() {
         write("4A", 2, "GroupState", "BUCKET_PREFIX.size()", "0");
 
-        assertThat(grade("4Atask2"))
-                .contains("4A failed", "whose number is above")
-                .doesNotContain("task 4");
+        assertThat(grade("4Atask2")).contains("4A failed", "rule 4A.9").doesNotContain("task 4");
     }
 
     @Test
@@ -200,14 +249,18 @@ class TaskChecksTest {
         assertThat(List.of(grade("4Btask4"), grade("4Dtask1"))).allMatch(report -> report.contains("HANDOVER"));
     }
 
-    /** Writes the first tasks of a step of lab 4, with one change. */
+    /** Writes the first tasks of a step, with one change. */
     private void write(String step, int done, String type, String correct, String wrong) {
         new TaskStages(HOME, LabStep.named(step)).write(done, repository);
         edit(type, correct, wrong);
     }
 
     private void edit(String type, String correct, String wrong) {
-        Path file = SourceTree.ofStudent(repository, Layer.SHARD).folder().resolve(type + ".java");
+        Path file = Stream.of(Layer.values())
+                .map(layer -> SourceTree.ofStudent(repository, layer).folder().resolve(type + ".java"))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow();
         assertThat(FileAccess.read(file)).contains(correct);
         FileAccess.write(file, FileAccess.read(file).replace(correct, wrong));
     }
@@ -217,18 +270,30 @@ class TaskChecksTest {
     }
 
     private String grade(boolean brief, String... targets) {
-        ImplementationChoice choice = ImplementationChoice.all("reference")
-                .with(Layer.SHARD, repository.toString())
-                .with(Layer.SHARD_CLIENT, repository.toString());
         List<TestCase> tests = RunFixture.CATALOGUE.select(List.of(targets));
-        Grading grading = new Grading(HOME, choice, 1, 1, (completed, total, events) -> {});
-        grading.findTasksIn(Set.of(tests.get(0).step()));
+        LabStep step = LabStep.named(tests.get(0).step());
+        ImplementationChoice choice = ImplementationChoice.all("reference");
+        for (Layer layer : Layer.values()) {
+            choice = step.changes(layer.lab()) ? choice.with(layer, repository.toString()) : choice;
+        }
+        List<LabTask> tasks = Stream.of(targets)
+                .flatMap(target -> LabTask.named(target).stream())
+                .toList();
+        Grading grading = new Grading(HOME, choice, 1, 1, new Grading.Progress() {
+            @Override
+            public void advanced(long completed, long total, long events) {}
+
+            @Override
+            public void failed(TestCase test, Finding finding) {
+                failedTests.add(test);
+            }
+        });
+        grading.findTasksIn(targets[0].equals(step.name()) ? Set.of(step.name()) : Set.of());
+        grading.describeFailuresOf(tasks);
         StringWriter screen = new StringWriter();
-        GradeReport report = grading.grade(tests, 0, brief);
+        GradeReport report = grading.grade(tests, targets[0].equals(step.name()) ? 1 : 0, brief);
         new TextReport(new PrintWriter(screen), HOME, false)
-                .withTasks(
-                        report.allTests().allMatch(test -> test.status() == GradeReport.Status.PASSED),
-                        grading.brokenTask())
+                .withChecks(tasks, /* hasOtherTargets= */ false)
                 .print(report, 1);
         return screen.toString().replaceAll("\\s+", " ");
     }

@@ -71,6 +71,14 @@ public record Finding(Property property, Text facts) {
                 .distinct();
     }
 
+    /** The innermost frame of the code under test that the finding names, such as that of an exception. */
+    public Optional<String> frame() {
+        return facts.arguments().stream()
+                .filter(argument -> argument.name().equals("frame"))
+                .map(argument -> argument.value().toString())
+                .findFirst();
+    }
+
     /** The numbers of the earlier events of the run that the finding is about. */
     public List<Long> events() {
         return valuesOf(Argument.Type.EVENT).map(Long.class::cast).sorted().toList();

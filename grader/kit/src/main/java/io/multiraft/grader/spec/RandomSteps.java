@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class RandomSteps<S> {
     private final Function<Situation, ModelBasedTest<S>> newTest;
     private List<TestInput<S>> examples = List.of();
     private ShrinkPath path;
+    private String testName = "";
 
     /** Wraps {@code steps}; {@code newTest} creates a fresh test for each execution. */
     public RandomSteps(List<S> steps, Supplier<ModelBasedTest<S>> newTest) {
@@ -54,9 +56,15 @@ public final class RandomSteps<S> {
         return this;
     }
 
+    /** Sets the graded test that executes these steps. */
+    public RandomSteps<S> inTest(String name) {
+        testName = name;
+        return this;
+    }
+
     /**
      * Executes the steps. If they fail, shrinks them, executes the result again, and throws its failure. A {@link
-     * io.multiraft.node.TodoException} is rethrown at once, without shrinking.
+     * io.multiraft.node.TodoException} is rethrown at once, unless it comes from a {@link LaterGap}.
      *
      * @param onStart is called with the test before the first execution and before the last one
      * @param onlyReported whether to call {@code onStart} only for the last execution, which the report describes
@@ -70,7 +78,8 @@ public final class RandomSteps<S> {
             return;
         }
         RuntimeException failure = first.failure().orElseThrow();
-        if (first.reachedUnwrittenCode()) {
+        if (first.reachedGap().isPresent()
+                && LaterGap.reachedBy(testName, failure).isEmpty()) {
             throw failure;
         }
         exampleFor(first).ifPresent(example -> {

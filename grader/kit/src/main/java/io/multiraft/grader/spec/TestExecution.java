@@ -28,18 +28,20 @@ record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optional<Run
         return failure.isEmpty();
     }
 
-    boolean reachedUnwrittenCode() {
-        return failure.filter(e -> e instanceof TodoException || e.getCause() instanceof TodoException)
-                .isPresent();
+    /** The message of the {@link TodoException} that has ended the execution. */
+    Optional<String> reachedGap() {
+        return failure.map(e -> e instanceof TodoException ? e : e.getCause())
+                .filter(TodoException.class::isInstance)
+                .map(Throwable::getMessage);
     }
 
     Optional<Violation> violation() {
         return failure.filter(Violation.class::isInstance).map(Violation.class::cast);
     }
 
-    /** Whether both have violated the same property, or have thrown the same type of exception. */
+    /** Whether both have violated the same property, thrown the same type of exception, or reached the same gap. */
     boolean failsLike(TestExecution<S> other) {
-        return !reachedUnwrittenCode()
+        return reachedGap().equals(other.reachedGap())
                 && failure.map(Object::getClass).equals(other.failure.map(Object::getClass))
                 && violation().map(Violation::property).equals(other.violation().map(Violation::property));
     }

@@ -40,8 +40,16 @@ public final class RunMetrics {
     /** What the report says about the latest direct call; null if a simulation has begun since then. */
     private Supplier<Text> lastCall;
 
-    /** Starts a new run. */
-    void beginRun() {
+    private String test = "";
+
+    /** The name of the test of the current run. */
+    String test() {
+        return test;
+    }
+
+    /** Starts a new run of the test with this name. */
+    void beginRun(String name) {
+        test = name;
         runs++;
         lastCall = null;
         schedule = null;

@@ -109,7 +109,7 @@ public abstract class Trial {
         Optional<ShrinkPath> given = context.metrics().givenPath();
         if (given.isEmpty()) {
             try {
-                input.execute(this::register, isTraced());
+                input.inTest(context.metrics().test()).execute(this::register, isTraced());
             } finally {
                 input.path().ifPresent(path -> context.metrics().setShrinkPath(path.at(position)));
             }

@@ -39,7 +39,7 @@ final class TrialExtension implements ParameterResolver, InvocationInterceptor {
         Object test = extension.getRequiredTestInstance();
         Graded graded = method.getAnnotation(Graded.class);
         for (long seed : session.seeds(graded, testName(extension))) {
-            session.metrics().beginRun();
+            session.metrics().beginRun(testName(extension));
             session.setCurrentSeed(seed);
             try {
                 withRulesOf(

@@ -14,14 +14,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Connects a failure of {@code test} with tasks. It names a task only on evidence, and never as a guess. */
-public record FailureOrigin(LabStep step, String test) {
-    /** The task whose check has failed, or else the one that states the only broken rule. */
+/**
+ * Connects a failure of {@code test} with tasks. It names a task only on evidence, and never as a guess.
+ *
+ * @param current the first task of the step whose check has not passed
+ */
+public record FailureOrigin(LabStep step, String test, Optional<LabTask> current) {
+    /**
+     * The task whose check has failed, or else the one that states the only broken rule. It is never another one than
+     * the {@code current} task, at which the student stays.
+     */
     Optional<LabTask> task(List<String> rules) {
         return LabTask.checkedBy(test)
                 .or(() -> neededTasks()
                         .filter(task -> rules.size() == 1 && task.rules().contains(Iterables.getOnlyElement(rules)))
-                        .findFirst());
+                        .findFirst())
+                .filter(task -> current.map(task::equals).orElse(true));
     }
 
     /** Names that {@link #task}. */
@@ -33,20 +41,20 @@ public record FailureOrigin(LabStep step, String test) {
     }
 
     /**
-     * Names a gap that the test needs, and that its run has reached. Some gaps of the skeleton do nothing instead of
-     * throwing a {@code TodoException}.
+     * Names a method that the run has called, and that still is a stub which does nothing. A constructor is never named,
+     * because fields can get their values where they are declared.
      *
      * @param code that of the failed run
      */
     public Optional<Text> describeGap(Finding finding, Optional<CodeSummary> code, List<UnwrittenMethod> open) {
-        List<String> ran = code.filter(any -> TaskProgress.canBeCausedByStub(finding.property())).stream()
+        List<String> ran = code.filter(any -> TaskProgress.canBeCausedByStub(finding)).stream()
                 .flatMap(summary -> summary.listing().methods().stream())
                 .map(Listing.Method::name)
                 .toList();
         return neededTasks()
                 .flatMap(task -> task.gapsAmong(open).stream()
                         .filter(gap -> gap.step().equals(task.step().name()))
-                        .filter(gap -> ran.contains(gap.name()) && Stubs.isUntouched(gap))
+                        .filter(gap -> gap.name().contains(".") && ran.contains(gap.name()) && Stubs.isUntouched(gap))
                         .map(gap -> Text.of("tasks.reached-gap", gap.name(), gap.place(), gap.step(), task.heading())))
                 .findFirst();
     }

@@ -220,7 +220,7 @@ public record GradeReport(
      * report needs no key of the catalogue.
      *
      * @param property violated property
-     * @param layer label of the faulty layer
+     * @param layer label of the faulty layer, or {@link #UNKNOWN_LAYER}
      * @param message the words of the facts, in one line
      * @param schedule file with the fault schedule of the failed run
      * @param trace file with the trace of the failed run
@@ -280,6 +280,9 @@ public record GradeReport(
         /** Each component is null if only its words are known. */
         @JsonInclude(JsonInclude.Include.NON_NULL)
         public record Texts(StoredText message, List<StoredText> story, StoredText hint) {}
+
+        /** The layer of a failure that no layer has caused alone. */
+        public static final String UNKNOWN_LAYER = "unknown";
 
         /** A longer message is cut off. */
         public static final int MAX_MESSAGE_LENGTH = 1_000;
@@ -464,13 +467,9 @@ public record GradeReport(
             return new Finding(property, facts).cause(firstMistake());
         }
 
-        /** The rules of the first wrong action, without those of steps after {@code step}; or else those of the violation. */
-        List<String> rulesToFix(String step) {
-            List<String> ofMistake = Stream.ofNullable(mistake)
-                    .flatMap(first -> first.rules.stream())
-                    .filter(rule -> step == null || rule.split("\\.", 2)[0].compareTo(step) <= 0)
-                    .toList();
-            return ofMistake.isEmpty() ? rules : ofMistake;
+        /** The label of the layer that an experiment has shown to be faulty. */
+        public Optional<String> faultyLayer() {
+            return Optional.ofNullable(layer).filter(label -> !label.equals(UNKNOWN_LAYER));
         }
 
         /** This failure with its first wrong action. */

@@ -6,6 +6,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
 public final class PrintedLines {
     private static final int MAX_LINES = 5;
     private static final int MAX_LENGTH = 240;
-    private static final Pattern PRINTS = Pattern.compile(" *\\S+ +\\d+ (\\S+) +prints +(.*)");
+    private static final Pattern LINE = Pattern.compile(" *\\S+ +(\\d{1,18}) (\\S+) +(\\S+) +(.*)");
 
     private PrintedLines() {}
 
@@ -26,12 +27,7 @@ public final class PrintedLines {
         }
         List<String> all = FileAccess.unchecked(() -> {
             try (Stream<String> lines = Files.lines(home.resolve(failure.trace()))) {
-                return lines.filter(line -> line.contains("prints"))
-                        .map(PRINTS::matcher)
-                        .filter(Matcher::matches)
-                        .map(line -> (line.group(1).equals("-") ? "" : line.group(1) + ": ")
-                                + Ascii.truncate(line.group(2), MAX_LENGTH, "…"))
-                        .toList();
+                return ofLastSimulation(lines::iterator);
             }
         });
         int omitted = all.size() - MAX_LINES;
@@ -41,5 +37,27 @@ public final class PrintedLines {
                                 Stream.of(Text.format("report.earlier-lines", omitted)),
                                 all.stream().skip(omitted))
                         .toList();
+    }
+
+    /** A test can run several simulations, each of which numbers its events anew. Only the last one has failed. */
+    private static List<String> ofLastSimulation(Iterable<String> trace) {
+        List<String> printed = new ArrayList<>();
+        long lastEvent = 0;
+        for (String text : trace) {
+            Matcher line = LINE.matcher(text);
+            if (!line.matches()) {
+                continue;
+            }
+            long event = Long.parseLong(line.group(1));
+            if (event < lastEvent) {
+                printed.clear();
+            }
+            lastEvent = event;
+            if (line.group(3).equals("prints")) {
+                printed.add((line.group(2).equals("-") ? "" : line.group(2) + ": ")
+                        + Ascii.truncate(line.group(4), MAX_LENGTH, "…"));
+            }
+        }
+        return printed;
     }
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.report.GradeReport.Status;
 import java.util.Collection;
 import java.util.HashMap;
@@ -71,17 +73,19 @@ public record TaskProgress(String step, Map<String, Status> results) {
         return !hasWrongTask() && Status.isNotStarted(statuses);
     }
 
-    /** Whether a stub that does nothing can cause a violation of this property. It never causes an exception. */
-    public static boolean canBeCausedByStub(Property violated) {
-        return violated != null && violated != Property.CRASH && violated != Property.FORBIDDEN_API;
+    /** Whether a stub that does nothing can lead to {@code finding}. It causes no exception, but may lead into a gap. */
+    public static boolean canBeCausedByStub(Finding finding) {
+        Property violated = finding.property();
+        return finding.facts().has(LaterGap.KIND)
+                || (violated != null && violated != Property.CRASH && violated != Property.FORBIDDEN_API);
     }
 
     /**
      * Whether the failure of {@code test} may only mean that later tasks are still to be written. Such a failure must
      * not distract from the current task.
      */
-    public boolean canWait(String test, Property violated) {
-        return canBeCausedByStub(violated)
+    public boolean canWait(String test, Finding finding) {
+        return canBeCausedByStub(finding)
                 && firstUnfinished()
                         .filter(task -> !task.tests().contains(test))
                         .isPresent();
@@ -90,7 +94,7 @@ public record TaskProgress(String step, Map<String, Status> results) {
     /** Those of the {@code failed} tests that {@linkplain #canWait cannot wait}. */
     public List<GradeReport.Test> urgent(List<GradeReport.Test> failed) {
         return failed.stream()
-                .filter(test -> !canWait(test.name(), test.failure().property()))
+                .filter(test -> !canWait(test.name(), test.failure().finding()))
                 .toList();
     }
 }

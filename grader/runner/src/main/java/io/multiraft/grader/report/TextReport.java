@@ -17,7 +17,6 @@ import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,9 +33,6 @@ public final class TextReport {
 
     private static final int REASON_INDENT = 13;
 
-    /** A longer list of rules that may be broken helps nobody. */
-    private static final int MAX_RULES = 2;
-
     private static final Pattern PLACE_IN_CODE = Pattern.compile("\\w+\\.java:\\d+");
 
     private final PrintWriter out;
@@ -46,11 +42,10 @@ public final class TextReport {
     /** The reasons of failures that were already printed, each with the step in which it was printed first. */
     private final Map<Text, String> printedReasons = new HashMap<>();
 
-    private Optional<LabTask> brokenTask = Optional.empty();
-    private boolean areTasksDone = true;
+    private List<LabTask> checkedTasks = List.of();
 
-    /** Full points would contradict a check that has not passed, so such a report has no sums. */
-    private boolean showsSums;
+    /** A check is only a part of a step, so its sums of points would mean nothing. */
+    private boolean showsSums = true;
 
     /**
      * Creates a report that is printed to {@code out}.
@@ -65,20 +60,18 @@ public final class TextReport {
     }
 
     /**
-     * Adds what the checks have shown.
+     * Lets the report end with the result of the checks of these {@code tasks}, which the student has named.
      *
-     * @param areDone whether all tasks that the student has named have passed
-     * @param broken a task of an earlier step whose check has failed, too
+     * @param hasOtherTargets whether the student has also named labs, steps or tests
      */
-    public TextReport withTasks(boolean areDone, Optional<LabTask> broken) {
-        areTasksDone = areDone;
-        brokenTask = broken;
+    public TextReport withChecks(List<LabTask> tasks, boolean hasOtherTargets) {
+        checkedTasks = tasks;
+        showsSums = tasks.isEmpty() || hasOtherTargets;
         return this;
     }
 
     /** Prints {@code report}; the grading took {@code wallSeconds}. */
     public void print(GradeReport report, double wallSeconds) {
-        showsSums = areTasksDone || !report.hasFullMarks();
         report.shownNotes().forEach(note -> out.println(Text.format("report.note", note)));
         for (GradeReport.Lab lab : report.labs()) {
             out.println();
@@ -270,21 +263,26 @@ public final class TextReport {
         Optional<FailureOrigin> origin = Optional.ofNullable(test.step())
                 .flatMap(LabStep::find)
                 .filter(step -> !LabHome.isHunt(home) && failure.property() != null)
-                .map(step -> new FailureOrigin(step, test.name()));
+                .map(step -> new FailureOrigin(
+                        step,
+                        test.name(),
+                        TaskProgress.of(step.name(), report.allTests().toList()).firstUnfinished()));
         List<UnwrittenMethod> open = report.allSteps()
                 .flatMap(step -> step.unwrittenMethods().stream())
                 .toList();
-        Optional<Text> gap = origin.flatMap(each -> each.describeGap(failure.finding(), code, open));
-        List<String> rules = origin.isPresent() && gap.isEmpty() ? rulesToPrint(test) : List.of();
+        List<String> rules =
+                origin.map(each -> BrokenRules.of(failure, each.step())).orElse(List.of());
 
         paragraphs.printAll(
                 Text.format("tasks.label"),
-                gap.map(Stream::of)
-                        .orElseGet(() -> origin.stream().flatMap(each -> describeTasks(each, rules)))
+                origin.stream()
+                        .flatMap(each -> Stream.concat(
+                                each.describeTask(rules).stream(),
+                                each.describeGap(failure.finding(), code, open).stream()))
                         .map(Text::shown)
                         .toList());
         printFacts(paragraphs, test, code, rules);
-        if (failure.hint() != null && gap.isEmpty()) {
+        if (failure.hint() != null) {
             paragraphs.print(Text.format("report.label-hint"), Text.format("report.more-hints", failure.shownHint()));
             origin.flatMap(each -> Hints.aboutBook(failure.finding(), each.step(), test.name()))
                     .filter(Hint::isExact)
@@ -304,14 +302,6 @@ public final class TextReport {
         }
     }
 
-    private Stream<Text> describeTasks(FailureOrigin origin, List<String> rules) {
-        return Stream.concat(
-                origin.describeTask(rules).stream(),
-                brokenTask.stream()
-                        .map(task -> Text.of(
-                                "tasks.earlier-check-fails", task.step().name(), task.heading(), task.command())));
-    }
-
     /** What the grader has observed, and what it had expected. */
     private void printFacts(
             Paragraphs paragraphs, GradeReport.Test test, Optional<CodeSummary> code, List<String> rules) {
@@ -323,10 +313,11 @@ public final class TextReport {
                 paragraphs.print(
                         Text.format("report.label-violated"), failure.property().name());
             }
-            paragraphs.printAll(Text.format("report.label-rule"), describeRules(rules));
-            if (ownLayers(test).noneMatch(layer -> layer.label().equals(failure.layer()))) {
-                paragraphs.print(Text.format("report.label-layer"), failure.layer());
-            }
+            paragraphs.printAll(Text.format("report.label-rule"), BrokenRules.lines(rules));
+            failure.faultyLayer()
+                    .filter(faulty ->
+                            ownLayers(test).noneMatch(layer -> layer.label().equals(faulty)))
+                    .ifPresent(faulty -> paragraphs.print(Text.format("report.label-layer"), faulty));
         }
         FailureText.print(paragraphs, failure.messageText(), failure.firstMistake(), code);
         if (failure.replay() != null) {
@@ -345,42 +336,6 @@ public final class TextReport {
         return Optional.ofNullable(test.step()).flatMap(LabStep::find).stream()
                 .flatMap(step -> LabDescription.named(step.lab()).layers().stream()
                         .filter(layer -> layer.belongsTo(step.lab())));
-    }
-
-    private static List<String> rulesToPrint(GradeReport.Test test) {
-        List<String> rules = rulesOfFaultyLayer(test, test.failure().rulesToFix(test.step()));
-        return rules.size() <= MAX_RULES
-                        && rules.stream().allMatch(rule -> stepOf(rule).isPresent())
-                ? rules
-                : List.of();
-    }
-
-    /** The clients of labs 2 and 4 share their findings, for example, but each has its own rules. */
-    private static List<String> rulesOfFaultyLayer(GradeReport.Test test, List<String> rules) {
-        List<String> ofLayer = Optional.ofNullable(test.step()).flatMap(LabStep::find).stream()
-                .flatMap(step -> LabDescription.named(step.lab()).layers().stream())
-                .filter(layer -> layer.label().equals(test.failure().layer()))
-                .flatMap(layer -> rules.stream().filter(rule -> isRuleOf(layer, rule)))
-                .toList();
-        return ofLayer.isEmpty() ? rules : ofLayer;
-    }
-
-    private static boolean isRuleOf(Layer layer, String rule) {
-        return stepOf(rule).filter(step -> step.changes(layer.lab())).isPresent();
-    }
-
-    /** Empty for a general rule. */
-    private static Optional<LabStep> stepOf(String rule) {
-        return LabStep.find(rule.split("\\.", 2)[0]);
-    }
-
-    private static List<String> describeRules(List<String> rules) {
-        List<String> lines = new ArrayList<>();
-        for (String rule : rules) {
-            Text words = Text.of("report.rule", rule, stepOf(rule).orElseThrow().summaryOf(rule));
-            lines.add(lines.isEmpty() ? words.shown() : Text.format("report.or-rule", words));
-        }
-        return lines;
     }
 
     /** A test without a network has calls instead of events, which only its recording counts. Null if there is neither. */
@@ -413,16 +368,31 @@ public final class TextReport {
                 number("%.1f", wallSeconds),
                 number("%,.0f", events / Math.max(0.001, wallSeconds)),
                 report.seed() == 0 ? Text.of("report.secret") : report.seed()));
-        long passed =
-                report.allTests().filter(test -> test.status() == Status.PASSED).count();
-        if (report.max() + report.bonus() == 0) {
-            out.println(Text.format(
-                    "report.total-without-points", passed, report.allTests().count()));
-        } else if (showsSums) {
+        if (showsSums && report.max() + report.bonus() > 0) {
             printWithPoints(Text.format("report.total"), report.score(), report.max(), report.bonus());
-        } else {
-            out.println(
-                    Text.format("report.check-failed", passed, report.allTests().count()));
+        } else if (showsSums) {
+            out.println(Text.format(
+                    "report.total-without-points",
+                    countPassed(report.allTests().toList()),
+                    report.allTests().count()));
         }
+        if (!checkedTasks.isEmpty()) {
+            out.println(resultOfChecks(checkedTasks, report.allTests().toList()));
+        }
+    }
+
+    /** The last line of a grading of these {@code tasks}. A test without one of the {@code results} has not passed. */
+    public static String resultOfChecks(List<LabTask> tasks, List<GradeReport.Test> results) {
+        List<String> tests =
+                tasks.stream().flatMap(task -> task.tests().stream()).distinct().toList();
+        long passed = countPassed(
+                results.stream().filter(test -> tests.contains(test.name())).toList());
+        return passed == tests.size()
+                ? Text.format("report.check-passed", passed, tests.size())
+                : Text.format("report.check-failed", passed, tests.size());
+    }
+
+    private static long countPassed(List<GradeReport.Test> tests) {
+        return tests.stream().filter(test -> test.status() == Status.PASSED).count();
     }
 }

@@ -122,6 +122,7 @@ final class FailureReporter {
         }
         RunOutcome.LastRun run = stopped.run();
         TimelinePage.writeFromData(page, heading(test, failed, storyOf(run), null), timelineFileFor(trace));
+        CodeOfPage.write(page, planned);
         return new Failure.Run(
                 run.micros(), run.events(), run.endedByEvent(), List.of(), null, null, relativePath(page), null);
     }
@@ -164,6 +165,7 @@ final class FailureReporter {
                     .map(line -> line.replace(original, Text.EMPTY))
                     .toList();
             TimelinePage.writeFromData(page, heading(test, explained, storyOfPage, replay), timelineFileFor(trace));
+            CodeOfPage.write(page, planned);
         }
         Failure.Run run = new Failure.Run(
                 shrunk.run().micros(),

@@ -6,12 +6,13 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.report.GradeReport;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Finds the layer that causes a failure. It reruns the test once per layer, with the student's code for that layer and
- * the reference solution for the rest; the lowest layer that still fails is the faulty one. The violated property alone
+ * the reference solution for the rest; the lowest layer that still fails in the same way is the faulty one. The violated property alone
  * does not identify that layer: if Raft forgets a vote, for example, this may only become visible as a stale read of
  * the key-value store.
  */
@@ -22,11 +23,9 @@ record FaultyLayerFinder(LayerCompiler compiler, Workers workers, RunSeeds seeds
     private static final long RANDOM_RUNS = 50;
 
     /**
-     * Returns the label of the faulty layer. If the search does not find it, returns the label of the lowest layer that
-     * students write in this test's lab, for example {@code kv} for lab 2. Returns null if the search needs a reference
-     * solution that this repository does not contain.
+     * Returns the label of the faulty layer, or {@link GradeReport.Failure#UNKNOWN_LAYER} if no layer alone fails in the
+     * same way. Returns null if the search needs a reference solution that this repository does not contain.
      *
-     * @param failed the failure. If it violates safety, a layer that is merely slow or costly is not its cause
      * @param run the failed run, whose schedule may have been shrunk; empty if no single run shows the failure
      */
     String find(PlannedTest planned, RunOutcome failed, Optional<RunInput> run) {
@@ -53,7 +52,7 @@ record FaultyLayerFinder(LayerCompiler compiler, Workers workers, RunSeeds seeds
                                             failed,
                                             new RunRequest.Runs(test.method(), withOnly(suspect, planned), others)))
                             .findFirst())
-                    .orElseGet(() -> Layer.firstOf(planned.test().lab()).label());
+                    .orElse(GradeReport.Failure.UNKNOWN_LAYER);
         } catch (ImplementationException e) {
             return null;
         }
@@ -71,8 +70,12 @@ record FaultyLayerFinder(LayerCompiler compiler, Workers workers, RunSeeds seeds
         return compiler.compile(isolated, test.layers());
     }
 
+    /** A run that reaches a gap, or that fails in another way, shows nothing about this failure. */
     private boolean failsLike(RunOutcome failed, RunRequest request) {
         RunOutcome outcome = workers.execute(request);
-        return FailureEvidence.violatesSafety(failed) ? FailureEvidence.violatesSafety(outcome) : !outcome.hasPassed();
+        return outcome instanceof RunOutcome.Failure
+                && outcome.property() == failed.property()
+                && outcome.finding().kind().equals(failed.finding().kind())
+                && outcome.finding().frame().equals(failed.finding().frame());
     }
 }

@@ -6,7 +6,6 @@ import com.google.common.primitives.Longs;
 import io.multiraft.grader.campaign.FutureResults;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.Course;
-import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
@@ -102,7 +101,7 @@ public final class Grading {
     private boolean usesFallback;
     private boolean findsMistake;
     private Set<String> stepsWithChecks = Set.of();
-    private Optional<LabTask> brokenTask = Optional.empty();
+    private List<LabTask> namedTasks = List.of();
     private volatile boolean cancelled;
     private long runsDone;
     private long runsPlanned;
@@ -195,48 +194,21 @@ public final class Grading {
                 notes.addAll(fallback.notes(results, brief ? ImplementationChoice.all("mine") : requested));
                 results.forEach(result -> replace(tallies, result.counting()));
             }
-            repeatEarlierChecks(tallies.values(), workers, crossCheck);
             return report(tallies, notes, brief, workers);
         }
     }
 
-    /** Looks for the cause of the first failed step in those earlier steps that have not been graded with it. */
-    private void repeatEarlierChecks(Collection<Tally> tallies, Workers workers, CrossProcessCheck crossCheck) {
-        List<String> graded = tallies.stream().map(tally -> tally.test().step()).toList();
-        List<TestCase> checks = tallies.stream()
-                .filter(tally -> tally.status() == GradeReport.Status.FAILED)
-                .map(tally -> tally.test().step())
-                .limit(1)
-                .filter(stepsWithChecks::contains)
-                .flatMap(step -> catalogue.get().checksBefore(LabStep.named(step)).stream())
-                .filter(check -> !graded.contains(check.step()))
-                .toList();
-        brokenTask = TaskChecks.findBroken(
-                checks,
-                test -> run(plan(List.of(test)), seeds, workers, crossCheck).get(test),
-                compiler);
-    }
-
-    /** A task of an earlier step whose check has failed after a step of {@link #findTasksIn} had. */
-    public Optional<LabTask> brokenTask() {
-        return brokenTask;
-    }
-
-    /** Adds the results of checks to each step that does not pass. The report of a single task gets only a failure. */
+    /** Adds the results of checks to each step that does not pass. */
     private void completeChecks(Map<TestCase, Tally> tallies, Workers workers, CrossProcessCheck crossCheck) {
         for (List<Tally> ofStep :
                 GradeReportBuilder.groups(tallies.values(), TestCase::step).toList()) {
             if (stepsWithChecks.contains(ofStep.get(0).test().step())
                     && !ofStep.stream().allMatch(tally -> tally.lastOutcome().hasPassed())) {
-                List<Tally> added = TaskChecks.complete(
-                        ofStep,
-                        catalogue.get(),
-                        test -> run(plan(List.of(test)), seeds, workers, crossCheck)
-                                .get(test));
-                boolean isWholeStep =
-                        added.stream().allMatch(tally -> tally.test().isOnlyInCheck());
-                added.stream()
-                        .filter(tally -> isWholeStep || !tally.lastOutcome().hasPassed())
+                TaskChecks.complete(
+                                ofStep,
+                                catalogue.get(),
+                                test -> run(plan(List.of(test)), seeds, workers, crossCheck)
+                                        .get(test))
                         .forEach(tally -> tallies.put(tally.test(), tally));
             }
         }
@@ -245,7 +217,7 @@ public final class Grading {
 
     private void classify(Map<TestCase, Tally> tallies) {
         GradeReportBuilder.groups(tallies.values(), TestCase::step)
-                .forEach(ofStep -> TaskChecks.classify(ofStep, compiler));
+                .forEach(ofStep -> TaskChecks.classify(ofStep, namedTasks, compiler));
     }
 
     private Workers newWorkers(List<String> options) {
@@ -380,6 +352,11 @@ public final class Grading {
     /** If one of these {@code steps} does not pass, lets the checks of its tasks find the first task that is not done. */
     public void findTasksIn(Set<String> steps) {
         stepsWithChecks = steps;
+    }
+
+    /** The student has asked for the checks of these {@code tasks}, and so gets their failures even if stubs remain. */
+    public void describeFailuresOf(List<LabTask> tasks) {
+        namedTasks = tasks;
     }
 
     /** Lets each failure count, as in the folder of a bug hunt: no test is repeated on other lower layers. */

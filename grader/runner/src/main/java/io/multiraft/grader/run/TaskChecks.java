@@ -50,23 +50,12 @@ final class TaskChecks {
     }
 
     /**
-     * New code can break what an earlier step has written. Runs the {@code checks} of such steps up to the first one that
-     * does not pass, and returns its task unless that is only unwritten.
+     * Gives each test that has not passed the status that fits the code of its task.
+     *
+     * @param named the tasks that the student has asked for. Their code may be in other methods than their stubs, so
+     *     only a {@code TodoException} shows that one is not written
      */
-    static Optional<LabTask> findBroken(
-            List<TestCase> checks, Function<TestCase, Grading.Tally> run, LayerCompiler compiler) {
-        for (TestCase test : checks) {
-            Grading.Tally tally = run.apply(test);
-            if (!tally.lastOutcome().hasPassed()) {
-                classify(List.of(tally), compiler);
-                return LabTask.checkedBy(test.name()).filter(task -> tally.status() == GradeReport.Status.FAILED);
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Gives each test that has not passed the status that fits the code of its task. */
-    static void classify(List<Grading.Tally> ofStep, LayerCompiler compiler) {
+    static void classify(List<Grading.Tally> ofStep, List<LabTask> named, LayerCompiler compiler) {
         PlannedTest first = ofStep.get(0).planned();
         if (first.outcomeWithoutRun().isEmpty()
                 && progressOf(ofStep).firstUnfinished().isPresent()) {
@@ -75,6 +64,10 @@ final class TaskChecks {
             List<UnwrittenMethod> inUsedFiles =
                     compiler.gapsInUsedFiles(first.choice(), first.test().layers());
             LabTask task = progressOf(ofStep).firstUnfinished().orElseThrow();
+            if (named.contains(task)
+                    && ofStep.stream().noneMatch(tally -> tally.status() == GradeReport.Status.NOT_STARTED)) {
+                return;
+            }
             markUnwritten(
                     ofStep,
                     open.isEmpty() && lacksFirstCall(task, ofStep)
@@ -111,7 +104,7 @@ final class TaskChecks {
                                 && !task.gapsAmong(open).isEmpty()));
         List<Grading.Tally> failed = ofStep.stream()
                 .filter(tally ->
-                        TaskProgress.canBeCausedByStub(tally.lastOutcome().property()))
+                        TaskProgress.canBeCausedByStub(tally.lastOutcome().finding()))
                 .toList();
         for (Grading.Tally tally : failed) {
             RunOutcome failure = tally.lastOutcome();

@@ -7,6 +7,7 @@ import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.load.CodeUnderTest;
@@ -259,7 +260,10 @@ final class TestRunner {
         RunTotals totals = new RunTotals(
                 metrics.runs(), metrics.events(), metrics.virtualMicros(), metrics.traceHash(), metrics.coverage());
         if (result.thrown.isPresent()) {
-            return outcome(session, totals, result.thrown.get());
+            Throwable thrown = result.thrown.get();
+            return LaterGap.reachedBy(request.test().name(), thrown)
+                    .map(gap -> crash(session, totals, thrown, describe(gap, thrown)))
+                    .orElseGet(() -> outcome(session, totals, thrown));
         }
         return result.executed
                 ? new RunOutcome.Passed(totals)
@@ -290,17 +294,8 @@ final class TestRunner {
             return new RunOutcome.FailedInRun(
                     totals, Property.RPC_BUDGET, List.of(), exceeded.facts(), lastRun(session, thrown));
         } else if (thrown instanceof NodeFailure failure) {
-            Text exception = CodeUnderTest.description(failure.thrown());
-            Text activity = failure.handledMessage()
-                    .map(new ProtocolText()::message)
-                    .filter(content -> !content.isEmpty())
-                    .map(content -> Text.of("sim.handled-content", failure.activityText(), content))
-                    .orElse(failure.activityText());
             Text facts = Text.of(
-                    "run.node-threw",
-                    failure.node(),
-                    exception,
-                    isInStatus(failure.thrown().frames()) ? Text.of("run.asked-for-status") : activity);
+                    "run.node-threw", failure.node(), CodeUnderTest.description(failure.thrown()), activityOf(failure));
             return crash(session, totals, thrown, facts);
         }
         List<StackTraceElement> frames = List.of(thrown.getStackTrace());
@@ -325,6 +320,24 @@ final class TestRunner {
                             ThrowableSummary.of(thrown).description()));
         }
         return new RunOutcome.GraderError(totals, Text.concat(thrown, CodeUnderTest.place(frames)));
+    }
+
+    private static Text describe(LaterGap gap, Throwable thrown) {
+        return thrown instanceof NodeFailure failure
+                ? Text.sentences(gap.facts(), Text.of("report.crash-activity", failure.node(), activityOf(failure)))
+                : gap.facts();
+    }
+
+    /** What the node was doing when its code threw an exception. */
+    private static Text activityOf(NodeFailure failure) {
+        if (isInStatus(failure.thrown().frames())) {
+            return Text.of("run.asked-for-status");
+        }
+        return failure.handledMessage()
+                .map(new ProtocolText()::message)
+                .filter(content -> !content.isEmpty())
+                .map(content -> Text.of("sim.handled-content", failure.activityText(), content))
+                .orElse(failure.activityText());
     }
 
     /** Whether a test has asked the code for its status. Tests do that at any time, also in the middle of other events. */

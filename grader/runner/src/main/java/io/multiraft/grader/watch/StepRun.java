@@ -105,7 +105,7 @@ final class StepRun {
             Map<GradeReport.Test, GradeReport> reports = Maps.uniqueIndex(failed.values(), StepRun::resultOf);
             start.firstToFix(List.copyOf(reports.keySet()), progress.tasksOf(test.step()))
                     .filter(first -> start.showsFailure(
-                            first.name(), first.failure().property(), statuses, statuses.size() == tests.size()))
+                            first.name(), first.failure().finding(), statuses, statuses.size() == tests.size()))
                     .ifPresent(first -> progress.recordFailure(reports.get(first), OWN_CODE));
             screenThread.execute(() -> screen.finished(result));
         }

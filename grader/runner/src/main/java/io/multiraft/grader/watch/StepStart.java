@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.watch;
 
-import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
@@ -69,11 +69,11 @@ record StepStart(boolean hasTodos, boolean hasGaps, List<String> checksOfWritten
     }
 
     /**
-     * Whether to show that {@code test} has violated {@code property} when the tests so far have these {@code statuses}.
+     * Whether to show that {@code test} has failed with {@code finding} when the tests so far have these {@code statuses}.
      * An exception is always shown, and so is the failed check of a task that is written.
      */
-    boolean showsFailure(String test, Property property, List<Status> statuses, boolean allTestsEnded) {
-        if (!TaskProgress.canBeCausedByStub(property) || checksOfWrittenTasks.contains(test)) {
+    boolean showsFailure(String test, Finding finding, List<Status> statuses, boolean allTestsEnded) {
+        if (!TaskProgress.canBeCausedByStub(finding) || checksOfWrittenTasks.contains(test)) {
             return true;
         }
         boolean isUndecided = hasTodos && !allTestsEnded && !statuses.contains(Status.PASSED);

@@ -127,7 +127,7 @@ final class WatchScreen {
                 test.failure().firstMistake(),
                 test.failure().schedule() == null ? test.failure().shownStory() : List.of(),
                 PrintedLines.of(home, test.failure()),
-                test.failure().layer(),
+                test.failure().faultyLayer().orElse(null),
                 test.failure().picture() == null
                         ? null
                         : home.resolve(test.failure().picture())));
@@ -193,10 +193,8 @@ final class WatchScreen {
     }
 
     private Optional<Failure> shownFailure() {
-        return failure.filter(found ->
-                        start.showsFailure(found.test(), found.finding().property(), statuses(), ended))
-                .filter(found -> !start.hasGaps()
-                        || !tasks().canWait(found.test(), found.finding().property()));
+        return failure.filter(found -> start.showsFailure(found.test(), found.finding(), statuses(), ended))
+                .filter(found -> !start.hasGaps() || !tasks().canWait(found.test(), found.finding()));
     }
 
     /** Whether all points are earned. A required step without points can be skipped, and any other must pass. */
@@ -337,7 +335,7 @@ final class WatchScreen {
         if (!LabHome.isHunt(home)) {
             brokenTask
                     .map(task -> Text.of("tasks.checked-in-step", task.step().name(), task.heading()))
-                    .or(() -> new FailureOrigin(step, shown.test())
+                    .or(() -> new FailureOrigin(step, shown.test(), tasks().firstUnfinished())
                             .describeGap(finding, code, SourceMethods.unwrittenMethods(home)))
                     .ifPresent(task -> paragraphs.print(Text.format("tasks.label"), task.shown()));
         }
@@ -363,11 +361,8 @@ final class WatchScreen {
                     finding.property());
             // in a hunt, finding the place is the exercise
             String place = LabHome.isHunt(home) ? null : hint.place().orElse(null);
-            finding.facts().arguments().stream()
-                    .filter(argument -> argument.name().equals("frame"))
-                    .flatMap(frame ->
-                            SourceMethods.locateFrame(home, frame.value().toString()).stream())
-                    .findFirst()
+            finding.frame()
+                    .flatMap(frame -> SourceMethods.locateFrame(home, frame))
                     .ifPresentOrElse(
                             source -> paragraphs.print(Text.format("report.label-source"), source),
                             () -> paragraphs.print(Text.format("watch.look-at"), place));

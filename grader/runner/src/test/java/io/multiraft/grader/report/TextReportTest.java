@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.text.Text;
@@ -13,7 +14,9 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TextReportTest {
     private static Text crash(int caller) {
@@ -74,6 +77,35 @@ class TextReportTest {
                 .contains(
                         "all 2 tests failed for the same reason:\n             DETERMINISM: the code was not run: RaftLog")
                 .contains("Fix this first (step 1A): failed\n");
+    }
+
+    @Test
+    void anUnknownLayerIsNotPrinted() {
+        Finding finding = new Finding(Property.LIVENESS, Text.verbatim("n1 did not reply."));
+        Function<String, String> reportFor = layer -> reportOf(failedStep(
+                "2A",
+                test(
+                        "first",
+                        "2A",
+                        Status.FAILED,
+                        GradeReport.Failure.of(finding, layer, GradeReport.Failure.Run.NONE, null, null))));
+
+        assertThat(reportFor.apply("raft")).contains("layer     raft");
+        assertThat(reportFor.apply(GradeReport.Failure.UNKNOWN_LAYER)).doesNotContain("layer");
+    }
+
+    @Test
+    void onlyTheLastSimulationOfATestHasItsPrintedLinesInTheReport(@TempDir Path home) {
+        FileAccess.write(home.resolve("trace"), """
+                    0.100000       7 n1       prints           of the first simulation
+                    0.000000       0 n1       handles          start
+                    0.200000       9 n2       prints           of the second one
+                """);
+        GradeReport.Failure.Run run = new GradeReport.Failure.Run(0, 9, true, List.of(), null, "trace", null, null);
+
+        assertThat(PrintedLines.of(
+                        home, GradeReport.Failure.of(new Finding(Property.CRASH, crash(1)), null, run, null, null)))
+                .containsExactly("n2: of the second one");
     }
 
     @Test

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.report;
+
+import io.multiraft.grader.course.LabDescription;
+import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Chooses the rules that the report of a failure prints. The code has broken at least one of them. */
+final class BrokenRules {
+    /** A longer list of rules that may be broken helps nobody. */
+    private static final int MAX_RULES = 2;
+
+    private BrokenRules() {}
+
+    /** The rules of the first wrong action are added to those of the finding if there is room, and never replace them. */
+    static List<String> of(GradeReport.Failure failure, LabStep step) {
+        List<String> ofFinding = ifFew(ofFaultyLayer(failure.rules(), failure, step));
+        List<String> ofMistake = ifFew(ofFaultyLayer(
+                Stream.ofNullable(failure.mistake())
+                        .flatMap(mistake -> mistake.rules().stream())
+                        .filter(rule -> stepNameOf(rule).compareTo(step.name()) <= 0)
+                        .toList(),
+                failure,
+                step));
+        List<String> both = ifFew(
+                Stream.concat(ofMistake.stream(), ofFinding.stream()).distinct().toList());
+        return both.isEmpty() ? ofFinding : both;
+    }
+
+    /** Empty if there are too many {@code rules}, or if one is a general rule. */
+    private static List<String> ifFew(List<String> rules) {
+        return rules.size() <= MAX_RULES
+                        && rules.stream().allMatch(rule -> stepOf(rule).isPresent())
+                ? rules
+                : List.of();
+    }
+
+    /** The clients of labs 2 and 4 share their findings, for example, but each has its own rules. */
+    private static List<String> ofFaultyLayer(List<String> rules, GradeReport.Failure failure, LabStep step) {
+        List<String> ofLayer = LabDescription.named(step.lab()).layers().stream()
+                .filter(layer -> layer.label().equals(failure.layer()))
+                .flatMap(layer -> rules.stream().filter(rule -> isRuleOf(layer, rule)))
+                .toList();
+        return ofLayer.isEmpty() ? rules : ofLayer;
+    }
+
+    private static boolean isRuleOf(Layer layer, String rule) {
+        return stepOf(rule).filter(step -> step.changes(layer.lab())).isPresent();
+    }
+
+    private static String stepNameOf(String rule) {
+        return rule.split("\\.", 2)[0];
+    }
+
+    /** Empty for a general rule. */
+    private static Optional<LabStep> stepOf(String rule) {
+        return LabStep.find(stepNameOf(rule));
+    }
+
+    /** A line for each of the {@code rules}, in the reader's language. */
+    static List<String> lines(List<String> rules) {
+        List<String> lines = new ArrayList<>();
+        for (String rule : rules) {
+            Text words = Text.of("report.rule", rule, stepOf(rule).orElseThrow().summaryOf(rule));
+            lines.add(lines.isEmpty() ? words.shown() : Text.format("report.or-rule", words));
+        }
+        return lines;
+    }
+}
