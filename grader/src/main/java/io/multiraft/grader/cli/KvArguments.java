@@ -4,7 +4,8 @@ package io.multiraft.grader.cli;
 import io.multiraft.grader.harness.TxnWords;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -82,14 +83,14 @@ record KvArguments(List<String> typed) {
                 words.size() > 1
                         ? Optional.empty()
                         : findOptionNextTo(words.get(0))
-                                .filter(option -> isInputEmpty())
+                                .filter(option -> hasNoInput())
                                 .map(option -> Text.of("cli.option-or-value", option));
             case "txn" -> findProblemOfTransaction(words);
             default -> Optional.empty();
         };
     }
 
-    /** Without this option, the key would have a value. One of two words would leave a word too many. */
+    /** A word that the parser has taken for an option, but that would also be complete as a key or value. */
     private Optional<String> findOptionNextTo(String key) {
         return IntStream.range(0, typed.size())
                 .filter(i -> (i > 0 && typed.get(i - 1).equals(key))
@@ -117,14 +118,16 @@ record KvArguments(List<String> typed) {
         }
     }
 
-    private static boolean isInputEmpty() {
+    /** An empty pipe or file is a value that the user has supplied, but {@code /dev/null} is what scripts inherit. */
+    private static boolean hasNoInput() {
         try {
-            System.in.mark(1);
-            boolean isEmpty = System.in.read() < 0;
-            System.in.reset();
-            return isEmpty;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return deviceOf("/dev/stdin").equals(deviceOf("/dev/null"));
+        } catch (IOException | UnsupportedOperationException e) {
+            return false; // the system does not tell
         }
+    }
+
+    private static Object deviceOf(String file) throws IOException {
+        return Files.getAttribute(Path.of(file), "unix:rdev");
     }
 }

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import static io.multiraft.grader.cli.RealServers.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,10 +37,13 @@ class KvArgumentsTest {
     }
 
     private LabCommand kv(String command) {
-        int end = command.indexOf(' ');
-        return lab(
-                "kv " + command.substring(0, end) + " --data",
-                (empty + "\0" + command.substring(end + 1).replace(' ', '\0')).split("\0"));
+        return LabCommand.run(wordsOf(command).toArray(String[]::new));
+    }
+
+    private List<String> wordsOf(String command) {
+        List<String> words = new ArrayList<>(Splitter.on(' ').splitToList("kv " + command));
+        words.addAll(2, List.of("--data", empty.toString()));
+        return words;
     }
 
     @ParameterizedTest
@@ -49,10 +56,6 @@ class KvArgumentsTest {
                 "put k --help=false",
                 "put -h v",
                 "put k --timeout",
-                "put k --timeout=5",
-                "put --timeout=5 v",
-                "put k --lang=en",
-                "put k --",
                 "append k --version",
                 "get -Vk",
                 "get --raw",
@@ -77,7 +80,7 @@ class KvArgumentsTest {
                 "put k -5",
                 "put k -",
                 "put k v --timeout=5",
-                "put k --timeout 5",
+                "put k --timeout=5",
                 "get --raw -- --raw",
                 "txn -- put a -V"
             })
@@ -85,10 +88,16 @@ class KvArgumentsTest {
         assertThat(kv(command).err()).contains("there is no cluster");
     }
 
-    @Test
-    void anOptionMayFollowTheKeyIfTheInputHasTheValue() {
-        System.setIn(new ByteArrayInputStream(new byte[1]));
-        assertThat(kv("put k --timeout=5").err()).contains("there is no cluster");
+    @ParameterizedTest
+    @ValueSource(strings = {"put k --lang=en", "append --timeout=5 v", "put k --", "put k --lang"})
+    @EnabledOnOs(OS.LINUX)
+    @Tag("ci")
+    void anOptionInPlaceOfTheValueIsRefusedIfThereIsNoInput(String command) throws Exception {
+        List<String> withoutInput = List.of("sh", "-c", "exec \"$@\" </dev/null", "sh");
+        try (LabProcess process = LabProcess.start(withoutInput, List.of(), wordsOf(command))) {
+            assertThat(process.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
+            assertThat(process.err()).singleElement().asString().contains("then --, and then");
+        }
     }
 
     @ParameterizedTest
