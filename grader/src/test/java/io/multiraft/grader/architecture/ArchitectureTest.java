@@ -113,6 +113,25 @@ class ArchitectureTest {
                 .containsOnly("Quantity");
     }
 
+    /** The system's clock goes on while a grading is suspended, so a limit must use {@code RunningTime}. */
+    @Test
+    void noLimitOfAGradingUsesTheClockOfTheSystem() {
+        String usesClock = "java.lang.System.(nanoTime|currentTimeMillis)\\(.*|.*Stopwatch.create.*"
+                + "|.*CompletableFuture.delayedExecutor.*|(java|com.google)\\..*\\(.*long, java.util.concurrent.TimeUnit\\)";
+        assertThat(EVERYTHING.stream()
+                        .filter(type -> type.getPackageName()
+                                .matches("io.multiraft.grader.(classroom.*|run|isolation|load|hunt.search|puzzle)"))
+                        .flatMap(type -> type.getMethodCallsFromSelf().stream())
+                        .filter(call -> call.getTarget().getFullName().matches(usesClock))
+                        .map(call -> call.getOriginOwner().getSimpleName() + " " + call.getName()))
+                .as("these show progress, count their waits, or clean up")
+                .containsOnly(
+                        "ClassGrading nanoTime",
+                        "ProgressLine nanoTime",
+                        "SubmissionProcess waitFor",
+                        "Sandbox joinUninterruptibly");
+    }
+
     @Test
     void theSimulatorDependsOnlyOnNodesAndStorage() {
         classes()

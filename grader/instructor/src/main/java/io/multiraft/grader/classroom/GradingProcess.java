@@ -10,6 +10,7 @@ import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.hunt.search.BugSearch;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.launcher.JavaOptions;
+import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.TemporarySources;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
@@ -29,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs {@code ./lab grade} in a process of its own, so that no submission can stop the grading of the others. The
@@ -155,7 +155,7 @@ final class GradingProcess {
             CompletableFuture<String> messages = CompletableFuture.supplyAsync(
                     () -> firstBytes(new BufferedInputStream(process.getErrorStream())),
                     task -> new Thread(task, "messages").start());
-            boolean ended = process.waitFor(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
+            boolean ended = RunningTime.clock().await(process::waitFor, timeLimit);
             end(process);
             int exitCode = process.waitFor();
             if (shuttingDown) {

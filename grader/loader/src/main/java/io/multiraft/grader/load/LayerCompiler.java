@@ -55,7 +55,9 @@ public final class LayerCompiler {
     private static final String TEMPORARY_PREFIX = "unfinished-";
 
     /** Far longer than any compilation takes. */
-    private static final Duration MAX_TEMPORARY_AGE = Duration.ofHours(1);
+
+    /** A process that was suspended while it compiled needs its folder again, perhaps days later. */
+    private static final Duration MAX_TEMPORARY_AGE = Duration.ofDays(30);
 
     /** Compiles sources into an empty folder. */
     @FunctionalInterface

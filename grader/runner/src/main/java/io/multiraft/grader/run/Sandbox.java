@@ -6,6 +6,7 @@ import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -109,7 +109,7 @@ public final class Sandbox {
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readNBytes(2_000), StandardCharsets.UTF_8).strip();
-            boolean ended = process.waitFor(20, TimeUnit.SECONDS);
+            boolean ended = RunningTime.clock().await(process::waitFor, Duration.ofSeconds(20));
             if (ended && process.exitValue() == 0) {
                 return Optional.empty();
             }
@@ -231,7 +231,7 @@ public final class Sandbox {
     }
 
     /**
-     * Returns the result of {@code grading}, which uses this sandbox. The limit applies to wall-clock time, because
+     * Returns the result of {@code grading}, which uses this sandbox. The limit applies to the {@link RunningTime}, because
      * code can delay a grading without using the processor. If the limit is reached, all processes are ended, no new
      * ones can be started, and the result is empty. There is no partial result: it would depend on the load of the
      * machine.
@@ -239,15 +239,24 @@ public final class Sandbox {
     public <T> Optional<T> callWithin(Duration limit, Supplier<T> grading) {
         FutureTask<T> result = new FutureTask<>(grading::get);
         Thread thread = new Thread(result, "isolated-grading");
+        RunningTime.TimedWait end = (timeout, unit) -> {
+            unit.timedJoin(thread, timeout);
+            return result.isDone();
+        };
         thread.setDaemon(true);
         thread.start();
         try {
-            return Optional.of(Uninterruptibles.getUninterruptibly(result, limit.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (TimeoutException e) {
+            if (RunningTime.clock().await(end, limit)) {
+                return Optional.of(result.get());
+            }
             stop();
             // lets the grading delete its temporary files before this process ends
             Uninterruptibles.joinUninterruptibly(thread, CLEANUP_SECONDS, TimeUnit.SECONDS);
             return Optional.empty();
+        } catch (InterruptedException e) {
+            stop();
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the grading was interrupted", e);
         } catch (ExecutionException e) {
             Throwables.throwIfUnchecked(e.getCause());
             throw new IllegalStateException(e.getCause());

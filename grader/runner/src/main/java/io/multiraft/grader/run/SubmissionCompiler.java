@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
@@ -12,14 +13,13 @@ import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Compiles sources that are not trusted. The compiler runs in a separate process with limited time and memory. */
 record SubmissionCompiler(Sandbox sandbox) implements LayerCompiler.Compilation {
-    private static final int MAX_SECONDS = 300;
+    private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
     private static final int MAX_ERROR_BYTES = 1 << 20;
     private static final List<String> JVM_OPTIONS =
             List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
@@ -53,7 +53,7 @@ record SubmissionCompiler(Sandbox sandbox) implements LayerCompiler.Compilation 
         Process process = sandbox.startCompiler(
                 JVM_OPTIONS, mainClassAndArguments, tree.folder().toAbsolutePath(), target.toAbsolutePath());
         process.getOutputStream().close();
-        CompletableFuture.delayedExecutor(MAX_SECONDS, TimeUnit.SECONDS).execute(process::destroyForcibly);
+        RunningTime.clock().killUnless(process::waitFor, TIME_LIMIT, process);
         String errors = new String(process.getInputStream().readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8);
         process.getInputStream().transferTo(OutputStream.nullOutputStream()); // a full pipe would block the compiler
         if (errors.startsWith("Error occurred during initialization of VM")) {

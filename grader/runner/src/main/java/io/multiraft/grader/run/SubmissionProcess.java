@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import java.io.BufferedInputStream;
@@ -103,7 +104,9 @@ final class SubmissionProcess implements AutoCloseable {
      */
     boolean wasKilledFromOutside() {
         try {
-            return !isClosed && process.waitFor(1, TimeUnit.SECONDS) && process.exitValue() == EXIT_CODE_OF_SIGKILL;
+            return !isClosed
+                    && RunningTime.clock().await(process::waitFor, Duration.ofSeconds(1))
+                    && process.exitValue() == EXIT_CODE_OF_SIGKILL;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -120,7 +123,7 @@ final class SubmissionProcess implements AutoCloseable {
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
-    /** Ends the process when it exceeds a limit. */
+    /** Ends the process when it exceeds a limit. It counts its waits, so a suspension counts as one second. */
     private void guard() {
         Duration usedBefore = Duration.ZERO;
         int idleSeconds = 0;

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /**
  * Detects code under test that hangs: event handlers that run forever or block, and runs that are far too slow. It
  * measures CPU time, so that results do not depend on the load of the machine; elapsed time only counts while the
- * thread is blocked.
+ * thread is blocked. That time is counted in samples, so a suspension of the process counts as one sample.
  */
 final class Watchdog implements AutoCloseable {
     private static final long SAMPLE_INTERVAL_MILLIS = 200;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.hunt.search;
 
-import com.google.common.base.Stopwatch;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
@@ -14,6 +13,7 @@ import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.hunt.search.SourceFile.Edit;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
@@ -27,6 +27,7 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public final class BugSearch implements AutoCloseable {
     private final QuickRuns runs;
 
     private final BugTrial.Context context;
-    private final Stopwatch time;
+    private final long startNanos;
 
     /** Prepares the search in the repository {@code submission}, with the tests and the skeleton of {@code home}. */
     public BugSearch(Path home, Path submission, PlantedBug.Request request) {
@@ -66,7 +67,7 @@ public final class BugSearch implements AutoCloseable {
         StepCode stepCode = new StepCode(step, code, Skeleton.allFiles(home));
         runs = new QuickRuns(
                 home, submission, catalogue.select(List.of(step.name())).get(0), isolation);
-        time = Stopwatch.createStarted();
+        startNanos = RunningTime.clock().nanos();
         context = new BugTrial.Context(step, stepCode, baseline, baseline.among(catalogue.all()), runs, this::isOver);
     }
 
@@ -134,7 +135,7 @@ public final class BugSearch implements AutoCloseable {
 
     /** Whether the time of the request is used up. */
     public boolean isOver() {
-        return time.elapsed().toMinutes() >= request.minutes();
+        return Duration.ofNanos(RunningTime.clock().nanos() - startNanos).toMinutes() >= request.minutes();
     }
 
     private Optional<PlantedBug> tryNext(Candidates candidates) {

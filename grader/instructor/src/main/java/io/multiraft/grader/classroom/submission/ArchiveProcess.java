@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.JavaCommand;
+import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedOutputStream;
@@ -22,9 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
 
 /**
  * Runs the {@link ArchiveReader} in a process with its own heap. The libraries that parse archives allocate as much
@@ -80,10 +80,9 @@ final class ArchiveProcess {
     /** Returns the reason for a rejection, or an empty text. If this method fails, the process has ended. */
     private String ask(Path archive, List<Text> problems, Map<String, byte[]> files)
             throws IOException, RejectedSubmissionException {
-        long deadlineNanos = System.nanoTime() + TIME_LIMIT.toNanos();
-        CompletableFuture<Void> timeout = CompletableFuture.runAsync(
-                process.toHandle()::destroyForcibly,
-                CompletableFuture.delayedExecutor(TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
+        long deadlineNanos = RunningTime.clock().nanos() + TIME_LIMIT.toNanos();
+        CountDownLatch answered = new CountDownLatch(1);
+        RunningTime.clock().killUnless(answered::await, TIME_LIMIT, process);
         try {
             requests.writeUTF(archive.toUri().toASCIIString()); // a URI preserves a file name in any encoding
             requests.flush();
@@ -103,7 +102,7 @@ final class ArchiveProcess {
             ArchiveReader.checkDeadline(deadlineNanos);
             throw new IOException(Text.english("feedback.reader-ended"), e);
         } finally {
-            timeout.cancel(false);
+            answered.countDown();
         }
     }
 

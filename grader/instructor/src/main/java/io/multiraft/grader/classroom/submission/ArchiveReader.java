@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.submission;
 
 import com.google.common.io.ByteStreams;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
@@ -69,7 +70,7 @@ final class ArchiveReader {
      * archive, not by its name.
      */
     static void read(Path archive, SourceFiles sources, Duration timeLimit) throws RejectedSubmissionException {
-        new ArchiveReader(sources, System.nanoTime() + timeLimit.toNanos())
+        new ArchiveReader(sources, RunningTime.clock().nanos() + timeLimit.toNanos())
                 .read(archive, archive.getFileName().toString(), "", 0);
     }
 
@@ -229,9 +230,9 @@ final class ArchiveReader {
         checkDeadline(deadlineNanos);
     }
 
-    /** Rejects the archive if {@code deadlineNanos} has passed. */
+    /** Rejects the archive if the {@link RunningTime} has passed {@code deadlineNanos}. */
     static void checkDeadline(long deadlineNanos) throws RejectedSubmissionException {
-        if (System.nanoTime() - deadlineNanos > 0) {
+        if (RunningTime.clock().nanos() - deadlineNanos > 0) {
             throw new RejectedSubmissionException(Text.of("feedback.reading-too-slow"));
         }
     }

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.submission;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
@@ -16,8 +17,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -172,9 +171,7 @@ final class GitRepository {
         builder.environment().put("GIT_NO_REPLACE_OBJECTS", "1");
         builder.environment().put("GIT_ALLOC_LIMIT", MAX_ALLOCATION);
         Process git = builder.start();
-
-        CompletableFuture.delayedExecutor(timeLimit.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(git.toHandle()::destroyForcibly);
+        RunningTime.clock().killUnless(git::waitFor, timeLimit, git);
         return git;
     }
 
@@ -186,7 +183,7 @@ final class GitRepository {
                 throw new IOException(); // there is no commit
             }
             archive.reset();
-            ArchiveReader.readTar(archive, sources, System.nanoTime() + timeLimit.toNanos());
+            ArchiveReader.readTar(archive, sources, RunningTime.clock().nanos() + timeLimit.toNanos());
             archive.transferTo(OutputStream.nullOutputStream());
             if (git.onExit().join().exitValue() != 0) {
                 throw new IOException(); // Git has failed or reached a limit, so files may be missing
