@@ -46,6 +46,39 @@ class CanvasTest {
     }
 
     @Test
+    void aGradeOfAStudentWithoutAnUploadIsKeptAndALowerGradeIsNamed() {
+        export("Lab 3 (77)", "100.00", "95.00", "17.00");
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run("table --gradebook book.csv"))
+                .contains("Ben has handed in nothing for lab3, so the gradebook keeps the existing grade 17.00")
+                .containsPattern("lowers the grade of .*Ada in lab3 from 95.00 to 90");
+        assertThat(you.lines("book.csv")).endsWith(ADA + "90", BEN + "17.00");
+
+        you.rules("[[corrections]]", "student = '1002'", "assignment = 'lab3'", "points = 0", "why = 'withdrawn'");
+        assertThat(you.run("table --gradebook book.csv"))
+                .contains("from 17.00 to 0")
+                .doesNotContain("keeps");
+        assertThat(you.lines("book.csv")).endsWith(BEN + "0");
+    }
+
+    @Test
+    void aGradeThatWasEnteredAfterTheGradingIsKeptFromANewerExport() {
+        export("Lab 3 (77),Lab 4 (78)", "100,100", ",", ",");
+        you.run("grade lab3 in --roster roster.csv");
+        export("Lab 3 (77),Lab 4 (78)", "100,100", "90,", "B+,0.00");
+        assertThat(you.run("table --gradebook book.csv --roster roster.csv")).contains("keeps the existing grade B+");
+
+        you.put("lab4", "next/vossada_1001_50002_lab4.zip", 50, 0);
+        you.run("grade lab4 next --roster roster.csv");
+        assertThat(you.run("table --gradebook book.csv"))
+                .containsOnlyOnce("keeps")
+                .doesNotContain("lowers");
+        assertThat(you.lines("book.csv")).endsWith(ADA + "90,50", BEN + "B+,0");
+        you.run("table --gradebook book.csv --lab lab3");
+        assertThat(you.lines("book.csv")).endsWith(BEN + "B+");
+    }
+
+    @Test
     void notesOverridesAndTheMaximumAreNotWrittenBack() {
         export("Notes,Lab 3 (77),Final Score,Override Score", ",20.00,(read only),", "old,,50.00,61.00", ",,,");
         you.run("grade lab3 in --roster roster.csv");

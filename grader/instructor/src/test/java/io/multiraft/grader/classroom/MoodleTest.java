@@ -58,6 +58,36 @@ class MoodleTest {
     }
 
     @Test
+    void aGradeWithoutAnUploadIsKeptOnlyForItsOwnAssignment() {
+        String titles = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Last modified (grade)";
+        String ada = "1,Ada Voss,av@example.org,Submitted,,\"20,00\",-";
+        String dov = "2,Dov Lin,dl@example.org,No submission,%s,\"20,00\",-";
+        you.write("roster.csv", titles, "Participant 7" + ada, "Participant 7" + dov.formatted("\"17,50\""));
+        you.run("grade lab3 in --roster roster.csv");
+        you.put("lab4", "next/Ada Voss_91_assignsubmission_file", 50, 0);
+        you.write("roster.csv", titles, "Participant 9" + ada, "Participant 9" + dov.formatted(""));
+        you.run("grade lab4 next --roster roster.csv");
+
+        assertThat(you.run("table --gradebook book.csv --lab lab3")).contains("keeps the existing grade 17,50");
+        assertThat(you.lines("book.csv")).endsWith("Participant 72,Dov Lin,dl@example.org,\"17,50\",-");
+        assertThat(you.run("table --gradebook book.csv --lab lab4")).doesNotContain("keeps");
+        assertThat(you.lines("book.csv")).endsWith("Participant 92,Dov Lin,dl@example.org,0,-");
+    }
+
+    @Test
+    void theScoresOfAnEarlierAssignmentsListAreNotKeptForTheNextOne() {
+        you.write("list.csv", "Name,Score", "Ada Voss,", "Dov Lin,17");
+        you.run("grade lab3 in --roster list.csv");
+        you.put("lab4", "next/Ada Voss.zip", 50, 0);
+        you.run("grade lab4 next");
+
+        assertThat(you.run("table --gradebook book.csv --lab lab3 --column Score"))
+                .contains("keeps");
+        assertThat(you.run("table --gradebook book.csv --lab lab4 --column Score"))
+                .doesNotContain("keeps");
+    }
+
+    @Test
     void eachLabReturnsInItsOwnWorksheet() {
         you.put("lab4", "next/Ada Voss_91_assignsubmission_file", 50, 0);
         you.run("grade lab3 in --roster roster.csv");

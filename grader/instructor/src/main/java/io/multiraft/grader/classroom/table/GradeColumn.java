@@ -8,7 +8,9 @@ import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.Layer;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -76,10 +78,30 @@ record GradeColumn(String title, double max, boolean exists) {
     }
 
     private static GradeColumn at(int index, Roster roster) {
-        String max =
-                writtenMax(index, roster).replaceAll("[., ](?=\\d{3}[.,])", "").replace(',', '.');
         return new GradeColumn(
-                roster.header().get(index), max.matches("\\d+(\\.\\d+)?") ? Double.parseDouble(max) : 0, true);
+                roster.header().get(index), numberIn(writtenMax(index, roster)).orElse(0), true);
+    }
+
+    /** The number in a cell, with a decimal point or comma; empty if it has something else. */
+    static OptionalDouble numberIn(String cell) {
+        String number = cell.replaceAll("[., ](?=\\d{3}[.,])", "").replace(',', '.');
+        return number.matches("\\d+(\\.\\d+)?")
+                ? OptionalDouble.of(Double.parseDouble(number))
+                : OptionalDouble.empty();
+    }
+
+    /** Whether the title does not say which assignment the grades in this column of {@code roster} belong to. */
+    boolean isAnonymousIn(Roster roster) {
+        return roster.worksheet().isPresent() || scoreTitles(roster).contains(title);
+    }
+
+    /** The grades that {@code roster} has in this column, as they are written, by the key of the student. */
+    Map<String, String> gradesIn(Roster roster) {
+        int index = roster.header().indexOf(title);
+        return roster.students().stream()
+                .filter(student -> index >= 0 && !student.cells().get(index).matches("(?i)[-\\s]*|n/a"))
+                .collect(Collectors.toMap(
+                        Student::key, student -> student.cells().get(index), (first, last) -> last));
     }
 
     /** The maximum of a column as the roster has it; may be empty. */

@@ -201,12 +201,16 @@ public final class Gradebook {
         }
         // in Canvas, extra credit is an assignment with no possible points
         String possible = table.max(lab) == 0 && target.max() == 0 ? "0" : Numbers.exact(max);
+        ExistingGrades existing =
+                new ExistingGrades(table.term(), lab, target, roster, request.export() != null, notes);
         return new Column(target.title(), target.exists() ? "" : possible, student -> {
             LabGrade grade = rows.get(student.key()).grades().get(lab);
             if (excused.contains(student.key()) || grade.state() == LabGrade.State.EXCUSED) {
                 return excused(student, lab, grade);
             }
-            return points(student, grade, max, limit).replace('.', maxInMoodle.matches(".*,\\d+") ? ',' : '.');
+            char decimalSign = maxInMoodle.matches(".*,\\d+") ? ',' : '.';
+            return existing.cell(
+                    student, grade, points(student, grade, max, limit).replace('.', decimalSign));
         });
     }
 

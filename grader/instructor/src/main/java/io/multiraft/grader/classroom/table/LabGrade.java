@@ -50,6 +50,11 @@ public record LabGrade(
         return state == State.NOT_GRADED_YET;
     }
 
+    /** Whether the grade is 0 only because nothing was handed in. A correction would add a remark. */
+    boolean isForNothingHandedIn() {
+        return remarkTexts.stream().map(Text::key).toList().equals(List.of("feedback.nothing-handed-in"));
+    }
+
     /** The English words of the remarks. */
     public List<String> remarks() {
         return remarkTexts.stream().map(Text::toString).toList();
