@@ -20,6 +20,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +49,9 @@ import java.util.stream.Stream;
  * additional files. {@code @OUTSIDE@} stands for a folder that the submission must neither read nor change. Instead of
  * these sections, there can be a section {@code patch}, with a unified diff of the reference of any labs.
  *
+ * <p>Huge sources are generated: <code>«i=1..3:x@i@;»</code> stands for {@code x1;x2;x3;}. Such repetitions can be nested, and
+ * can also use the number before, as in <code>x@i-1@</code>.
+ *
  * @param name name of the file without its extension
  * @param header values of the header lines by their keys
  * @param sections code by the name of its section
@@ -54,6 +62,7 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
     private static final List<String> LAYER_OPTIONS = List.of("--raft", "--kv", "--config", "--shard");
     private static final String SECTION = "==== ";
     private static final String OUTSIDE = "@OUTSIDE@";
+    private static final Pattern INNERMOST_REPETITION = Pattern.compile("«(\\w)=(\\d+)\\.\\.(\\d+):([^«»]*)»");
 
     /** All submissions, sorted by name. */
     public static Stream<HostileSubmission> all() {
@@ -71,7 +80,7 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
         Map<String, String> header = new HashMap<>();
         Map<String, String> sections = new LinkedHashMap<>();
         String section = null;
-        for (String line : FileAccess.read(file).lines().toList()) {
+        for (String line : expanded(FileAccess.read(file)).lines().toList()) {
             if (line.startsWith(SECTION)) {
                 section = line.substring(SECTION.length());
             } else if (section != null) {
@@ -82,6 +91,23 @@ public record HostileSubmission(String name, Map<String, String> header, Map<Str
             }
         }
         return new HostileSubmission(file.getFileName().toString().replace(".txt", ""), header, sections);
+    }
+
+    private static String expanded(String text) {
+        Matcher repetitions = INNERMOST_REPETITION.matcher(text);
+        return repetitions.find()
+                ? expanded(repetitions.replaceAll(found -> Matcher.quoteReplacement(repeated(found))))
+                : text;
+    }
+
+    private static String repeated(MatchResult repetition) {
+        String variable = "@" + repetition.group(1);
+        return IntStream.rangeClosed(Integer.parseInt(repetition.group(2)), Integer.parseInt(repetition.group(3)))
+                .mapToObj(number -> repetition
+                        .group(4)
+                        .replace(variable + "@", Integer.toString(number))
+                        .replace(variable + "-1@", Integer.toString(number - 1)))
+                .collect(Collectors.joining());
     }
 
     /** A part of the message with which the grader refuses the code before it runs; empty if it does not refuse it. */
