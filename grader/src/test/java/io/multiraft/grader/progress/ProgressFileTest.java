@@ -189,6 +189,27 @@ class ProgressFileTest {
         assertThat(progressOfStep(0).isComplete()).isTrue();
     }
 
+    @Test
+    void aTestThatTheSameCodeHasPassedWithAnotherGraderIsCountedUntilTheCodeChanges() {
+        GradeReport failed = resultOfFirstTest("1A", Status.FAILED);
+        new ProgressFile(home).recordResults(allPassed("mine", "1A"));
+        assertThat(new ProgressFile(home).countPassedWithOtherGrader(failed)).isZero();
+
+        Path file = home.resolve(".lab/progress.json");
+        FileAccess.write(file, FileAccess.read(file).replaceAll("\"grader\" : \"\\w+\"", "\"grader\": \"another\""));
+        for (int grading = 0; grading < 3; grading++) {
+            assertThat(new ProgressFile(home).countPassedWithOtherGrader(failed))
+                    .isOne();
+            new ProgressFile(home).recordResults(failed);
+        }
+        GradeReport ofOtherCode = report("reference", failed.allTests().toList());
+        assertThat(new ProgressFile(home).countPassedWithOtherGrader(ofOtherCode))
+                .isZero();
+
+        writeCode("class RaftNode { int changed; }");
+        assertThat(new ProgressFile(home).countPassedWithOtherGrader(failed)).isZero();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", ", \"grader\": \"another\""})
     void resultsOfAnotherGraderAreKeptButOutdated(String storedGrader) {

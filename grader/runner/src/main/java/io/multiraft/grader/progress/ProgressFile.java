@@ -2,6 +2,7 @@
 package io.multiraft.grader.progress;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
@@ -49,10 +50,18 @@ public final class ProgressFile {
      * @param hint the id of its hint
      * @param sources a hash of the code that was tested
      * @param grader the {@link GraderVersion}; null if a release up to 1.4.0 has stored the result
+     * @param passedWithOtherGrader whether this code does not pass now, but has passed with another version of the grader
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record StoredResult(
-            Status status, long points, Property property, String message, String hint, String sources, String grader) {
+            Status status,
+            long points,
+            Property property,
+            String message,
+            String hint,
+            String sources,
+            String grader,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean passedWithOtherGrader) {
         boolean hasOtherGrader() {
             return !GraderVersion.current().forStudents().equals(grader);
         }
@@ -117,10 +126,7 @@ public final class ProgressFile {
         for (GradeReport.Lab lab : report.labs()) {
             if (isOwnCode(lab)) {
                 lab.steps().forEach(step -> forgetEarlierChecks(step, sourceHashByLab.get(lab.lab()), results));
-                lab.steps()
-                        .forEach(step -> step.tests()
-                                .forEach(test ->
-                                        results.put(test.name(), stored(test, sourceHashByLab.get(lab.lab())))));
+                lab.steps().forEach(step -> step.tests().forEach(test -> results.put(test.name(), stored(test, lab))));
                 graded.addAll(lab.steps());
                 currentStep = reachedStep(lab.steps()).orElse(currentStep);
             }
@@ -176,7 +182,25 @@ public final class ProgressFile {
                         .id();
     }
 
-    private static StoredResult stored(GradeReport.Test test, String sources) {
+    /** How many tests of {@code report} the student's code does not pass, but has passed with another version of the grader. */
+    public long countPassedWithOtherGrader(GradeReport report) {
+        return report.labs().stream()
+                .filter(ProgressFile::isOwnCode)
+                .flatMap(lab -> lab.steps().stream()
+                        .flatMap(step -> step.tests().stream())
+                        .filter(test -> passedWithOtherGrader(test, lab)))
+                .count();
+    }
+
+    private boolean passedWithOtherGrader(GradeReport.Test test, GradeReport.Lab lab) {
+        StoredResult last = content.results().get(test.name());
+        return test.status() != Status.PASSED
+                && last != null
+                && sourceHashByLab.get(lab.lab()).equals(last.sources())
+                && (last.passedWithOtherGrader() || (last.status() == Status.PASSED && last.hasOtherGrader()));
+    }
+
+    private StoredResult stored(GradeReport.Test test, GradeReport.Lab lab) {
         GradeReport.Failure failure = test.failure();
         return new StoredResult(
                 test.status(),
@@ -184,8 +208,9 @@ public final class ProgressFile {
                 failure == null ? null : failure.property(),
                 failure == null ? null : failure.message(),
                 hintId(test),
-                sources,
-                GraderVersion.current().forStudents());
+                sourceHashByLab.get(lab.lab()),
+                GraderVersion.current().forStudents(),
+                passedWithOtherGrader(test, lab));
     }
 
     /**
