@@ -13,6 +13,7 @@ import io.multiraft.grader.plan.CourseReview;
 import io.multiraft.grader.publish.ReferenceFiles;
 import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
+import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Language;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ final class CourseNewCommand extends Subcommand {
         jars.write(LabHome.path(), labs);
         printLine("wrote the finished code to " + folder.resolveSibling(references.getFileName())
                 + "; publish each file after the deadline of its assignment, as ./lab course plan shows");
-        printLine("next command: ./lab course check " + folder);
+        printLine("next command: ./lab course check " + ShellWords.quoted(folder.toString()));
         return ExitCode.OK;
     }
 

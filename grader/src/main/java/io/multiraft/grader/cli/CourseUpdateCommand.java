@@ -12,6 +12,7 @@ import io.multiraft.grader.publish.EarlierHandouts;
 import io.multiraft.grader.publish.ReferenceFiles;
 import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
+import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ final class CourseUpdateCommand extends Subcommand {
         }
         earlier.forEach(handouts -> printLine("note: " + handouts.note()));
         warnOfOldSkeleton(course, repository, labs);
-        printLine("next command: ./lab course check " + folder);
+        printLine("next command: ./lab course check " + ShellWords.quoted(folder.toString()));
         return ExitCode.OK;
     }
 

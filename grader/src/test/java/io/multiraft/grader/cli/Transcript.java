@@ -81,11 +81,12 @@ final class Transcript {
         return played.toString();
     }
 
-    /** Hides what differs between two computers: temporary paths, and real times. Virtual times stay. */
+    /** Hides what differs between two computers: temporary paths, commits and real times. Virtual times stay. */
     private String masked(String screen) {
         return screen.replace(folder.toUri().toString(), "file://~/")
                 .replace(folder.toString(), "~")
                 .replace(clone.toString(), "CLONE")
+                .replaceAll("release \\S+ \\(commit \\w+\\)", "release VERSION (commit COMMIT)")
                 .replaceAll("took [\\d.,]+ s \\([\\d,]+ events/s\\)", "took TIME")
                 .replaceAll("\\(about [^)]+ left\\)", "(about TIME left)");
     }

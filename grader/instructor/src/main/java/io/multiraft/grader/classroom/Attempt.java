@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
@@ -36,7 +37,8 @@ public record Attempt(Origin origin, Arrival arrival, SubmissionResult rejection
     }
 
     /** Whether nobody knows yet what it contains. */
-    boolean isUnread() {
+    @JsonIgnore
+    public boolean isUnread() {
         return revisions.isEmpty() && (rejection == null || rejection.status() == Status.ERROR);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import io.multiraft.grader.load.Release;
 import io.multiraft.grader.run.Sandbox;
 import java.util.List;
 import java.util.Set;
@@ -10,6 +11,9 @@ import java.util.SortedMap;
 public interface CodeGrader {
     /** A hash that changes with the grader, the tests and their points. */
     String version();
+
+    /** From what the grader was built. */
+    Release release();
 
     /** The points that can be earned. */
     long maxPoints();

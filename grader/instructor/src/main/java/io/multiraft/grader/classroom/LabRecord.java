@@ -11,8 +11,11 @@ import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.submission.Scope;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,6 +156,29 @@ public final class LabRecord {
                         .filter(label -> label.platform() == Label.Platform.MOODLE)
                         .map(label -> label.account().equals(MoodleWorksheet.participant(student))))
                 .reduce(Boolean::logicalOr);
+    }
+
+    /** The command that grades the stored code of the submissions without a result. */
+    public String commandToFinish() {
+        return store.resultFolder().command("grade " + name);
+    }
+
+    /**
+     * Whether the assignment has gained a later lab since some of its code was stored. Only the download can have the code
+     * of that lab.
+     */
+    public boolean lacksLastLabOf(Scope today) {
+        return facts.attempts().stream()
+                .filter(attempt -> !Collections.disjoint(membersOf(attempt), submissions()))
+                .flatMap(attempt -> attempt.graded().flatMap(store::result).stream())
+                .map(result -> store.scoringOf(result).parts().keySet())
+                .distinct()
+                .flatMap(parts ->
+                        parts.stream()
+                                .flatMap(part -> today.labOf(part).stream())
+                                .max(Comparator.naturalOrder())
+                                .stream())
+                .anyMatch(storedLab -> storedLab.compareTo(today.lastLab()) < 0);
     }
 
     /** Whether {@code revision} has to be graded. */

@@ -4,6 +4,8 @@ package io.multiraft.grader.classroom;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Release;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +24,9 @@ public final class LabStore {
     private static final int NAME_LENGTH = 32;
 
     private static final String SCORINGS = "scorings";
+
+    /** The release is no key of a result, because earlier releases could not read such a result to grade late students. */
+    private static final String RELEASES = "releases";
 
     private final Path folder;
     private final Map<String, SubmissionResult> results = new ConcurrentHashMap<>();
@@ -56,11 +61,25 @@ public final class LabStore {
                 .isPresent();
     }
 
-    /** Stores how this {@code version} of the grader scores the lab. */
-    public void addScoring(String version, Scoring scoring) {
-        if (scoring.hasDetails()) {
-            JsonFiles.write(scoringFile(version), scoring);
+    /** Stores how this version of the grader scores the lab, and the first release and commit that had this version. */
+    public void addGrader(CodeGrader grader) {
+        if (grader.scoring().hasDetails()) {
+            JsonFiles.write(fileOfGrader(SCORINGS, grader.version()), grader.scoring());
         }
+        if (!Files.exists(fileOfGrader(RELEASES, grader.version()))) {
+            JsonFiles.write(fileOfGrader(RELEASES, grader.version()), grader.release());
+        }
+    }
+
+    /** The release that has made {@code result}; empty for those up to 1.7.0, which did not store it. */
+    public Optional<Release> releaseOf(SubmissionResult result) {
+        return Optional.ofNullable(result.settings())
+                .flatMap(settings -> JsonFiles.read(fileOfGrader(RELEASES, settings.grader()), Release.class));
+    }
+
+    /** The results folder that contains this store. */
+    public ResultFolder resultFolder() {
+        return new ResultFolder(folder.resolveSibling(""));
     }
 
     /** The scoring from which {@code result} was made. */
@@ -70,15 +89,16 @@ public final class LabStore {
         }
         Scoring stored = scorings.computeIfAbsent(
                 result.settings().grader(),
-                version -> JsonFiles.read(scoringFile(version), Scoring.class).orElse(null));
+                version -> JsonFiles.read(fileOfGrader(SCORINGS, version), Scoring.class)
+                        .orElse(null));
         if (stored != null) {
             return stored;
         }
         return result.report() == null ? Scoring.UNKNOWN : Scoring.of(result.report());
     }
 
-    private Path scoringFile(String version) {
-        return folder.resolve(SCORINGS).resolve(Revision.nameOf(version) + ".json");
+    private Path fileOfGrader(String subfolder, String version) {
+        return folder.resolve(subfolder).resolve(Revision.nameOf(version) + ".json");
     }
 
     /** The folder with the {@link Meetings} about this lab. */
@@ -133,7 +153,9 @@ public final class LabStore {
 
     /** Stores the code of {@code attempts}, and those of their results that only {@code source} has. */
     void addAll(LabStore source, List<Attempt> attempts) {
-        FileAccess.writeAll(folder.resolve(SCORINGS), FileAccess.readAll(source.folder.resolve(SCORINGS)));
+        for (String subfolder : List.of(SCORINGS, RELEASES)) {
+            FileAccess.writeAll(folder.resolve(subfolder), FileAccess.readAll(source.folder.resolve(subfolder)));
+        }
         attempts.stream()
                 .flatMap(attempt -> attempt.revisions().stream())
                 .distinct()

@@ -7,6 +7,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.Skeletons;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.load.GraderVersion;
+import io.multiraft.grader.load.Release;
 import io.multiraft.grader.plan.CourseReview;
 import io.multiraft.grader.plan.GradedWork;
 import io.multiraft.grader.report.GradeReport;
@@ -48,6 +49,11 @@ public final class ProcessGrader implements CodeGrader {
     @Override
     public String version() {
         return version;
+    }
+
+    @Override
+    public Release release() {
+        return Release.current();
     }
 
     @Override

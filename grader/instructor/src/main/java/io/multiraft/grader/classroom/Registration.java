@@ -16,7 +16,10 @@ import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
+import io.multiraft.grader.classroom.submission.Scope;
+import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +32,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Adds a download to the facts of a lab. An attempt that is known keeps its place, its time and its regrades; only its
+ * Adds a download, which may be {@link Intake#NONE}, to the facts of a lab. An attempt that is known keeps its place, its time and its regrades; only its
  * owners are decided anew. Registering a download twice is the same as registering it once.
  */
 public final class Registration {
@@ -37,6 +40,7 @@ public final class Registration {
     private final Intake intake;
     private final LabOptions options;
     private final CodeGrader grader;
+    private final Scope scope;
     private final Settings settings;
     private final List<Attempt> attempts;
 
@@ -51,8 +55,9 @@ public final class Registration {
     private final boolean hasWorksheet;
 
     /** {@code lab} must have the roster with which {@code intake} was read. */
-    public Registration(LabRecord lab, Intake intake, LabOptions options, CodeGrader grader) {
+    public Registration(LabRecord lab, Intake intake, LabOptions options, CodeGrader grader, Scope scope) {
         this.lab = lab;
+        this.scope = scope;
         this.intake = intake;
         this.options = options;
         this.grader = grader;
@@ -81,6 +86,9 @@ public final class Registration {
                 attempts.stream().filter(attempt -> !present.contains(attempt)).toList();
         attempts.replaceAll(attempt ->
                 present.contains(attempt) ? withTimeOfRoster(attempt, absent) : reconsidered(attempt, owned));
+        if (concernsEverybody && intake.equals(Intake.NONE)) {
+            attempts.replaceAll(this::withTodaysRemarks);
+        }
         applySettings(concernsEverybody);
         renewRejections();
         LabFacts old = lab.facts();
@@ -272,6 +280,25 @@ public final class Registration {
                                 owners.size() == 1 ? owners.get(0).names() : List.of()));
     }
 
+    /** Some remarks depend on the course, for example that a step does not count. Reading a download also renews them. */
+    private Attempt withTodaysRemarks(Attempt attempt) {
+        Arrival old = attempt.arrival();
+        boolean hasOnlyWords = old.remarkTexts().size() < old.remarks().size();
+        if (attempt.code() == null || hasOnlyWords) {
+            return attempt;
+        }
+        StudentCode code = new StudentCode(lab.store().code(attempt.code()), List.of(), List.of());
+        if (code.files().isEmpty()) {
+            return attempt;
+        }
+        List<Text> remarks = scope.renewed(old.translatableRemarks(), code);
+        return new Attempt(
+                attempt.origin(),
+                Arrival.of(old.file(), old.time(), old.markedLate(), old.team(), remarks),
+                attempt.rejection(),
+                attempt.revisions());
+    }
+
     /** Today's settings and grader apply to what has no result. They replace a result only if the instructor asks for it. */
     private void applySettings(boolean concernsEverybody) {
         attempts.replaceAll(attempt -> options.acceptsChangedCode() && attempt.code() != null
@@ -315,6 +342,9 @@ public final class Registration {
     }
 
     private List<LabFacts.Stray> strays(Map<String, String> owned) {
+        if (intake.equals(Intake.NONE)) {
+            return lab.facts().strays();
+        }
         Map<String, String> seen = new HashMap<>(owned);
         intake.strays().forEach(stray -> seen.put(stray.name(), stray.fingerprint()));
         return Stream.concat(

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * assignments.json   the names in the course file, if there is one; each gets a folder like lab1
  * lab1/facts.json    the {@link LabFacts}
  * lab1/class.json    the names of all submissions; an instructor removes one by deleting it there
- * lab1/code, graded, scorings
+ * lab1/code, graded, scorings, releases
  *                    the {@link LabStore}
  * lab1/hunt          the {@link Meetings} and their marks
  * lab1/results, sources, replaced, copied
@@ -87,21 +87,17 @@ public record ResultFolder(Path root) {
         return "./lab class " + words + (root.equals(Path.of(DEFAULT_NAME)) ? "" : " --results " + quoted(root));
     }
 
-    /** The command that grades all submissions for {@code lab} by today's course. */
-    public String commandToGradeAgain(LabRecord lab) {
-        Path download = Path.of("SUBMISSIONS");
-        for (Attempt attempt : lab.facts().attempts()) {
-            Path path = root.resolveSibling(attempt.origin().download());
-            if (!attempt.origin().download().isEmpty() && Files.exists(path)) {
-                download = path;
-            }
-        }
-        return commandToGradeAgain(lab.name(), download);
+    /**
+     * The command that grades all stored code of {@code lab} with today's settings. No printed command names the path of a
+     * download, because the instructor may have saved that of another assignment there by the time it is run.
+     */
+    public String commandToGradeAgain(String lab) {
+        return command("grade " + lab + " --change-settings");
     }
 
-    /** The command that grades {@code download} and all other submissions for {@code lab} with today's settings. */
-    public String commandToGradeAgain(String lab, Path download) {
-        return command("grade " + lab + " " + quoted(download) + " --change-settings");
+    /** The same, with a placeholder that the instructor has to replace by the download. */
+    public String commandToGradeDownloadAgain(String lab) {
+        return command("grade " + lab + " DOWNLOAD --change-settings");
     }
 
     private static String quoted(Path path) {

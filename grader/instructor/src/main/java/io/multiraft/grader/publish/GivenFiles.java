@@ -7,6 +7,7 @@ import io.multiraft.grader.course.Points;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.load.JavaTokens;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +17,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The files in a student's repository that students must not change. The grader uses its own copy of the source files
@@ -25,6 +28,8 @@ import java.util.regex.Pattern;
 public final class GivenFiles {
     private static final Pattern SOURCE =
             Pattern.compile("lab\\d-\\w+/src/main/(?!java/io/multiraft/lab\\d/).*\\.(java|proto)");
+
+    private static final Pattern IMPORT = Pattern.compile(" import [^;]*+;?");
 
     private static final String OTHER_POINTS = ", so students may see other points than you; run ./lab course update";
 
@@ -54,6 +59,15 @@ public final class GivenFiles {
         return SOURCE.matcher(name).matches() && !SolutionFiles.isLeftover(name);
     }
 
+    /** The same for a repository that is in any folder of a submission. */
+    public static boolean isGivenSourceInAnyFolder(String path) {
+        return isGivenSource(inRepository(path));
+    }
+
+    private static String inRepository(String path) {
+        return path.replaceFirst("^.*/(?=lab\\d-\\w+/src/main/)", "");
+    }
+
     /** The given source files of a module, as paths in the repository {@code home}. */
     static List<String> sources(Path home, String module) {
         return FileAccess.filesIn(home.resolve(module).resolve("src/main")).stream()
@@ -64,16 +78,20 @@ public final class GivenFiles {
 
     /**
      * The given source files among {@code submitted} files that differ from the original in the repository {@code
-     * home}. The submission may contain the student's repository in any folder.
+     * home}, and from those of all releases. The submission may contain the student's repository in any folder.
+     *
+     * @param labs the labs whose given code is compared
      */
-    public static List<String> changedIn(SortedMap<String, byte[]> submitted, Path home) {
+    public static List<String> changedIn(SortedMap<String, byte[]> submitted, Path home, List<String> labs) {
         List<String> changed = new ArrayList<>();
         submitted.forEach((path, content) -> {
-            String name = path.replaceFirst("^.*/(?=lab\\d-\\w+/src/main/)", "");
+            String name = inRepository(path);
             Path original = home.resolve(name);
             if (isGivenSource(name)
+                    && labs.contains(name.substring(0, name.indexOf('-')))
                     && Files.isRegularFile(original)
-                    && !isUnchanged(name, FileAccess.readBytes(original), content)) {
+                    && !hasSameCode(name, FileAccess.readBytes(original), content)
+                    && !ReleasedFiles.containsGivenCode(content)) {
                 changed.add(name);
             }
         });
@@ -91,7 +109,7 @@ public final class GivenFiles {
             String advice = isOfCourse(name) ? OTHER_POINTS : "";
             if (!Files.isRegularFile(file)) {
                 problems.add(name + " is missing" + advice);
-            } else if (!isUnchanged(name, expected, FileAccess.readBytes(file))) {
+            } else if (!hasSameCode(name, expected, FileAccess.readBytes(file))) {
                 problems.add(name + " was changed" + advice);
             }
         });
@@ -118,6 +136,22 @@ public final class GivenFiles {
                 .filter(GivenFiles::isGivenSource)
                 .forEach(name -> modules.add(name.substring(0, name.indexOf('/'))));
         return modules;
+    }
+
+    /** Like {@link #isUnchanged}, but in a source file, comments and layout do not count. */
+    private static boolean hasSameCode(String name, byte[] expected, byte[] actual) {
+        return isUnchanged(name, expected, actual)
+                || (isGivenSource(name) && codeOf(expected).equals(codeOf(actual)));
+    }
+
+    /** A source file without its comments and its layout, which includes the order of the imports. */
+    static String codeOf(byte[] source) {
+        String tokens = JavaTokens.of(TextFile.decode(source).text()).stream()
+                .filter(token -> !token.isComment() && !token.text().isEmpty())
+                .map(token -> token.text().stripIndent()) // a text block has several lines
+                .collect(Collectors.joining(" ", " ", ""));
+        return IMPORT.matcher(tokens).results().map(MatchResult::group).sorted().collect(Collectors.joining())
+                + IMPORT.matcher(tokens).replaceAll("");
     }
 
     /**

@@ -8,6 +8,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Table;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.LabGrade;
+import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,11 +20,13 @@ import java.util.Set;
 
 /**
  * A term in which the course file, the seed, the submissions and the marks change at random. After each command, the
- * table equals that of a fresh grading, or it names what is outdated.
+ * table equals that of a fresh grading, or it names what is outdated. The instructor saves each download under the same name,
+ * so it holds the uploads of either assignment when a printed command is followed.
  */
 final class ChangingTerm {
     private static final List<String> NAMES = List.of("first", "second");
     private static final List<String> STUDENTS = List.of("1001", "1002");
+    private static final String DOWNLOAD = "submissions";
     private static final List<String> STEPS = List.of("'1A'", "'1B'", "'1C'", "'1D'");
 
     private enum Action {
@@ -31,7 +34,9 @@ final class ChangingTerm {
         CHANGE_SEED,
         HAND_IN,
         ENTER_MARKS,
-        GRADE_AGAIN
+        GRADE_AGAIN,
+        REPLACE_DOWNLOAD,
+        FOLLOW_PRINTED_COMMANDS
     }
 
     private final Instructor you;
@@ -59,7 +64,7 @@ final class ChangingTerm {
         for (String lab : NAMES) {
             seeds.put(lab, 1);
             STUDENTS.forEach(student -> upload(lab, student));
-            gradeAll(lab, "results");
+            gradeDownload(lab);
         }
         current.addAll(NAMES);
     }
@@ -75,15 +80,40 @@ final class ChangingTerm {
             case HAND_IN -> you.run("grade " + lab + " " + upload(lab, student));
             case ENTER_MARKS -> marks.row(lab).putIfAbsent(student, student + ",2,1," + random.nextInt(3));
             case GRADE_AGAIN -> gradeAgain(lab);
+            case REPLACE_DOWNLOAD -> replaceDownload(lab);
+            case FOLLOW_PRINTED_COMMANDS -> followPrintedCommands();
         }
         check();
     }
 
-    /** Does what the notes ask for. Then no result may be outdated. */
+    /** Changes the course once more, and does what the notes ask for. Then no result may be outdated. */
     void end() {
         log.add("end");
-        NAMES.forEach(this::gradeAgain);
+        replaceDownload(NAMES.get(1));
+        changeCourse();
+        followPrintedCommands();
         check();
+    }
+
+    private void followPrintedCommands() {
+        you.followCommandsIn(you.run("table"));
+        current.addAll(NAMES);
+    }
+
+    /** Saves the download of {@code lab} over the last one, and names it for the other assignment by mistake. */
+    private void replaceDownload(String lab) {
+        saveDownload(lab);
+        you.run(2, "grade " + NAMES.get(1 - NAMES.indexOf(lab)) + " " + DOWNLOAD + " --change-settings");
+    }
+
+    private void saveDownload(String lab) {
+        FileAccess.deleteFolder(you.path(DOWNLOAD));
+        FileAccess.writeAll(you.path(DOWNLOAD), FileAccess.readAll(you.path("all-" + lab)));
+    }
+
+    private void gradeDownload(String lab) {
+        saveDownload(lab);
+        gradeAll(lab, DOWNLOAD, "results");
     }
 
     /** Divides the steps anew. Those from a random one on are a bonus. */
@@ -116,7 +146,7 @@ final class ChangingTerm {
     /** Adds new code to the download with all uploads, and returns a download that has only this code. */
     private String upload(String lab, String student) {
         uploads++;
-        String file = "/L_" + student + "_attempt_2027-03-01-10-" + (10 + uploads) + "-00_a";
+        String file = "/L_" + student + "_attempt_2027-03-01-10-" + (10 + uploads) + "-00_" + lab + "-submission.zip";
         you.put(lab, "all-" + lab + file, 100 - 3 * uploads, 0);
         you.put(lab, "late" + uploads + file, 100 - 3 * uploads, 0);
         if (marks.contains(lab, student)) {
@@ -126,12 +156,16 @@ final class ChangingTerm {
     }
 
     private void gradeAgain(String lab) {
-        gradeAll(lab, "results");
+        if (random.nextBoolean()) {
+            gradeDownload(lab);
+        } else {
+            you.run("grade " + lab + " --change-settings --seed " + seeds.get(lab));
+        }
         current.add(lab);
     }
 
-    private void gradeAll(String lab, String results) {
-        you.run("grade " + lab + " all-" + lab + " --roster roster.csv --change-settings --seed " + seeds.get(lab)
+    private void gradeAll(String lab, String download, String results) {
+        you.run("grade " + lab + " " + download + " --roster roster.csv --change-settings --seed " + seeds.get(lab)
                 + " --results " + results);
     }
 
@@ -147,7 +181,7 @@ final class ChangingTerm {
 
     private void check() {
         String folder = "fresh" + log.size();
-        NAMES.forEach(lab -> gradeAll(lab, folder));
+        NAMES.forEach(lab -> gradeAll(lab, "all-" + lab, folder));
         GradeTable fresh = tableWithMarks(folder);
         GradeTable table = tableWithMarks("results");
         String output = you.run("table");

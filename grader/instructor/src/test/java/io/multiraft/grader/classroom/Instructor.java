@@ -13,6 +13,7 @@ import io.multiraft.grader.classroom.table.GradingRules;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.Release;
 import io.multiraft.grader.plan.GradedWork;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
@@ -46,6 +47,7 @@ import picocli.CommandLine;
  */
 final class Instructor {
     private static final Pattern POINTS = Pattern.compile("// (\\d+) points");
+    private static final Pattern PRINTED_COMMAND = Pattern.compile("(?m)\\./lab class (grade .*)$");
     private static final Set<String> PATH_OPTIONS = Set.of("--roster", "--results", "--to", "--csv", "--gradebook");
     private static final Instant NOW = Instant.parse("2027-03-10T00:00:00Z");
 
@@ -65,6 +67,9 @@ final class Instructor {
 
     /** The notes of each report. */
     List<Text> notes = List.of();
+
+    /** If it is set, each report has one test, which passes if the code earns at least these points. */
+    Integer pointsToPass;
 
     int exitCode;
 
@@ -145,7 +150,7 @@ final class Instructor {
                 .toList());
         for (int i = 1; i < words.size(); i++) {
             if (PATH_OPTIONS.contains(words.get(i - 1))
-                    || (line.startsWith("grade") && i == 2)
+                    || (line.startsWith("grade") && i == 2 && !words.get(i).startsWith("-"))
                     || (line.startsWith("merge") && !words.get(i).startsWith("-"))) {
                 words.set(i, path(words.get(i)).toString());
             }
@@ -176,6 +181,18 @@ final class Instructor {
 
     String run(String line) {
         return run(0, line);
+    }
+
+    /** Runs each {@code class grade} command in {@code output}, as it is printed there. Returns how many there were. */
+    int followCommandsIn(String output) {
+        List<String> commands = PRINTED_COMMAND
+                .matcher(output)
+                .results()
+                .map(found -> found.group(1))
+                .distinct()
+                .toList();
+        commands.forEach(this::run);
+        return commands.size();
     }
 
     GradeTable table() {
@@ -222,6 +239,11 @@ final class Instructor {
         @Override
         public String version() {
             return "strictness " + strictness + (scoring.hasDetails() ? scoring : "");
+        }
+
+        @Override
+        public Release release() {
+            return new Release("2." + strictness + ".0", "c0ffee" + strictness);
         }
 
         @Override
@@ -274,8 +296,16 @@ final class Instructor {
                             options.seed(),
                             Map.of(),
                             Lists.transform(notes, Text::toString),
-                            List.of(),
+                            pointsToPass == null ? List.of() : labWithOneTest(score),
                             StoredText.all(notes)));
+        }
+
+        private List<GradeReport.Lab> labWithOneTest(long score) {
+            GradeReport.Status status = score >= pointsToPass ? GradeReport.Status.PASSED : GradeReport.Status.FAILED;
+            GradeReport.Test test = new GradeReport.Test(
+                    "aTest", "a test", max, score, status, 1, 1, 1, 1, Map.of(), null, null, null, null, 0);
+            GradeReport.Step step = GradeReport.Step.of("3A", status, List.of(test), List.of());
+            return List.of(new GradeReport.Lab(lab, score, max, Map.of(), List.of(step)));
         }
     }
 }

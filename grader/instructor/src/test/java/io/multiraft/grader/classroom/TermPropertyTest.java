@@ -28,6 +28,11 @@ class TermPropertyTest {
         play(seed, 20);
     }
 
+    @Property(tries = 1, seed = "3", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+    void aTableIsFreshOrNamesWhatIsOutdated(@ForAll long seed) {
+        playWithChanges(seed, 2);
+    }
+
     @Tag("release")
     @Property(tries = 10, seed = "5", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
     void manyTablesAreFreshOrNameWhatIsOutdated(@ForAll long seed) {

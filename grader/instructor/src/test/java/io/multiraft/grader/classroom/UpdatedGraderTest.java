@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +29,11 @@ class UpdatedGraderTest {
         you.put("in/1002.zip", 70);
         for (String command : List.of("grade lab3 in --dry-run", "grade lab3 in")) {
             assertThat(you.run(command))
-                    .contains("another version of the grader", "in --change-settings", "as the others were graded")
+                    .contains(
+                            "another version of the grader",
+                            "grade lab3 --change-settings",
+                            "as the others were graded",
+                            "release 2.0.0 (commit c0ffee0)")
                     .doesNotContain("80 ->");
         }
         assertThat(you.grades("lab3")).isEqualTo("80,60");
@@ -61,6 +66,51 @@ class UpdatedGraderTest {
         assertThat(you.run("explain 1001"))
                 .containsSubsequence(
                         "65/100", "before: 70/100", "with another seed\n", "before: 80/100", "version of the grader");
+    }
+
+    @Test
+    void explainNamesTheReleaseOfEachResultAlsoAfterAMerge() {
+        you.run("grade lab3 --change-settings");
+        assertThat(you.run("explain 1001"))
+                .containsSubsequence(
+                        "70/100",
+                        "graded by release 2.10.0 (commit c0ffee10)",
+                        "80/100 (), by release 2.0.0 (commit c0ffee0)");
+        you.run("merge results --results all");
+        assertThat(you.run("explain 1001 --results all")).contains("graded by release 2.10.0");
+    }
+
+    @Test
+    void theCommandForAReleaseThatNeedsADownloadHasAPlaceholder() {
+        FileAccess.deleteFolder(you.path("results/lab3/releases"));
+        assertThat(you.run("grade lab3 in")).contains("grade lab3 DOWNLOAD --change-settings", "Replace DOWNLOAD");
+    }
+
+    @Test
+    void aStudentIsToldIfTheSameCodeHadPassedWithAnotherGrader() {
+        you.pointsToPass = 65;
+        you.put("in/1002.zip", 90);
+        you.run("grade lab3 in --change-settings");
+        you.strictness = 20;
+        you.run("grade lab3 --change-settings");
+        you.run("feedback --no-diagrams");
+        you.run("export --format gradescope");
+
+        String note = "with another version, the same code passed 1 test that it does not pass now";
+        assertThat(you.path("results/feedback/1001.html")).content().containsOnlyOnce(note);
+        assertThat(you.path("results/exports/gradescope/lab3/1001.json"))
+                .content()
+                .contains(note);
+        assertThat(you.path("results/feedback/1002.html")).content().doesNotContain("another version");
+
+        you.put("late/1001.zip", 79);
+        you.run("grade lab3 late");
+        you.run("grade lab3 --change-settings --seed 11");
+        you.run("feedback --no-diagrams");
+        assertThat(you.path("results/feedback/1001.html"))
+                .content()
+                .as("other code")
+                .doesNotContain(note);
     }
 
     @Test

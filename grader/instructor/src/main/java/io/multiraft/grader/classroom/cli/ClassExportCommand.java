@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.LabRecord;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.UpdateNote;
 import io.multiraft.grader.classroom.export.ExportFormat;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.submission.FileNames;
@@ -71,7 +72,9 @@ final class ClassExportCommand extends Subcommand {
                             + " has several; use this format in its autograder, or choose another one");
         }
         for (SubmissionResult result : all) {
-            FileAccess.write(file(folder, result.lab(), result.submission()), format.convert(result, context));
+            FileAccess.write(
+                    file(folder, result.lab(), result.submission()),
+                    format.convert(result, UpdateNote.of(results, result), context));
             if (!format.allowsExtraCredit() && result.max() > 0 && result.score() > result.max()) {
                 printNotice(result.submission() + " gets " + result.max() + " instead of " + result.score()
                         + " points in " + result.lab() + ", because " + format + " takes no score above the maximum");

@@ -76,7 +76,7 @@ final class ClassFeedbackCommand extends Subcommand {
                     jobs,
                     row -> FileAccess.write(
                             folder.resolve(FileNames.portable(row.name()) + ".html"),
-                            FeedbackPage.of(row, onlyLab, hiddenTests, this::diagram)));
+                            FeedbackPage.of(options.results(), row, onlyLab, hiddenTests, this::diagram)));
             printLine("wrote " + Quantity.of(table.rows().size(), "page") + " to " + folder);
         }
         return ExitCode.OK;
@@ -110,8 +110,12 @@ final class ClassFeedbackCommand extends Subcommand {
                         row,
                         archive.isShared(row)
                                 ? FeedbackPage.shared(
-                                        row.choices().get(chosen).result().orElseThrow(), hiddenTests, this::diagram)
-                                : FeedbackPage.of(row, Optional.of(chosen), hiddenTests, this::diagram)));
+                                        options.results(),
+                                        row.choices().get(chosen).result().orElseThrow(),
+                                        hiddenTests,
+                                        this::diagram)
+                                : FeedbackPage.of(
+                                        options.results(), row, Optional.of(chosen), hiddenTests, this::diagram)));
         FileAccess.write(target.toAbsolutePath(), archive.bytes());
         archive.notes().forEach(this::printNotice);
         printLine("wrote " + Quantity.of(rows.size(), "page") + " about " + chosen + " to " + target);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
 import io.multiraft.grader.classroom.LabOptions;
@@ -15,9 +17,11 @@ import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.AssignedFiles;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.download.MisnamedUploads;
 import io.multiraft.grader.classroom.download.UploadReader;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.course.Course;
@@ -50,7 +54,7 @@ final class ClassGradeCommand extends Subcommand {
     @Parameters(index = "0", paramLabel = "ASSIGNMENT", descriptionKey = "LAB")
     private String lab;
 
-    @Parameters(index = "1", paramLabel = "SUBMISSIONS", descriptionKey = "SUBMISSIONS")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "SUBMISSIONS", descriptionKey = "SUBMISSIONS")
     private Path submissions;
 
     @Option(
@@ -80,11 +84,15 @@ final class ClassGradeCommand extends Subcommand {
     @Option(names = "--accept-changed-code", negatable = true)
     private Boolean acceptsChangedCode;
 
+    @Option(names = "--accept-other-names")
+    private boolean acceptsOtherNames;
+
     @ParentCommand
     private ClassCommand parent;
 
     private final Map<Boolean, Sandbox.Mode> sandboxes = new ConcurrentHashMap<>();
     private Course course;
+    private Scope scope;
     private ResultFolder results;
     private ClassState state;
     private CodeGrader grader;
@@ -101,6 +109,7 @@ final class ClassGradeCommand extends Subcommand {
         }
         course = Course.of(LabHome.path());
         lab = course.named(lab).name();
+        scope = Scope.of(LabHome.path(), lab);
         grader = parent.grader(lab);
         grader.warnings().forEach(this::printNotice);
         Part chosenPart = Part.parse(part);
@@ -109,15 +118,22 @@ final class ClassGradeCommand extends Subcommand {
         Term before = results.read();
         Term term = before.inOrder(course.namesInFile());
         LabRecord stored = results.labOrNew(term, lab, grader.defaultSchedules());
+        if (submissions == null) {
+            requireStoredCode(stored);
+        }
         chosen = chosenOptions(stored);
         roster = rosterOptions.roster(term, lab, this::printLine);
         roster.ifPresent(each -> warnOfAnotherClass(term, each));
-        intake = read(rosterOptions.apply(term, stored, roster).lab(lab));
+        intake = submissions == null
+                ? Intake.NONE
+                : read(rosterOptions.apply(term, stored, roster).lab(lab));
         GradeTable preview = withDownload(term);
-        new IntakeReport(intake, preview, lab).lines().forEach(this::printLine);
-        if (intake.groups().isEmpty() && intake.strays().stream().noneMatch(Intake.Stray::isLeftOut)) {
-            throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
-        } else if (isDryRun) {
+        if (submissions == null) {
+            printLine("No download is named, so only the code that is stored in " + resultsPath + " is graded.");
+        } else {
+            checkDownload(stored, preview);
+        }
+        if (isDryRun) {
             new GradeChanges(results, state.table(before))
                     .lines("grades that would change", preview)
                     .forEach(this::printLine);
@@ -127,7 +143,37 @@ final class ClassGradeCommand extends Subcommand {
         }
         roster.ifPresent(each -> rosterOptions.requireRealTeams(each, intake, term.rosterOf(lab)));
         sandbox(chosen);
-        return grade(results.update(this::store), chosenPart);
+        return grade(results.update(this::store), chosenPart, stored);
+    }
+
+    private void requireStoredCode(LabRecord stored) {
+        String advice = "name the download of " + lab + " after the assignment";
+        if (stored.submissions().isEmpty()) {
+            throw new IllegalArgumentException(resultsPath + " has no submissions for " + lab + "; " + advice);
+        } else if (rosterOptions.isUsed()) {
+            throw new IllegalArgumentException(
+                    "--roster, --roster-column, --teams and --assign decide whose each file is; " + advice);
+        } else if (changesSettings && stored.lacksLastLabOf(scope)) {
+            throw new IllegalArgumentException("the code of " + lab + " was stored without " + scope.lastLab()
+                    + ", which belongs to it now; " + advice);
+        }
+    }
+
+    /** Prints what the download contains, and refuses it if it seems to be the wrong one. */
+    private void checkDownload(LabRecord stored, GradeTable preview) {
+        MisnamedUploads misnamed =
+                new MisnamedUploads(intake, lab, Lists.transform(stored.facts().attempts(), Attempt::origin));
+        new IntakeReport(intake, misnamed, preview, lab).lines().forEach(this::printLine);
+        if (intake.groups().isEmpty() && intake.strays().stream().noneMatch(Intake.Stray::isLeftOut)) {
+            throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
+        } else if (misnamed.suggestWrongDownload() && !acceptsOtherNames) {
+            throw new IllegalArgumentException("the uploads of " + misnamed.count() + " of "
+                    + Quantity.of(intake.groups().size(), "submission") + " in " + submissions + " are named for "
+                    + String.join(" or ", misnamed.assignments()) + ", so nothing was graded; name the download of "
+                    + lab
+                    + (stored.submissions().isEmpty() ? "" : ", or none to grade the stored code")
+                    + "; if these uploads are meant for " + lab + ", add --accept-other-names");
+        }
     }
 
     private LabOptions chosenOptions(LabRecord stored) {
@@ -193,7 +239,7 @@ final class ClassGradeCommand extends Subcommand {
         Term term = rosterOptions.apply(
                 stored.inOrder(course.namesInFile()), results.labOrNew(stored, lab, chosen.schedules()), roster);
         return state.table(term.with(
-                new Registration(term.lab(lab), intake, chosen, grader).result(assignments, changesSettings)));
+                new Registration(term.lab(lab), intake, chosen, grader, scope).result(assignments, changesSettings)));
     }
 
     /** All facts are stored before the first test runs, so an interruption leaves gaps and no outdated grades. */
@@ -205,7 +251,7 @@ final class ClassGradeCommand extends Subcommand {
         intake.handIns()
                 .filter(handIn -> handIn.code() != null)
                 .forEach(handIn -> record.store().add(handIn.code().files()));
-        record.store().addScoring(grader.version(), grader.scoring());
+        record.store().addGrader(grader);
         changes.remember(table);
         table.roster().ifPresent(results::writeRoster);
         results.writeOrder(table.term());
@@ -215,14 +261,19 @@ final class ClassGradeCommand extends Subcommand {
     }
 
     /** The parts do not depend on which results exist, so all machines agree on them. */
-    private int grade(GradeTable table, Part chosenPart) {
+    private int grade(GradeTable table, Part chosenPart, LabRecord before) {
         Map<String, Choice> choices = table.choices(lab);
         ClassGrading grading = new ClassGrading(results, table.term().lab(lab), grader, this::printLine);
         List<Choice> handled = new ArrayList<>();
         int known = 0;
         for (Intake.Group group : chosenPart.of(intake.groups())) {
-            handled.add(choices.get(group.names().get(0)));
-            known += grading.add(group.names().stream().map(choices::get).toList()) ? 0 : 1;
+            Choice choice = choices.get(group.names().get(0));
+            handled.add(choice);
+            boolean needsGrading =
+                    grading.add(group.names().stream().map(choices::get).toList());
+            boolean isNewlyRejected = choice.attempt().graded().isEmpty()
+                    && !before.facts().attempts().contains(choice.attempt());
+            known += needsGrading || isNewlyRejected ? 0 : 1;
         }
         List<Choice> others = new ArrayList<>(Sets.difference(choices.keySet(), intake.names()).stream()
                 .map(choices::get)
@@ -230,7 +281,8 @@ final class ClassGradeCommand extends Subcommand {
         chosenPart.of(others).stream()
                 .filter(other -> grading.add(List.of(other)))
                 .forEach(handled::add);
-        others.removeIf(other -> changesSettings || other.result().isEmpty());
+        others.removeIf(other ->
+                changesSettings || submissions == null || other.result().isEmpty());
         grading.run(jobs == null ? Runtime.getRuntime().availableProcessors() : jobs, this::sandbox);
         printLine("");
         if (known > 0) {
@@ -254,38 +306,21 @@ final class ClassGradeCommand extends Subcommand {
                     + UntrustedText.printable(
                             others.stream().map(Choice::submission).collect(Collectors.joining(", "))));
         }
+        List<String> unread = table.choices(lab).values().stream()
+                .filter(choice -> submissions == null && choice.attempt().isUnread())
+                .map(Choice::submission)
+                .toList();
+        if (!unread.isEmpty()) {
+            printLine("No code is stored for these submissions; to grade them, name their download: "
+                    + UntrustedText.printable(String.join(", ", unread)));
+        }
         printKeptResults(table);
         printLine("The results are in " + resultsPath + ". To see a table, run: " + results.command("table"));
     }
 
-    /** Tells the instructor the choices if some results that count were not made as a new one would be. */
     private void printKeptResults(GradeTable table) {
-        List<SubmissionResult> all = table.choices(lab).values().stream()
-                .flatMap(choice -> choice.result().stream())
-                .filter(SubmissionResult::dependsOnSettings)
-                .toList();
-        long ofOtherGrader = all.stream()
-                .filter(result -> result.isOfAnotherGrader(grader.version()))
-                .count();
-        long withOtherOptions = all.stream()
-                .filter(result -> result.regradeReason() == null
-                        && !chosen.settings(grader.version()).equals(result.settings()))
-                .count();
-        if (ofOtherGrader > 0) {
-            printLine("Warning: another version of the grader or of the course has made "
-                    + Quantity.of(ofOtherGrader, "result") + " of " + lab + ".");
-            printLine("Stored results stay as they are, and only new code is graded with today's version. You can:");
-            printLine("  - leave it so;");
-            printLine("  - grade everybody with today's version, which may lower grades that you have returned:");
-            printLine("      " + results.commandToGradeAgain(lab, submissions));
-            printLine(
-                    "  - grade late students as the others were graded, in a clone that has the version of that time:");
-            printLine("      "
-                    + new ResultFolder(resultsPath.toAbsolutePath())
-                            .commandToGradeAgain(lab, submissions.toAbsolutePath()));
-        } else if (withOtherOptions > 0) {
-            printLine("Warning: another seed or other options were used for " + Quantity.of(withOtherOptions, "result")
-                    + ". To grade all alike, add --change-settings.");
-        }
+        new KeptResults(results, table, lab, chosen.settings(grader.version()))
+                .lines(isDryRun)
+                .forEach(this::printLine);
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.classroom.LabOptions;
+import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.run.Sandbox;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,7 +36,11 @@ final class ClassGradingOptions {
     @Option(names = "--time-limit", paramLabel = "MINUTES")
     private Integer timeLimitMinutes;
 
-    /** The chosen options; {@code stored} replaces those that were not chosen, and so does it for a null argument. */
+    /**
+     * The options of the command line. Each that is missing there has its {@code stored} value.
+     *
+     * @param acceptsChangedCode the value of {@code --accept-changed-code}; null if it is missing
+     */
     LabOptions over(LabOptions stored, Boolean acceptsChangedCode) {
         if (schedules != null && schedules < 1) {
             throw new IllegalArgumentException("--schedules must be positive");
@@ -69,7 +74,10 @@ final class ClassGradingOptions {
             // the message below says how to create the file
         }
         throw new IllegalArgumentException("the file " + seedFile + " must contain at least " + MIN_SECRET_BYTES
-                + " random bytes; create it with: head -c 32 /dev/urandom > " + seedFile);
+                + " random bytes; "
+                + (Files.exists(seedFile)
+                        ? "name another file, which you can create with: head -c 32 /dev/urandom > FILE"
+                        : "create it with: head -c 32 /dev/urandom > " + ShellWords.quoted(seedFile.toString())));
     }
 
     /**

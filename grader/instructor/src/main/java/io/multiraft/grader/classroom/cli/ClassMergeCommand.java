@@ -45,8 +45,11 @@ final class ClassMergeCommand extends Subcommand {
         printLine(
                 missing.isEmpty()
                         ? "All submissions have a result."
-                        : "Submissions that are not graded yet: " + missing.size()
-                                + ". To grade them, run ./lab class grade again.");
+                        : "Submissions that are not graded yet: " + missing.size() + ". To grade them, run:");
+        table.labs().stream()
+                .filter(lab -> table.rows().stream()
+                        .anyMatch(row -> row.grades().get(lab).isPending()))
+                .forEach(lab -> printLine("  " + table.term().lab(lab).commandToFinish()));
         return missing.isEmpty()
                         && merge.conflicts().isEmpty()
                         && merge.otherOptions().isEmpty()

@@ -97,7 +97,7 @@ final class ClassRegradeCommand extends Subcommand {
         GradeChanges changes = new GradeChanges(results, state.beforeChange(term, List.of(result.lab())));
         LabRecord record = term.lab(result.lab());
         Revision revision = Revision.of(record.store().add(code), result.settings(), why);
-        record.store().addScoring(grader.version(), grader.scoring());
+        record.store().addGrader(grader);
         record.store().add(revision, result);
         results.write(record.regraded(team.stream().map(Choice::attempt).toList(), revision));
         return changes;
@@ -161,12 +161,12 @@ final class ClassRegradeCommand extends Subcommand {
                     + (attempt.rejection() == null
                             ? ""
                             : " (" + attempt.rejection().reason() + ")")
-                    + "; replace it, and run ./lab class grade again");
+                    + "; replace it in the download of " + record.name() + ", and grade that download again");
         } else if (corrected.isPresent() && !copies.isCurrent(corrected.get())) {
             throw new IllegalArgumentException(
                     "by your rules, " + attempt.arrival().file() + " counts now, but "
                             + copies.sources(corrected.get().submission())
-                            + " has another attempt; run ./lab class grade again, and then correct the code");
+                            + " has another attempt; run " + record.commandToFinish() + ", and then correct the code");
         }
         return corrected
                 .flatMap(member -> copies.correction(member.submission()))

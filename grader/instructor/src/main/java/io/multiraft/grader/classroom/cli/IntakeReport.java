@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.download.MisnamedUploads;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
@@ -26,13 +27,15 @@ final class IntakeReport {
     private static final int MAX_FILES = 3;
 
     private final Intake intake;
+    private final MisnamedUploads misnamed;
     private final Map<String, Student> students;
     private final Map<String, Choice> choices;
     private final List<String> lines = new ArrayList<>();
 
     /** {@code table} must already contain the download. */
-    IntakeReport(Intake intake, GradeTable table, String lab) {
+    IntakeReport(Intake intake, MisnamedUploads misnamed, GradeTable table, String lab) {
         this.intake = intake;
+        this.misnamed = misnamed;
         students = table.term().rosterOf(lab).map(Roster::byKey).orElse(Map.of());
         choices = table.choices(lab);
     }
@@ -54,6 +57,12 @@ final class IntakeReport {
                         ? ""
                         : choice.result().map(SubmissionResult::reason).orElse(""));
         section("warnings", (group, choice) -> choice.isRepeated() ? "" : remarks(choice));
+        section(
+                "named for another assignment",
+                (group, choice) -> misnamed.of(group).stream()
+                        .map(handIn -> handIn.arrival().file() + "  ("
+                                + handIn.namedFor().orElseThrow() + ")")
+                        .collect(Collectors.joining(", ")));
         section("an equal file of another download stays assigned", equalFiles());
         section(
                 "files that belong to nobody",

@@ -36,6 +36,11 @@ final class RosterOptions {
     @Option(names = "--assign", paramLabel = "FILE=WHO")
     private List<String> assignments = List.of();
 
+    /** Whether the command line has one of these options. */
+    boolean isUsed() {
+        return file != null || teams != null || !columns.isEmpty() || !assignments.isEmpty();
+    }
+
     /** The roster of this grading, which is not stored yet. {@code out} receives what the instructor should check. */
     Optional<Roster> roster(Term term, String lab, Consumer<String> out) {
         Optional<Roster> roster = file == null ? term.rosterOf(lab) : Optional.of(read(term, lab, out));

@@ -60,12 +60,14 @@ final class Attempts {
     private final UploadReader reader;
     private final Optional<StudentIndex> index;
     private final Scope scope;
+    private final AssignmentNames assignmentNames;
 
     /** Without an {@code index}, the label of an upload has the name of its submission. */
     Attempts(UploadReader reader, Optional<StudentIndex> index) {
         this.reader = reader;
         this.index = index;
         this.scope = reader.scope();
+        this.assignmentNames = new AssignmentNames(scope);
     }
 
     /** The attempts in {@code uploads}, the oldest first. There is at least one of each. */
@@ -117,6 +119,7 @@ final class Attempts {
 
     private HandIn lastOf(List<Batch> batches) {
         Batch last = Iterables.getLast(batches);
+        Optional<String> namedFor = assignmentNames.of(last.last(), last.code());
         Set<Batch> used = new HashSet<>();
         SortedMap<String, byte[]> files = new TreeMap<>();
         StudentCode.labsUpTo(scope.lastLab()).forEach(each -> addPackage(each, batches, files, used));
@@ -128,7 +131,7 @@ final class Attempts {
                 .forEach(used::add);
         if (!used.contains(last) || used.stream().map(Batch::code).noneMatch(scope::accepts)) {
             Throwable failure = last.code() == null ? last.content().failure() : scope.rejection();
-            return new HandIn(origin(List.of(last)), arrival(List.of(last), List.of()), null, failure);
+            return new HandIn(origin(List.of(last)), arrival(List.of(last), List.of()), null, failure, namedFor);
         }
         List<Batch> parts = batches.stream().filter(used::contains).toList();
         parts.forEach(part -> files.putAll(part.code().answers()));
@@ -148,7 +151,7 @@ final class Attempts {
                 .filter(batch ->
                         !used.contains(batch) && Submission.isRun(batch.last().name()))
                 .forEach(batch -> remarks.add(Text.of("feedback.run-not-used", batch.name())));
-        return new HandIn(origin(parts), arrival(parts, remarks), code, null);
+        return new HandIn(origin(parts), arrival(parts, remarks), code, null, namedFor);
     }
 
     /** Single files that are not a whole package replace their namesakes in the attempt before. */

@@ -26,6 +26,9 @@ public record Intake(String download, List<Group> groups, List<Student> missing,
     /** The owner of a file that the instructor wants to be left out. */
     public static final String NOBODY = "nobody";
 
+    /** Stands for the download of a command that grades only stored code. */
+    public static final Intake NONE = new Intake("", List.of(), List.of(), List.of());
+
     /**
      * What a student or a team has handed in.
      *

@@ -5,10 +5,12 @@ import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.report.JUnitXml;
+import io.multiraft.grader.text.Text;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A format for the results of students. */
@@ -51,7 +53,13 @@ public enum ExportFormat {
 
     /** Converts a result. */
     public String convert(SubmissionResult result, Context context) {
-        return convert(StudentReport.of(result, context.hiddenTests()), result.lab(), context);
+        return convert(result, Optional.empty(), context);
+    }
+
+    /** Converts a result. A format that shows the notes of a report also shows {@code note}. */
+    public String convert(SubmissionResult result, Optional<Text> note, Context context) {
+        StudentReport report = StudentReport.of(result, context.hiddenTests());
+        return convert(note.map(report::withNote).orElse(report), result.lab(), context);
     }
 
     /** Converts the complete {@code marks} of a student in a {@code hunt}. */

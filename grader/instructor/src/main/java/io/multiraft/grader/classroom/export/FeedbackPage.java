@@ -2,8 +2,10 @@
 package io.multiraft.grader.classroom.export;
 
 import com.google.common.html.HtmlEscapers;
+import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.UpdateNote;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.LabGrade;
@@ -41,10 +43,13 @@ public final class FeedbackPage {
 
     private final StringBuilder html =
             new StringBuilder(HEAD.replace("LANGUAGE", Language.current().tag()));
+    private final ResultFolder results;
     private final Set<String> hiddenTests;
     private final Function<SubmissionResult, Optional<String>> diagrams;
 
-    private FeedbackPage(Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
+    private FeedbackPage(
+            ResultFolder results, Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
+        this.results = results;
         this.hiddenTests = hiddenTests;
         this.diagrams = diagrams;
     }
@@ -55,11 +60,12 @@ public final class FeedbackPage {
      * @param diagrams returns the page that shows the first failure of a result, if there is one
      */
     public static String of(
+            ResultFolder results,
             GradeTable.Row row,
             Optional<String> onlyLab,
             Set<String> hiddenTests,
             Function<SubmissionResult, Optional<String>> diagrams) {
-        FeedbackPage page = new FeedbackPage(hiddenTests, diagrams);
+        FeedbackPage page = new FeedbackPage(results, hiddenTests, diagrams);
         String title = Text.format(
                 "feedback.title", row.student().map(Student::toString).orElse(row.name()));
         page.add("title", title);
@@ -78,8 +84,11 @@ public final class FeedbackPage {
 
     /** The page for a platform that shows it to a whole group. It has no excuse, extension, deduction or correction. */
     public static String shared(
-            SubmissionResult result, Set<String> hiddenTests, Function<SubmissionResult, Optional<String>> diagrams) {
-        FeedbackPage page = new FeedbackPage(hiddenTests, diagrams);
+            ResultFolder results,
+            SubmissionResult result,
+            Set<String> hiddenTests,
+            Function<SubmissionResult, Optional<String>> diagrams) {
+        FeedbackPage page = new FeedbackPage(results, hiddenTests, diagrams);
         String title = Text.format(
                 "feedback.title", Objects.requireNonNullElse(result.arrival().team(), result.submission()));
         page.add("title", title);
@@ -116,6 +125,7 @@ public final class FeedbackPage {
         grade.remarkTexts().forEach(remark -> add("li", remark.shown()));
         html.append("</ul>\n");
         if (result != null) {
+            UpdateNote.of(results, result).ifPresent(note -> add("p", note.shown()));
             StudentReport report = StudentReport.of(result, hiddenTests);
             report.firstFailure().ifPresent(test -> {
                 add(

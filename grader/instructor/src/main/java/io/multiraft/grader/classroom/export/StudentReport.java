@@ -89,6 +89,21 @@ record StudentReport(String submission, boolean gradable, GradeReport report, Ma
         return new StudentReport(submission, true, report, marks.points());
     }
 
+    /** This report with one more note. */
+    StudentReport withNote(Text note) {
+        List<Text> notes = new ArrayList<>(StoredText.or(report.noteTexts(), report.notes()));
+        notes.add(note);
+        GradeReport noted = new GradeReport(
+                report.score(),
+                report.max(),
+                report.seed(),
+                report.layers(),
+                Lists.transform(notes, Text::toString),
+                report.labs(),
+                StoredText.all(notes));
+        return new StudentReport(submission, gradable, noted, marks);
+    }
+
     /** The exact points of {@code test}, for the formats that allow fractions. */
     BigDecimal earned(GradeReport.Test test) {
         return new BigDecimal(Numbers.exact(marks.getOrDefault(test.name(), (double) test.earned())));

@@ -5,7 +5,6 @@ import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.publish.GivenFiles;
-import io.multiraft.grader.publish.ReleasedFiles;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
@@ -196,10 +195,10 @@ final class PackageFinder {
     }
 
     /**
-     * The given files that were changed in the repository from which {@link #filesOf} has taken {@code lab}. The files
-     * of an earlier release do not count as changed.
+     * The given files that were changed in the repository from which {@link #filesOf} has taken {@code lab}. Only
+     * those of the labs {@code compared} count.
      */
-    List<String> changedGivenCode(String lab) {
+    List<String> changedGivenCode(String lab, List<String> compared) {
         String folder = chosenFolders.getOrDefault(lab, "");
         SortedMap<String, byte[]> relevant = new TreeMap<>(submitted);
         if (folder.endsWith(StudentCode.folderOf(lab))) {
@@ -208,7 +207,6 @@ final class PackageFinder {
                     .removeIf(
                             path -> !path.startsWith(root) || !GivenFiles.isGivenSource(path.substring(root.length())));
         }
-        relevant.entrySet().removeIf(file -> ReleasedFiles.contains(file.getValue()));
-        return GivenFiles.changedIn(relevant, home);
+        return GivenFiles.changedIn(relevant, home, compared);
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,13 @@ import java.util.stream.Stream;
  * @param puzzles all puzzles, whether they count or not
  */
 public record Scope(Path home, Course course, Assignment assignment, List<Puzzle> puzzles) {
+    /** The keys of the {@link #remarks}. */
+    private static final Set<String> REMARKS = Set.of(
+            "feedback.earlier-lab-missing",
+            "feedback.package-missing",
+            "feedback.only-skeleton",
+            "feedback.not-counted");
+
     /** The scope of the assignment {@code name}. */
     public static Scope of(Path home, String name) {
         Course course = Course.of(home);
@@ -35,6 +43,25 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
                         puzzles.stream().filter(this::counts).map(Puzzle::lab))
                 .max(Comparator.naturalOrder())
                 .orElse(Layer.RAFT.lab());
+    }
+
+    /** The labs in which the grading uses the student's code: those with a step, and the earlier ones that are not given. */
+    List<String> usedLabs() {
+        return assignment.labs().stream()
+                .flatMap(lab -> StudentCode.labsUpTo(lab).stream())
+                .distinct()
+                .filter(lab -> !course.gives(lab))
+                .toList();
+    }
+
+    /** The lab of the step or puzzle with this name; empty if there is no such part. */
+    public Optional<String> labOf(String part) {
+        return LabStep.find(part)
+                .map(LabStep::lab)
+                .or(() -> puzzles.stream()
+                        .filter(puzzle -> puzzle.name().equals(part))
+                        .map(Puzzle::lab)
+                        .findFirst());
     }
 
     /** Whether {@code puzzle} counts for the assignment. */
@@ -100,6 +127,12 @@ public record Scope(Path home, Course course, Assignment assignment, List<Puzzle
             remarks.add(Text.of("feedback.not-counted", Text.list(uncounted), assignment.name()));
         }
         return remarks;
+    }
+
+    /** {@code old} remarks about {@code code}, in which those of {@link #remarks} are made anew for today's course. */
+    public List<Text> renewed(List<Text> old, StudentCode code) {
+        return Stream.concat(old.stream().filter(remark -> !REMARKS.contains(remark.key())), remarks(code).stream())
+                .toList();
     }
 
     /** The written steps that belong to no assignment, and the answered puzzles that do not count for this one. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.submission;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
@@ -8,6 +9,7 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.publish.GivenFiles;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -27,12 +30,24 @@ import java.util.stream.Stream;
  *     submission
  * @param changedGivenCode given files that the submission has changed
  * @param remarks what the instructor should know, for example about a copy that was not used
+ * @param packedIn the folders and archives within the submission that contain all of its source files, as a path
+ * @param isRepository whether the submission also contains given code
  */
-public record StudentCode(SortedMap<String, byte[]> files, List<String> changedGivenCode, List<Text> remarks) {
+public record StudentCode(
+        SortedMap<String, byte[]> files,
+        List<String> changedGivenCode,
+        List<Text> remarks,
+        String packedIn,
+        boolean isRepository) {
     private static final int MAX_NAME_BYTES = 200;
 
     /** Limits the depth of paths: two bytes of a path are enough to create a folder that takes kilobytes on disk. */
     private static final int MAX_PATH_SEGMENTS = 16;
+
+    /** Code that does not come from a single folder or archive. */
+    public StudentCode(SortedMap<String, byte[]> files, List<String> changedGivenCode, List<Text> remarks) {
+        this(files, changedGivenCode, remarks, "", /* isRepository= */ false);
+    }
 
     /**
      * Finds the code in {@code submission}. The submission may be a whole repository, a part of one, or only the files
@@ -90,11 +105,21 @@ public record StudentCode(SortedMap<String, byte[]> files, List<String> changedG
                 .limit(3)
                 .map(problem -> problem.withStrings(UntrustedText::printable))
                 .forEach(remarks::add);
-        StudentCode found = new StudentCode(code, finder.changedGivenCode(lab), remarks);
+        StudentCode found = new StudentCode(
+                code,
+                finder.changedGivenCode(lab, scope.usedLabs()),
+                remarks,
+                commonFolder(sources.contents().keySet()),
+                sources.contents().keySet().stream().anyMatch(GivenFiles::isGivenSourceInAnyFolder));
         if (!scope.accepts(found) && !sources.problems().isEmpty()) {
             throw new RejectedSubmissionException(sources.problems().get(0));
         }
         return found;
+    }
+
+    private static String commonFolder(Set<String> paths) {
+        String prefix = paths.stream().reduce(Strings::commonPrefix).orElse("");
+        return prefix.substring(0, prefix.lastIndexOf('/') + 1);
     }
 
     /** {@code lab} and the labs before it. */

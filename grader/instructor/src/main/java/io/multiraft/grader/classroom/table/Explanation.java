@@ -118,19 +118,25 @@ public final class Explanation {
                     + store.result(revision)
                             .map(result -> result.summary() + steps(result))
                             .orElse("not graded with today's settings"));
-            addReplacedResults(revision, replaced);
+            store.result(revision)
+                    .flatMap(store::releaseOf)
+                    .ifPresent(release -> lines.add("      graded by release " + release.describe()));
+            addReplacedResults(revision, store, replaced);
         }
     }
 
     /** Adds the results of the same code that have counted before, the newest first. */
-    private void addReplacedResults(Revision revision, List<SubmissionResult> replaced) {
+    private void addReplacedResults(Revision revision, LabStore store, List<SubmissionResult> replaced) {
         Settings next = revision.settings();
         for (SubmissionResult old : Lists.reverse(replaced)) {
             boolean isOfRevision = old.dependsOnSettings()
                     && revision.code().equals(old.code())
                     && Objects.equals(revision.why(), old.regradeReason());
             if (isOfRevision && !old.settings().equals(next)) {
-                lines.add("      before: " + old.summary() + steps(old) + "; replaced by a grading with "
+                lines.add("      before: " + old.summary() + steps(old)
+                        + store.releaseOf(old)
+                                .map(release -> ", by release " + release.describe())
+                                .orElse("") + "; replaced by a grading with "
                         + GradeChanges.otherSettings(old.settings(), next));
                 next = old.settings();
             }

@@ -184,7 +184,7 @@ final class GradeCalculation {
         MarkSheets sheets = term.lab(lab).marks();
         if (!open.isEmpty() && sheets.files().isEmpty()) {
             notes.add(hunt + " has a weight, but no sheet with marks in " + sheets.folder()
-                    + "; to prepare the meetings, run ./lab class hunt " + lab);
+                    + "; to prepare the meetings, run " + results(lab).command("hunt " + lab));
         } else if (!open.isEmpty()) {
             notes.add(hunt + " has no marks yet for " + Lateness.some(open) + "; enter them in "
                     + (Files.exists(sheets.first()) ? sheets.first() : "a sheet in " + sheets.folder()));
@@ -276,7 +276,8 @@ final class GradeCalculation {
                 .filter(key -> grades.get(key).get(lab).isPending())
                 .toList();
         if (!open.isEmpty()) {
-            notes.add(lab + " is not graded yet for " + Lateness.some(open) + "; run ./lab class grade again");
+            notes.add(lab + " is not graded yet for " + Lateness.some(open) + "; run "
+                    + term.lab(lab).commandToFinish());
         }
         if (all.stream()
                         .filter(SubmissionResult::dependsOnSettings)
@@ -286,7 +287,7 @@ final class GradeCalculation {
                 > 1) {
             notes.add(
                     "the results of " + lab + " come from different seeds, options or versions of the grader; to grade"
-                            + " all alike, run ./lab class grade with --change-settings");
+                            + " all alike, run " + results(lab).commandToGradeAgain(lab));
         }
         term.lab(lab).facts().strays().stream()
                 .collect(Collectors.groupingBy(
@@ -300,8 +301,12 @@ final class GradeCalculation {
                 .anyMatch(remark -> remark.key().equals("feedback.group-without-team"))) {
             notes.add(lab
                     + ": some files are named like those of groups, but count for one student each; if students work in"
-                    + " teams, grade again with a roster that has a column Team");
+                    + " teams, grade their download again with a roster that has a column Team");
         }
+    }
+
+    private ResultFolder results(String lab) {
+        return term.lab(lab).store().resultFolder();
     }
 
     private double total(Map<String, LabGrade> byLab) {

@@ -29,7 +29,7 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
         Roster newest = Optional.ofNullable(export)
                 .or(term::roster)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "a gradebook needs a roster; run ./lab class grade again with --roster FILE"));
+                        "a gradebook needs a roster; grade the download of this assignment again with --roster FILE"));
         List<String> all = List.copyOf(term.labs().keySet());
         if (lab != null) {
             return List.of(table.column(lab));

@@ -13,6 +13,7 @@ import io.multiraft.grader.classroom.Scoring;
 import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.MarkSheets.Marks;
+import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
@@ -111,8 +112,16 @@ public final class OutdatedWork {
         }
         if (!changes.isEmpty()) {
             notes.add("results of " + lab.name() + " are outdated, because the course has changed ("
-                    + String.join("; ", changes) + "); run " + results.commandToGradeAgain(lab));
+                    + String.join("; ", changes) + "); " + howToGradeAgain(lab));
         }
+    }
+
+    private String howToGradeAgain(LabRecord lab) {
+        Scope scope = Scope.of(home, lab.name());
+        return lab.lacksLastLabOf(scope)
+                ? "the stored code lacks " + scope.lastLab() + ", so name the download of " + lab.name() + " in "
+                        + results.commandToGradeDownloadAgain(lab.name())
+                : "run " + results.commandToGradeAgain(lab.name());
     }
 
     private void checkFallbacks(LabRecord lab) {

@@ -91,7 +91,7 @@ final class RepeatedParts {
         }
         return "; nothing may count twice, so those of " + lab + " are held back until you "
                 + (course.find(lab).isPresent()
-                        ? "grade it again with --change-settings"
+                        ? "run " + term.lab(lab).store().resultFolder().commandToGradeAgain(lab)
                         : "give it the weight 0 in " + ResultFolder.RULES);
     }
 }

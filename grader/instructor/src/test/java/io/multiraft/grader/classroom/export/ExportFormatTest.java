@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,13 +49,13 @@ class ExportFormatTest {
     void classroom50IsRefusedWithoutTheValuesThatItRequires() {
         SubmissionResult result = Json.read(FILES.resolve("graded.result.json"), SubmissionResult.class);
         ExportFormat.Context context = new ExportFormat.Context(Set.of(), Map.of("CLASSROOM", "a"), Instant.EPOCH);
-        assertThatThrownBy(() -> ExportFormat.CLASSROOM50.convert(result, context))
+        assertThatThrownBy(() -> ExportFormat.CLASSROOM50.convert(result, Optional.empty(), context))
                 .hasMessageContaining("SUBMISSION_TAG, COMMIT_URL");
     }
 
     private static void assertMatchesFile(ExportFormat format, String name) throws IOException {
         SubmissionResult result = Json.read(FILES.resolve(name + ".result.json"), SubmissionResult.class);
-        String converted = format.convert(result, CONTEXT);
+        String converted = format.convert(result, Optional.empty(), CONTEXT);
         Path expected = FILES.resolve(name + "." + format + "." + format.fileExtension());
         if ("update".equals(System.getProperty("exports"))) {
             Files.writeString(expected, converted);

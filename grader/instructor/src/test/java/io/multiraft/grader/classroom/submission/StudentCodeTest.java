@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException.Reason;
+import io.multiraft.grader.course.Course;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -235,6 +237,39 @@ class StudentCodeTest {
         assertThat(read().changedGivenCode()).isEmpty();
         write(submissions.resolve("gus/" + GIVEN_FILE), "interface Raft { void help(); }");
         assertThat(read().changedGivenCode()).containsExactly(GIVEN_FILE);
+    }
+
+    @Test
+    void commentsAndLayoutOfTheGivenCodeAreNoChange() throws Exception {
+        write(
+                folder.resolve("home/" + GIVEN_FILE),
+                "import a.A;\nimport b.B;\n/** Old. */\ninterface Raft { String S = \"a // b\"; }");
+        write(submissions.resolve("gus/" + USUAL_FOLDER + "MyRaft.java"), SOURCE);
+        String reworded = "import b.B; import a.A; // 新\r\ninterface Raft\r\n{\r\n\tString S=/* new */\"a // b\";\r\n}";
+        write(submissions.resolve("gus/" + GIVEN_FILE), reworded);
+        assertThat(read().changedGivenCode()).isEmpty();
+        write(submissions.resolve("gus/" + GIVEN_FILE), reworded.replace("a // b", "a // c"));
+        assertThat(read().changedGivenCode()).containsExactly(GIVEN_FILE);
+    }
+
+    @Test
+    void onlyTheGivenCodeOfTheLabsThatTheGradingUsesIsCompared() throws Exception {
+        Path home = folder.resolve("home");
+        List<String> given = Stream.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv")
+                .map(module -> module + "/src/main/java/io/multiraft/Given.java")
+                .toList();
+        for (String file : given) {
+            write(home.resolve(file), "class Given {}");
+            write(submissions.resolve("gus/" + file), "class Given { int changed; }");
+        }
+        write(submissions.resolve("gus/" + StudentCode.folderOf("lab3") + "A.java"), "package io.multiraft.lab3;");
+        Submission gus = Submission.in(submissions, Map.of()).get(0);
+
+        assertThat(StudentCode.read(gus, "lab3", home).changedGivenCode()).isEqualTo(given.subList(0, 3));
+        write(
+                home.resolve(Course.PATH),
+                "given = ['lab1', 'lab2']\nassignments = [{ name = 'balance', steps = ['3A'] }]");
+        assertThat(StudentCode.read(gus, "balance", home).changedGivenCode()).containsExactly(given.get(2));
     }
 
     @Test

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.cli;
+
+import io.multiraft.grader.classroom.LabStore;
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.load.Release;
+import io.multiraft.grader.publish.Quantity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Tells the instructor the choices if some results that count were not made with {@code today}'s settings. */
+record KeptResults(ResultFolder results, GradeTable table, String lab, Settings today) {
+    /** The lines to print; none if all results were made alike. */
+    List<String> lines(boolean isDryRun) {
+        List<SubmissionResult> all = table.choices(lab).values().stream()
+                .flatMap(choice -> choice.result().stream())
+                .filter(SubmissionResult::dependsOnSettings)
+                .toList();
+        List<SubmissionResult> ofOtherGrader = all.stream()
+                .filter(result -> result.isOfAnotherGrader(today.grader()))
+                .toList();
+        long withOtherOptions = all.stream()
+                .filter(result -> result.regradeReason() == null && !today.equals(result.settings()))
+                .count();
+        if (!ofOtherGrader.isEmpty()) {
+            return choices(ofOtherGrader, isDryRun);
+        } else if (withOtherOptions > 0) {
+            return List.of("Warning: another seed or other options were used for "
+                    + Quantity.of(withOtherOptions, "result") + ". To grade all alike, add --change-settings.");
+        }
+        return List.of();
+    }
+
+    private List<String> choices(List<SubmissionResult> ofOtherGrader, boolean isDryRun) {
+        List<String> lines = new ArrayList<>(List.of(
+                "Warning: another version of the grader or of the course has made "
+                        + Quantity.of(ofOtherGrader.size(), "result") + " of " + lab + ".",
+                "Stored results stay as they are, and only new code is graded with today's version. "
+                        + (isDryRun ? "After the grading, you can:" : "You can:"),
+                "  - leave it so;",
+                "  - grade everybody with today's version, which may lower grades that you have returned:",
+                "      " + results.commandToGradeAgain(lab),
+                "  - grade late students as the others were graded, in a clone that has the version of that time:"));
+        LabStore store = table.term().lab(lab).store();
+        List<Optional<Release>> releases =
+                ofOtherGrader.stream().map(store::releaseOf).distinct().toList();
+        ResultFolder fromAnywhere = new ResultFolder(results.root().toAbsolutePath());
+        if (releases.contains(Optional.empty())) {
+            lines.add("      " + fromAnywhere.commandToGradeDownloadAgain(lab));
+            lines.add("    Replace DOWNLOAD by the download of " + lab + ", because releases up to 1.7.0 need one.");
+        } else {
+            lines.add("      " + fromAnywhere.commandToGradeAgain(lab));
+            lines.add(releases.stream()
+                    .map(release -> release.orElseThrow().describe())
+                    .collect(Collectors.joining(
+                            " or ", "    That was release ", ", with the course file of that time.")));
+        }
+        return lines;
+    }
+}
