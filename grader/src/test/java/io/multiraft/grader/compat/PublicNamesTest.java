@@ -14,6 +14,7 @@ import io.multiraft.grader.cli.AllCommands;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.StatusQuery;
+import io.multiraft.grader.docs.GraderSources;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.live.LiveReport;
 import io.multiraft.grader.live.LiveSchedule;
@@ -25,11 +26,13 @@ import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.scale.ScaleReport;
 import io.multiraft.grader.testing.Releases;
+import io.multiraft.grader.text.Catalogue;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.StatusServiceGrpc;
 import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,12 +42,15 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Commands, options, exit codes, JSON keys, gRPC services and test names stay. {@code public-names.txt} lists those of
- * all releases and of today. With {@code -Dpublic=update}, new ones are added to it; none is ever removed.
+ * Commands, options, exit codes, JSON keys, gRPC services, test names and kinds of failures stay. {@code public-names.txt}
+ * lists those of all releases and of today. With {@code -Dpublic=update}, new ones are added to it; none is ever removed.
+ *
+ * <p>Each message that names a rule is added as a kind. The few other kinds, such as those of crashes, are added by hand.
  */
 class PublicNamesTest {
     private static final Path FILE = Releases.HOME.resolve("grader/src/test/releases/public-names.txt");
     private static final String TEST = "test ";
+    private static final String KIND = "kind ";
 
     private static final TestCatalogue CATALOGUE = new TestCatalogue();
     private static final SortedSet<String> TODAY = new TreeSet<>();
@@ -81,6 +87,11 @@ class PublicNamesTest {
         CATALOGUE.allWithChecks().stream()
                 .filter(test -> !test.hidden())
                 .forEach(test -> names.add("test", test.step(), test.name()));
+        GraderSources.catalogue().forEach((key, entry) -> {
+            if (!entry.rules().isEmpty()) {
+                names.add("kind", key);
+            }
+        });
         TODAY.addAll(names.lines());
 
         PROMISED.addAll(Files.readAllLines(FILE));
@@ -92,7 +103,7 @@ class PublicNamesTest {
 
     @Test
     void noPublicNameHasDisappeared() {
-        assertThat(PROMISED.stream().filter(line -> !line.startsWith(TEST) && !TODAY.contains(line)))
+        assertThat(PROMISED.stream().filter(line -> !isOfTests(line) && !TODAY.contains(line)))
                 .as("names that must keep working (docs/compatibility.md)")
                 .isEmpty();
     }
@@ -111,11 +122,34 @@ class PublicNamesTest {
         }
     }
 
-    /** Tests are exempt, so that instructors can add their own. */
+    @Test
+    void eachKindOfFailureStaysOrIsNamedInTheChangelog() throws IOException {
+        String changelog = Files.readString(Releases.HOME.resolve("CHANGELOG.md"));
+        List<String> kinds = PROMISED.stream()
+                .filter(line -> line.startsWith(KIND))
+                .map(line -> line.substring(KIND.length()))
+                .toList();
+
+        assertThat(kinds).hasSizeGreaterThan(900).contains("run.skipped");
+        assertThat(kinds.stream()
+                        .filter(kind -> Catalogue.find(kind).isEmpty() && !changelog.contains("`" + kind + "`")))
+                .as(
+                        "kinds that the catalogue has lost. If you have renamed one, give it its old key again. If its check is"
+                                + " gone, write into CHANGELOG.md: The kind `KEY` no longer occurs.")
+                .isEmpty();
+    }
+
+    private static boolean isOfTests(String line) {
+        return line.startsWith(TEST) || line.startsWith(KIND);
+    }
+
+    /** Tests and their kinds of failures are exempt, so that instructors can add their own. Each release adds them. */
     @Test
     void newNamesAreListed() {
-        assertThat(TODAY.stream().filter(line -> !line.startsWith(TEST) && !PROMISED.contains(line)))
-                .as("new names; to add them to %s, run this test with -Dpublic=update", FILE.getFileName())
+        assertThat(TODAY.stream().filter(line -> !isOfTests(line) && !PROMISED.contains(line)))
+                .as(
+                        "new names; to add them to %s, run: mvn -B -q test -pl grader -am -Dtest=PublicNamesTest -Dpublic=update",
+                        FILE.getFileName())
                 .isEmpty();
     }
 }
