@@ -127,6 +127,10 @@ final class GradeCommand extends Subcommand {
                 .toList();
         savedProgress.recordResults(
                 schedules == null ? ofCode : ofCode.filterTests(test -> fixedChecks.contains(test.name())));
+        long passedBefore = savedProgress.countPassedWithOtherGrader(ofCode);
+        if (passedBefore > 0) {
+            printLine(Text.format("report.note", Text.of("feedback.passed-with-other-grader", passedBefore)));
+        }
         return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
     }
 
