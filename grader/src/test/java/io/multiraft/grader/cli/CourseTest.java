@@ -2,6 +2,7 @@
 package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.docs.DocumentLinks;
@@ -26,6 +27,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -84,6 +87,19 @@ class CourseTest {
         assertThat(FileAccess.filesIn(labs().resolve("grader/puzzles")))
                 .isNotEmpty()
                 .allMatch(file -> file.toString().endsWith(".toml"));
+    }
+
+    @Test
+    @Order(1)
+    void theGuideStatesTheSizeOfTheRepository() {
+        Matcher stated =
+                Pattern.compile("about (\\d+) MB").matcher(FileAccess.read(HOME.resolve("docs/instructors.md")));
+        long bytes = FileAccess.filesIn(labs()).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+
+        assertThat(stated.find()).isTrue();
+        assertThat(bytes / 1e6).isCloseTo(Double.parseDouble(stated.group(1)), withinPercentage(20));
     }
 
     @Test

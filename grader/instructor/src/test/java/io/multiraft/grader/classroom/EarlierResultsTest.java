@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -234,7 +235,10 @@ class EarlierResultsTest {
 
         assertThat(result.score()).isEqualTo(33);
         assertThat(ExportFormat.CLASSROOM50
-                        .convert(result, new ExportFormat.Context(Set.of(), environment, Instant.EPOCH))
+                        .convert(
+                                result,
+                                Optional.empty(),
+                                new ExportFormat.Context(Set.of(), environment, Instant.EPOCH))
                         .replaceAll("[\"\\s]", ""))
                 .contains("score:30,max-score:30,", "two-votes,passed:true,score:3,max-score:3,");
     }

@@ -90,7 +90,7 @@ class ReplacedDownloadTest {
         upload("vossada_1001_6001_raft-log-submission.zip", 100);
         upload("okoroben_1002_5002_raft-submission.zip", 20);
 
-        assertThat(you.run(2, "grade raft in")).contains("1 of 2 submissions");
+        assertThat(you.run(2, "grade raft in")).contains("named for raft-log (1 of 2)");
     }
 
     @Test

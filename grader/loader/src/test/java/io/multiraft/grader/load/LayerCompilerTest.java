@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,9 +52,12 @@ final class LayerCompilerTest {
         Path inUse = Files.createDirectories(home.resolve(".lab/classes/unfinished-1"));
         Path abandoned = Files.createDirectories(home.resolve(".lab/classes/unfinished-2"));
         Files.setLastModifiedTime(abandoned, FileTime.fromMillis(0));
+        Path suspended = Files.createDirectories(home.resolve(".lab/classes/unfinished-3"));
+        Files.setLastModifiedTime(suspended, FileTime.from(Instant.now().minus(Duration.ofDays(3))));
         compile("package io.multiraft.lab1; class A {}");
         assertThat(inUse).exists();
         assertThat(abandoned).doesNotExist();
+        assertThat(suspended).exists();
     }
 
     @Test

@@ -167,12 +167,12 @@ final class ClassGradeCommand extends Subcommand {
         if (intake.groups().isEmpty() && intake.strays().stream().noneMatch(Intake.Stray::isLeftOut)) {
             throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
         } else if (misnamed.suggestWrongDownload() && !acceptsOtherNames) {
-            throw new IllegalArgumentException("the uploads of " + misnamed.count() + " of "
-                    + Quantity.of(intake.groups().size(), "submission") + " in " + submissions + " are named for "
-                    + String.join(" or ", misnamed.assignments()) + ", so nothing was graded; name the download of "
-                    + lab
-                    + (stored.submissions().isEmpty() ? "" : ", or none to grade the stored code")
-                    + "; if these uploads are meant for " + lab + ", add --accept-other-names");
+            throw new IllegalArgumentException("the uploads in " + submissions + " are named for "
+                    + String.join(" or ", misnamed.assignments()) + " (" + misnamed.count() + " of "
+                    + intake.groups().size()
+                    + "), so nothing was graded; name the download of " + lab
+                    + (stored.submissions().isEmpty() ? "" : ", or leave it out to grade the stored code")
+                    + "; if they are meant for " + lab + ", add --accept-other-names");
         }
     }
 

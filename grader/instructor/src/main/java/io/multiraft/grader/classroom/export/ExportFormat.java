@@ -51,11 +51,6 @@ public enum ExportFormat {
         return this != CLASSROOM50 && this != PRAIRIELEARN;
     }
 
-    /** Converts a result. */
-    public String convert(SubmissionResult result, Context context) {
-        return convert(result, Optional.empty(), context);
-    }
-
     /** Converts a result. A format that shows the notes of a report also shows {@code note}. */
     public String convert(SubmissionResult result, Optional<Text> note, Context context) {
         StudentReport report = StudentReport.of(result, context.hiddenTests());

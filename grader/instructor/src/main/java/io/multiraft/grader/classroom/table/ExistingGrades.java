@@ -50,7 +50,7 @@ final class ExistingGrades {
             return computed;
         } else if (grade.isForNothingHandedIn()) {
             notes.accept(student + " has handed in nothing for " + lab + ", so the gradebook keeps the existing grade "
-                    + existing + "; to set the points in the table and the gradebook, add a correction to "
+                    + existing + "; to replace it, or to count it in the table, add a correction to "
                     + ResultFolder.RULES);
             return existing;
         } else if (before.isEmpty()) {
