@@ -77,6 +77,32 @@ class FirstScreenTest {
     }
 
     @Test
+    void aWrongReplyOpensAtTheServerThatSentItAndLanesHaveTheirWholeNames() throws Exception {
+        open(
+                "eachCommandIsExecutedByTheGroupThatOwnsItsBucket",
+                "ShardKv",
+                "== Operation.GET",
+                "!= Operation.PUT && request.getCommand().getOperation() != Operation.APPEND");
+
+        assertThat(visible(".code-line")).contains("!= Operation.PUT");
+        assertThat(browser.evaluate("""
+                                [...document.querySelectorAll('.lane')].some((lane) =>
+                                  lane.scrollWidth > lane.clientWidth || lane.scrollHeight > lane.clientHeight + 2)
+                                """).asBoolean()).isFalse();
+    }
+
+    @Test
+    void aCheckWithoutANetworkScrollsToTheMethodOfItsTask() throws Exception {
+        open(
+                "eachValidLeaveHasTheRightEffect",
+                "ConfigRules",
+                "leave.getGidsList\\(\\).forEach\\(groups::remove\\);",
+                "groups.remove(leave.getGids(0));");
+
+        assertThat(visible(".code-line")).contains("groups.remove(leave.getGids(0));");
+    }
+
+    @Test
     void theEntryThatHasRemovedLostDataIsMarked() throws Exception {
         PlantedBug bug = open(
                 "previousOwnersDeleteTheirCopiesUnderRandomFaults",

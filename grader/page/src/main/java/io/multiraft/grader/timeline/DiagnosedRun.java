@@ -45,9 +45,6 @@ final class DiagnosedRun {
 
     private final Set<Integer> round = new HashSet<>();
 
-    /** The events whose code the page shows first; empty if this is only the first marked one. */
-    private List<Integer> shown = List.of();
-
     DiagnosedRun(RecordedRun run, Finding finding, Diagnosis diagnosis) {
         this.run = run;
         this.finding = finding;
@@ -58,9 +55,9 @@ final class DiagnosedRun {
     /** Empty if the run has no event to begin with. */
     Optional<Explanation> explain(Optional<Mistake> mistake) {
         Optional<WrongAction> wrong = diagnosis.wrongAction();
-        wrong.ifPresent(action -> action.event()
+        wrong.ifPresent(first -> first.event()
                 .position()
-                .ifPresent(index -> mark(index, mainLineOf(index).lineOf(action.action()))));
+                .ifPresent(index -> mark(index, mainLineOf(index).lineOf(first.action()))));
         diagnosis.origin().ifPresent(this::mark);
         Optional<ExpectedAction> expected =
                 ExpectedAction.in(run, finding, diagnosis.missingAction()).or(this::busiestSender);
@@ -68,7 +65,7 @@ final class DiagnosedRun {
             expected.ifPresent(this::markRound);
         }
         if (marked.isEmpty() || run.violatingEvent().isPresent() || hasWrongResult()) {
-            violation().ifPresent(this::markViolation);
+            violation().ifPresent(this::mark);
         }
         if (marked.isEmpty()) {
             return Optional.empty();
@@ -79,17 +76,14 @@ final class DiagnosedRun {
         } else {
             Lists.reverse(run.timeline().keyEvents()).forEach(this::mark);
         }
-        CodeSummary.Mistake first = mistake.map(Explanation::shown).orElse(null);
+        CodeSummary.Mistake shown = mistake.map(Explanation::shown).orElse(null);
         String question = expected.filter(stuck -> wrong.isEmpty())
                 .map(ExpectedAction::shownSentence)
                 .orElse(null);
         Timeline.Story story =
-                new Timeline.Story(focus, diagnosis.bucket().orElse(null), question, /* isComplete= */ true, first);
+                new Timeline.Story(focus, diagnosis.bucket().orElse(null), question, /* isComplete= */ true, shown);
         return Optional.of(new Explanation(
-                run.timeline()
-                        .with(marked.keySet().stream().sorted().toList(), shown.isEmpty() ? story : story.at(shown)),
-                marked,
-                round));
+                run.timeline().with(marked.keySet().stream().sorted().toList(), story), marked, round));
     }
 
     private MainLine mainLineOf(int index) {
@@ -130,16 +124,6 @@ final class DiagnosedRun {
         }
         whyNot.lastRequests().forEach(this::mark);
         whyNot.lastAction().ifPresent(this::mark);
-    }
-
-    /** If a client has got a wrong reply from a server under test, that server comes first. */
-    private void markViolation(int violation) {
-        List<Integer> origins = run.originsOfWrongReply(violation);
-        if (marked.isEmpty()) {
-            shown = origins;
-        }
-        origins.forEach(this::mark);
-        mark(violation);
     }
 
     /** How the node has come to its state before {@code focus}. */

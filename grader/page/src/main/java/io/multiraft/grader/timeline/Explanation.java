@@ -42,11 +42,12 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
     /** {@code finding} is empty if the run has passed, or has no simulation. */
     static Explanation of(
             RecordedRun run, Optional<Finding> finding, Optional<Diagnosis> diagnosis, Optional<Mistake> mistake) {
-        return diagnosis
+        Explanation general = diagnosis
                 .flatMap(found -> new DiagnosedRun(run, finding.orElseThrow(), found).explain(mistake))
                 .or(() -> finding.flatMap(found -> ExpectedAction.in(run, found, Optional.empty()))
                         .flatMap(expected -> ofStuckNode(run, expected)))
                 .orElseGet(() -> ofViolation(run));
+        return mistake.isPresent() ? general : general.atSenderOfWrongReply(run);
     }
 
     /** Opens the direct call that is the {@code cause}, or the last call if the page does not reach back so far. */
@@ -76,16 +77,29 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
         return new CodeSummary.Mistake(mistake.event(), mistake.facts().shownSentences());
     }
 
-    /** In each marked event, scrolls to the line that has sent its last message. A wrong reply opens at its server. */
+    /** In each marked event, scrolls to the line that has sent its last message. */
     private static Explanation ofViolation(RecordedRun run) {
         Timeline timeline = LeadingEvents.addTo(run.timeline());
-        List<Integer> origins = timeline.keyEvents().isEmpty()
-                ? List.of()
-                : run.originsOfWrongReply(LeadingEvents.violationIn(timeline));
-        Set<Integer> marked = new TreeSet<>(timeline.keyEvents());
-        marked.addAll(origins);
-        Explanation general = new Explanation(timeline, linesOf(run, marked, run::lastSendingIn), Set.of());
-        return origins.isEmpty() ? general : general.showing(new LinkedHashSet<>(origins), Map.of(), run);
+        return new Explanation(timeline, linesOf(run, timeline.keyEvents(), run::lastSendingIn), Set.of());
+    }
+
+    /** If the page would open where a client handles a wrong reply, opens it at the server that has sent this reply. */
+    private Explanation atSenderOfWrongReply(RecordedRun run) {
+        if (timeline.keyEvents().isEmpty()) {
+            return this;
+        }
+        int focus = timeline.story() == null
+                ? LeadingEvents.violationIn(timeline)
+                : timeline.story().focus();
+        List<Integer> origins = run.originsOfWrongReply(focus);
+        if (origins.isEmpty()) {
+            return this;
+        }
+        Map<Integer, List<CallLine>> lines = new HashMap<>(linesOf(run, origins, run::lastSendingIn));
+        lines.putAll(mainLines);
+        Set<Integer> shown = new LinkedHashSet<>(origins);
+        shown.add(focus);
+        return new Explanation(timeline, lines, round).showing(shown, Map.of(), run);
     }
 
     private static Map<Integer, List<CallLine>> linesOf(

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import io.multiraft.grader.describe.Label;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.code.MethodSources;
 import io.multiraft.grader.code.RecordedCode;
+import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.text.Argument;
