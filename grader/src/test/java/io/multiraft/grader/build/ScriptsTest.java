@@ -94,13 +94,14 @@ class ScriptsTest {
 
     @Test
     void aChangedTestRepeatsOnlyTheJobThatRunsIt() throws Exception {
-        run(0, FAKE_MAVEN + "mkdir -p grader/src/test/resources/terms");
+        run(0, FAKE_MAVEN + "mkdir -p grader/src/test/resources/transcripts");
         String all = "; .ci/release tests terms isolation servers | sed -n 's/: passed.*//p' | xargs";
         assertThat(run(0, "true" + all)).isEqualTo("tests terms isolation servers\n");
         assertThat(Files.readString(folder.resolve("calls")))
                 .contains("-Dtest=*Test,!", "!TranscriptsTest", "-Dtest=TranscriptsTest\n", "-Dtest=LiveTest,");
 
-        assertThat(run(0, "touch grader/src/test/resources/terms/a.txt" + all)).isEqualTo("terms\n");
+        assertThat(run(0, "touch grader/src/test/resources/transcripts/a.txt" + all))
+                .isEqualTo("terms\n");
         assertThat(run(0, "touch grader/src/test/LiveTest.java" + all)).isEqualTo("servers\n");
         assertThat(run(0, "touch grader/src/test/NewTest.java" + all)).isEqualTo("tests\n");
         assertThat(run(0, "touch grader/src/test/Fixture.java" + all)).isEqualTo("tests terms isolation servers\n");

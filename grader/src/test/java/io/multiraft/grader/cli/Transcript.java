@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Plays commands in a copy of this repository. {@code src/test/resources/terms/README.md} explains the lines. */
+/** Plays commands in a copy of this repository. {@code src/test/resources/transcripts/README.md} explains the lines. */
 final class Transcript {
     private static final Pattern WARNING = Pattern.compile("(?i)\\bwarning:|警告：");
 

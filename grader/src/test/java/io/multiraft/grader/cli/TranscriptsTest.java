@@ -28,31 +28,31 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Terms as instructors and students live them: those in {@code src/test/resources/terms}, and random ones. */
+/** Semesters as instructors and students live them: those in {@code src/test/resources/transcripts}, and random ones. */
 class TranscriptsTest {
     @TempDir
     private static Path root;
 
     @TestFactory
-    Stream<DynamicTest> shortTermsGoAsWritten() {
-        return terms("quick");
+    Stream<DynamicTest> shortSemestersGoAsWritten() {
+        return transcripts("quick");
     }
 
     @TestFactory
     @Tag("ci")
-    Stream<DynamicTest> termsWithGradingsGoAsWritten() {
-        return terms("ci");
+    Stream<DynamicTest> semestersWithGradingsGoAsWritten() {
+        return transcripts("ci");
     }
 
     @TestFactory
     @Tag("release")
-    Stream<DynamicTest> wholeTermsGoAsWritten() {
-        return terms("release");
+    Stream<DynamicTest> wholeSemestersGoAsWritten() {
+        return transcripts("release");
     }
 
-    private static Stream<DynamicTest> terms(String level) {
-        return FileAccess.list(Path.of("src/test/resources/terms", level)).stream()
-                .filter(file -> file.getFileName().toString().matches(System.getProperty("terms", "") + ".*"))
+    private static Stream<DynamicTest> transcripts(String level) {
+        return FileAccess.list(Path.of("src/test/resources/transcripts", level)).stream()
+                .filter(file -> file.getFileName().toString().matches(System.getProperty("transcripts", "") + ".*"))
                 .map(file -> DynamicTest.dynamicTest(file.toString(), () -> play(file)));
     }
 
@@ -76,28 +76,28 @@ class TranscriptsTest {
     @Test
     @Tag("release")
     void aTranscriptFailsForAMissingFileAndForAWarningThatItDoesNotExpect() throws IOException {
-        Transcript term = begin();
-        assertThatThrownBy(() -> term.play("show ~/missing.csv")).hasMessageContaining("the files to show");
-        assertThatThrownBy(() -> term.play("0$ submit 3A --schedules 1 --to ~/a.zip\n+ 0/30"))
+        Transcript transcript = begin();
+        assertThatThrownBy(() -> transcript.play("show ~/missing.csv")).hasMessageContaining("the files to show");
+        assertThatThrownBy(() -> transcript.play("0$ submit 3A --schedules 1 --to ~/a.zip\n+ 0/30"))
                 .hasMessageContaining("warning: the code is the unchanged skeleton");
     }
 
     private static Transcript begin() throws IOException {
-        return new Transcript(root.resolve("clone"), Files.createTempDirectory(root, "term"));
+        return new Transcript(root.resolve("clone"), Files.createTempDirectory(root, "semester"));
     }
 
     @ParameterizedTest
     @MethodSource("io.multiraft.grader.testing.RandomCourse#all")
     @Tag("release")
     void aRandomCourseHasTheSameMaximumEverywhere(RandomCourse course) throws IOException {
-        Transcript term = begin();
-        term.play("write " + Course.PATH + "\n" + course.file().replaceAll("(?m)^", "| ") + "0$ course new ~/labs\n"
-                + expectedWarnings(course));
-        String checks = FileAccess.resource(TranscriptsTest.class, "/terms/same-maximum.txt")
+        Transcript transcript = begin();
+        transcript.play("write " + Course.PATH + "\n" + course.file().replaceAll("(?m)^", "| ")
+                + "0$ course new ~/labs\n" + expectedWarnings(course));
+        String checks = FileAccess.resource(TranscriptsTest.class, "/transcripts/same-maximum.txt")
                 .replace("\nWARNINGS\n", "\n" + expectedWarnings(course));
         for (var each : course.maxima().entrySet()) {
             String shown = each.getValue() > 0 ? "MAX" : course.bonuses().get(each.getKey()) + " bonus";
-            String export = term.play(checks.replace("SHOWN", shown)
+            String export = transcript.play(checks.replace("SHOWN", shown)
                     .replace("NAME", each.getKey())
                     .replace("MAX", "" + each.getValue()));
             List<JsonNode> points = Json.parse(export, JsonNode.class).findValues("max_score");

@@ -9,7 +9,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
-import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param revisions the code that was handed in, and then each regrade; empty if no code was found
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record Attempt(Origin origin, Arrival arrival, SubmissionResult rejection, List<Revision> revisions) {
+public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rejection, List<Revision> revisions) {
     /** The hash of the code that was handed in; null if none was found. */
     public String code() {
         return revisions.isEmpty() ? null : revisions.get(0).code();

@@ -6,7 +6,7 @@ import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
-import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 
 /** Which of a student's attempts for a lab counts: the last one with code that can still earn points. */
 public final class Choice {
-    private final LabRecord lab;
+    private final GradedAssignment lab;
     private final String submission;
     private final List<Attempt> all;
     private final List<Attempt> candidates;
     private final Attempt chosen;
 
     /** {@code canEarnPoints} gets the arrival of an attempt, and that of the student's last one. */
-    public Choice(LabRecord lab, String submission, BiPredicate<Arrival, Arrival> canEarnPoints) {
+    public Choice(GradedAssignment lab, String submission, BiPredicate<UploadDetails, UploadDetails> canEarnPoints) {
         this.lab = lab;
         this.submission = submission;
         all = lab.attemptsOf(submission);
@@ -56,14 +56,14 @@ public final class Choice {
     }
 
     /** Handing in the same code again does not make it late. */
-    private Arrival firstArrival(Attempt attempt) {
+    private UploadDetails firstArrival(Attempt attempt) {
         return withCodeOf(attempt).stream()
                 .map(Attempt::arrival)
                 .reduce((first, again) -> again.repeating(first))
                 .orElseThrow();
     }
 
-    /** Nor does it undo a regrade. */
+    /** Handing in the same code again does not undo a regrade. */
     private Attempt withRegrades(Attempt attempt) {
         return withCodeOf(attempt).stream()
                 .filter(other -> other.revisions().size() > 1)
@@ -92,7 +92,7 @@ public final class Choice {
     }
 
     /** When the code of the last attempt was first handed in. */
-    public Arrival lastArrival() {
+    public UploadDetails lastArrival() {
         return firstArrival(Iterables.getLast(candidates));
     }
 
@@ -108,7 +108,7 @@ public final class Choice {
     public List<Revision> worthGrading() {
         Map<String, Attempt> lastByDay = new LinkedHashMap<>();
         for (Attempt attempt : candidates) {
-            Arrival arrival = attempt.arrival();
+            UploadDetails arrival = attempt.arrival();
             lastByDay.put(Objects.toString(arrival.time(), "").replaceFirst("T.*", "") + arrival.markedLate(), attempt);
         }
         return Stream.concat(Stream.of(chosen), lastByDay.values().stream())
@@ -120,7 +120,7 @@ public final class Choice {
     /** The result of the attempt that counts; empty if it is not graded yet. */
     public Optional<SubmissionResult> result() {
         Attempt attempt = attempt();
-        Arrival arrival = arrival();
+        UploadDetails arrival = arrival();
         Optional<SubmissionResult> result = Optional.ofNullable(attempt.rejection())
                 .map(rejection -> rejection.of(submission, attempt.code(), null, List.of(), arrival));
         List<SubmissionResult> earlier = new ArrayList<>();
@@ -134,8 +134,8 @@ public final class Choice {
     }
 
     /** How the attempt that counts has arrived, with remarks about the others. */
-    public Arrival arrival() {
-        Arrival first = firstArrival(chosen);
+    public UploadDetails arrival() {
+        UploadDetails first = firstArrival(chosen);
         List<Text> remarks = new ArrayList<>();
         if (isRepeated()) {
             remarks.add(preference());
@@ -149,7 +149,7 @@ public final class Choice {
                     .forEach(remarks::add);
         }
         remarks.addAll(chosen.arrival().translatableRemarks());
-        return Arrival.of(chosen.arrival().file(), first.time(), first.markedLate(), lab.teamOf(chosen), remarks);
+        return UploadDetails.of(chosen.arrival().file(), first.time(), first.markedLate(), lab.teamOf(chosen), remarks);
     }
 
     /** A platform may give each member of a team a copy. What an earlier release has stored has its own remarks. */

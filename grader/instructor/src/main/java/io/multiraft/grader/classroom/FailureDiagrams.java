@@ -30,12 +30,12 @@ public final class FailureDiagrams {
 
     private final Path home;
     private final ResultFolder results;
-    private final Term term;
+    private final Semester semester;
     private final Map<String, Object> locks = new ConcurrentHashMap<>();
 
     /** {@code home} is the root of this repository. */
-    public FailureDiagrams(Path home, ResultFolder results, Term term) {
-        this.term = term;
+    public FailureDiagrams(Path home, ResultFolder results, Semester semester) {
+        this.semester = semester;
         this.home = home;
         this.results = results;
     }
@@ -60,7 +60,7 @@ public final class FailureDiagrams {
         // a grading deletes the files of earlier failures of its test
         synchronized (locks.computeIfAbsent(test.name(), name -> new Object())) {
             if (isMissing(result)) {
-                LabRecord lab = term.lab(result.lab());
+                GradedAssignment lab = semester.lab(result.lab());
                 Duration timeLimit = Duration.ofMinutes(lab.facts().options().timeLimitMinutes());
                 new GradingProcess(home, timeLimit, sandbox)
                         .analyse(test.name(), lab.store().code(result.code()), result.settings())

@@ -62,9 +62,9 @@ public final class MeetingKeys {
     /** The hashes of the code and of the seed that counted when a student got these {@code points}. */
     record Marked(Map<String, Double> points, String code, String seed) {}
 
-    private final LabRecord lab;
+    private final GradedAssignment lab;
 
-    public MeetingKeys(LabRecord lab) {
+    public MeetingKeys(GradedAssignment lab) {
         this.lab = lab;
     }
 

@@ -27,7 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Plants the bugs of a class for one assignment. Thread-safe for different code. */
 public final class Meetings {
-    /** The secret loses so many bits, so that a position in the class can be added without an overflow. */
+    /** The number of bits dropped from the secret, so that adding a position in the class cannot overflow. */
     private static final int SPARE_BITS = 16;
 
     /** What {@link #check} has found. */
@@ -41,7 +41,7 @@ public final class Meetings {
     }
 
     private final Path home;
-    private final LabRecord lab;
+    private final GradedAssignment lab;
     private final Sandbox.Mode sandbox;
     private final int minutes;
     private final MeetingKeys keys;
@@ -53,7 +53,7 @@ public final class Meetings {
     private final Map<String, Baseline> baselines = new ConcurrentHashMap<>();
 
     /** {@code home} is the root of this repository. Outdated keys of the {@code students} must have been withdrawn. */
-    public Meetings(Path home, LabRecord lab, List<String> students, Sandbox.Mode sandbox, int minutes) {
+    public Meetings(Path home, GradedAssignment lab, List<String> students, Sandbox.Mode sandbox, int minutes) {
         this.home = home;
         this.lab = lab;
         this.sandbox = sandbox;

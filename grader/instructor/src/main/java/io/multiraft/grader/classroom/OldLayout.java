@@ -11,8 +11,8 @@ import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
-import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.files.Json;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class OldLayout {
     private final ResultFolder folder;
     private final String lab;
     private final WorkingCopies copies;
-    private final LabStore store;
+    private final CodeAndResults store;
     private final Map<String, String> files;
     private final SortedMap<String, Optional<SubmissionResult>> results = new TreeMap<>();
     private final State state;
@@ -54,7 +54,7 @@ final class OldLayout {
         this.folder = folder;
         this.lab = lab;
         copies = folder.copies(lab);
-        store = new LabStore(copies.folder());
+        store = new CodeAndResults(copies.folder());
         files = folder.classList(lab).files();
         folder.classList(lab).submissions().forEach(name -> results.put(name, copies.result(name)));
         if (folder.roster().isEmpty()) { // a result also counted if only the list of another lab had its name
@@ -69,21 +69,21 @@ final class OldLayout {
     }
 
     /** Reads the lab without changing its folder. */
-    LabRecord read() {
+    GradedAssignment read() {
         List<Attempt> attempts = results.keySet().stream()
                 .flatMap(name -> attemptsOf(name).stream())
                 .toList();
-        List<LabFacts.Stray> strays = new ArrayList<>();
+        List<AssignmentFacts.UnownedFile> strays = new ArrayList<>();
         state.strays()
                 .forEach((download, names) -> names.stream()
                         .filter(name -> !state.assigned().containsKey(name))
-                        .forEach(name -> strays.add(new LabFacts.Stray(download, name, ""))));
+                        .forEach(name -> strays.add(new AssignmentFacts.UnownedFile(download, name, ""))));
         // the newest of the rosters that fit the results best
         Optional<Roster> roster = Stream.concat(
                         folder.roster().stream(),
                         Lists.reverse(JsonFiles.numbered(folder.replacedRosters(), Roster.class)).stream())
                 .min(Comparator.comparing(each -> otherTeams(each) + otherParticipants(each)));
-        LabFacts facts = new LabFacts(
+        AssignmentFacts facts = new AssignmentFacts(
                 state.options(),
                 roster.orElse(null),
                 roster.filter(each -> otherParticipants(each) == 0).isPresent(),
@@ -91,13 +91,13 @@ final class OldLayout {
                 assignments(attempts),
                 strays,
                 state.hiddenTests());
-        return new LabRecord(lab, facts, store, name -> false);
+        return new GradedAssignment(lab, facts, store, name -> false);
     }
 
-    /** Fills the {@link LabStore}, and returns the facts to store. No existing file changes, so it can be repeated. */
-    LabRecord migrate() {
-        LabRecord record = read();
-        new LabStore(copies.folder()).addAll(store, record.facts().attempts());
+    /** Fills the {@link CodeAndResults}, and returns the facts to store. No existing file changes, so it can be repeated. */
+    GradedAssignment migrate() {
+        GradedAssignment record = read();
+        new CodeAndResults(copies.folder()).addAll(store, record.facts().attempts());
         record.facts()
                 .attempts()
                 .forEach(attempt ->
@@ -180,7 +180,7 @@ final class OldLayout {
         history.add(result);
         List<Revision> revisions = new ArrayList<>();
         for (SubmissionResult each : result.code() == null ? List.<SubmissionResult>of() : history) {
-            String code = revisions.isEmpty() ? result.code() : StudentCode.hash(LabStore.codeIn(sources));
+            String code = revisions.isEmpty() ? result.code() : StudentCode.hash(CodeAndResults.codeIn(sources));
             // equal code could have different results, so each keeps its own
             Revision revision = new Revision(
                     code,
@@ -202,17 +202,17 @@ final class OldLayout {
                 revisions);
     }
 
-    private static Origin origin(String name, Arrival arrival, String code) {
+    private static Origin origin(String name, UploadDetails arrival, String code) {
         return new Origin(
                 "", Map.of(arrival.file(), Objects.toString(code, "")), Ownership.NAME, List.of(name), null, null);
     }
 
-    private Arrival arrival(SubmissionResult result) {
+    private UploadDetails arrival(SubmissionResult result) {
         return result.arrival() == null ? arrival(result.submission()) : result.arrival();
     }
 
-    private Arrival arrival(String name) {
-        return Arrival.of(files.getOrDefault(name, name), null, false, null, List.of());
+    private UploadDetails arrival(String name) {
+        return UploadDetails.of(files.getOrDefault(name, name), null, false, null, List.of());
     }
 
     /** An assignment is tied to the code that was graded for it, or else to the downloads that were known. */

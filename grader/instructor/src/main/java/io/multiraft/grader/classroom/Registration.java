@@ -8,18 +8,18 @@ import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
+import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.HandIn;
-import io.multiraft.grader.classroom.download.Intake;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
-import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
 import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,12 +32,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Adds a download, which may be {@link Intake#NONE}, to the facts of a lab. An attempt that is known keeps its place, its time and its regrades; only its
+ * Adds a download, which may be {@link DownloadContents#NONE}, to the facts of a lab. An attempt that is known keeps its place, its time and its regrades; only its
  * owners are decided anew. Registering a download twice is the same as registering it once.
  */
 public final class Registration {
-    private final LabRecord lab;
-    private final Intake intake;
+    private final GradedAssignment lab;
+    private final DownloadContents contents;
     private final LabOptions options;
     private final CodeGrader grader;
     private final Scope scope;
@@ -54,11 +54,12 @@ public final class Registration {
     private final Map<String, String> timesInRoster;
     private final boolean hasWorksheet;
 
-    /** {@code lab} must have the roster with which {@code intake} was read. */
-    public Registration(LabRecord lab, Intake intake, LabOptions options, CodeGrader grader, Scope scope) {
+    /** {@code lab} must have the roster with which {@code contents} was read. */
+    public Registration(
+            GradedAssignment lab, DownloadContents contents, LabOptions options, CodeGrader grader, Scope scope) {
         this.lab = lab;
         this.scope = scope;
-        this.intake = intake;
+        this.contents = contents;
         this.options = options;
         this.grader = grader;
         settings = options.settings(grader.version());
@@ -78,25 +79,25 @@ public final class Registration {
      *
      * @param concernsEverybody whether today's settings and grader also replace the stored results
      */
-    public LabRecord result(List<AssignedFile> decided, boolean concernsEverybody) {
-        intake.groups().forEach(this::add);
+    public GradedAssignment result(List<AssignedFile> decided, boolean concernsEverybody) {
+        contents.groups().forEach(this::add);
         Map<String, String> owned = new HashMap<>();
-        intake.handIns().forEach(handIn -> owned.putAll(handIn.origin().files()));
+        contents.handIns().forEach(handIn -> owned.putAll(handIn.origin().files()));
         List<Attempt> absent =
                 attempts.stream().filter(attempt -> !present.contains(attempt)).toList();
         attempts.replaceAll(attempt ->
                 present.contains(attempt) ? withTimeOfRoster(attempt, absent) : reconsidered(attempt, owned));
-        if (concernsEverybody && intake.equals(Intake.NONE)) {
+        if (concernsEverybody && contents.equals(DownloadContents.NONE)) {
             attempts.replaceAll(this::withTodaysRemarks);
         }
         applySettings(concernsEverybody);
         renewRejections();
-        LabFacts old = lab.facts();
+        AssignmentFacts old = lab.facts();
         List<AssignedFile> assignments = Stream.concat(
                         old.assignments().stream().filter(each -> !decided.contains(each)), decided.stream())
                 .toList();
         return lab.with(
-                new LabFacts(
+                new AssignmentFacts(
                         options,
                         old.roster(),
                         old.ownsRoster(),
@@ -104,11 +105,11 @@ public final class Registration {
                         assignments,
                         strays(owned),
                         Sets.union(old.hiddenTests(), grader.hiddenTests())),
-                intake.names());
+                contents.names());
     }
 
     /** A new attempt is placed before the next one of its download, or else after all others. */
-    private void add(Intake.Group group) {
+    private void add(DownloadContents.Group group) {
         attempts.removeIf(old -> old.isUnread()
                 && !present.contains(old)
                 && !Collections.disjoint(old.origin().owners(), group.names())
@@ -159,7 +160,7 @@ public final class Registration {
             return true;
         }
         return attempts.subList(attempts.indexOf(old) + 1, attempts.size()).stream()
-                .anyMatch(later -> later.origin().download().equals(intake.download())
+                .anyMatch(later -> later.origin().download().equals(contents.download())
                         && later.arrival().file().equals(seen.arrival().file())
                         && later.sharesOwnerWith(seen)
                         && !later.isSameAs(seen));
@@ -247,14 +248,14 @@ public final class Registration {
     /** Decides about a stored attempt that this download does not yield, although it may have its files. */
     private Attempt reconsidered(Attempt attempt, Map<String, String> owned) {
         Origin origin = attempt.origin();
-        if (origin.owners().isEmpty() || attempt.isAssignedOutside(intake.download())) {
+        if (origin.owners().isEmpty() || attempt.isAssignedOutside(contents.download())) {
             return attempt;
         }
-        List<Intake.Stray> strays = intake.strays().stream()
+        List<DownloadContents.UnownedFile> strays = contents.strays().stream()
                 .filter(stray -> stray.fingerprint().equals(origin.files().get(stray.name())))
                 .toList();
         boolean wasRemoved = students.isEmpty() && !lab.submissions().containsAll(origin.owners());
-        if (wasRemoved || strays.stream().anyMatch(Intake.Stray::isLeftOut)) {
+        if (wasRemoved || strays.stream().anyMatch(DownloadContents.UnownedFile::isLeftOut)) {
             return attempt.with(origin.ownedBy(Ownership.INSTRUCTOR, List.of()));
         } else if (origin.owners().stream().noneMatch(students::containsKey)) {
             return origin.ownership() == Ownership.NAME && !students.isEmpty() ? adopted(attempt) : attempt;
@@ -267,7 +268,7 @@ public final class Registration {
 
     /** What was graded before there was a roster goes to those who own a file of its name now. */
     private Attempt adopted(Attempt attempt) {
-        List<Intake.Group> owners = intake.groups().stream()
+        List<DownloadContents.Group> owners = contents.groups().stream()
                 .filter(group -> group.uploads().stream()
                         .anyMatch(upload -> ("/" + upload + "/")
                                 .contains("/" + attempt.arrival().file() + "/")))
@@ -282,7 +283,7 @@ public final class Registration {
 
     /** Some remarks depend on the course, for example that a step does not count. Reading a download also renews them. */
     private Attempt withTodaysRemarks(Attempt attempt) {
-        Arrival old = attempt.arrival();
+        UploadDetails old = attempt.arrival();
         boolean hasOnlyWords = old.remarkTexts().size() < old.remarks().size();
         if (attempt.code() == null || hasOnlyWords) {
             return attempt;
@@ -294,7 +295,7 @@ public final class Registration {
         List<Text> remarks = scope.renewed(old.translatableRemarks(), code);
         return new Attempt(
                 attempt.origin(),
-                Arrival.of(old.file(), old.time(), old.markedLate(), old.team(), remarks),
+                UploadDetails.of(old.file(), old.time(), old.markedLate(), old.team(), remarks),
                 attempt.rejection(),
                 attempt.revisions());
     }
@@ -321,7 +322,7 @@ public final class Registration {
         return withStoredVerdict(attempt).orElse(attempt.with(settings));
     }
 
-    /** Once all code is graded by today's course, a rejection with an old maximum would be the maximum of the whole class. */
+    /** Gives rejections today's maximum once all graded results have it, because the table uses the highest maximum. */
     private void renewRejections() {
         boolean hasOtherMaximum = attempts.stream()
                 .flatMap(attempt -> attempt.graded().flatMap(lab.store()::result).stream())
@@ -341,20 +342,21 @@ public final class Registration {
                                 attempt.revisions()));
     }
 
-    private List<LabFacts.Stray> strays(Map<String, String> owned) {
-        if (intake.equals(Intake.NONE)) {
+    private List<AssignmentFacts.UnownedFile> strays(Map<String, String> owned) {
+        if (contents.equals(DownloadContents.NONE)) {
             return lab.facts().strays();
         }
         Map<String, String> seen = new HashMap<>(owned);
-        intake.strays().forEach(stray -> seen.put(stray.name(), stray.fingerprint()));
+        contents.strays().forEach(stray -> seen.put(stray.name(), stray.fingerprint()));
         return Stream.concat(
                         lab.facts().strays().stream()
-                                .filter(old -> !AssignedFile.isSamePath(old.download(), intake.download()))
+                                .filter(old -> !AssignedFile.isSamePath(old.download(), contents.download()))
                                 .filter(old -> !(seen.containsKey(old.name())
                                         && List.of("", seen.get(old.name())).contains(old.fingerprint()))),
-                        intake.strays().stream()
-                                .filter(Intake.Stray::needsAttention)
-                                .map(stray -> new LabFacts.Stray(intake.download(), stray.name(), stray.fingerprint())))
+                        contents.strays().stream()
+                                .filter(DownloadContents.UnownedFile::needsAttention)
+                                .map(stray -> new AssignmentFacts.UnownedFile(
+                                        contents.download(), stray.name(), stray.fingerprint())))
                 .toList();
     }
 }

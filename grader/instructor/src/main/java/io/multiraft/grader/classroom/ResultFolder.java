@@ -29,10 +29,10 @@ import java.util.stream.Stream;
  * roster.json        today's {@link Roster}, if there is one; replaced-rosters has the earlier ones
  * class.toml         the instructor's rules, if there are any
  * assignments.json   the names in the course file, if there is one; each gets a folder like lab1
- * lab1/facts.json    the {@link LabFacts}
+ * lab1/facts.json    the {@link AssignmentFacts}
  * lab1/class.json    the names of all submissions; an instructor removes one by deleting it there
  * lab1/code, graded, scorings, releases
- *                    the {@link LabStore}
+ *                    the {@link CodeAndResults}
  * lab1/hunt          the {@link Meetings} and their marks
  * lab1/results, sources, replaced, copied
  *                    the {@link WorkingCopies}
@@ -105,10 +105,10 @@ public record ResultFolder(Path root) {
     }
 
     /** Reads the facts, also those of an earlier release, without changing the folder. */
-    public Term read() {
-        SortedMap<String, LabRecord> labs = new TreeMap<>();
+    public Semester read() {
+        SortedMap<String, GradedAssignment> labs = new TreeMap<>();
         labs().forEach(lab -> labs.put(lab, read(lab)));
-        return new Term(roster(), labs, order());
+        return new Semester(roster(), labs, order());
     }
 
     /**
@@ -116,7 +116,7 @@ public record ResultFolder(Path root) {
      *
      * @throws IllegalArgumentException if no lab has been graded
      */
-    public Term readGraded() {
+    public Semester readGraded() {
         if (labs().isEmpty()) {
             throw new IllegalArgumentException("there are no results in the folder " + root
                     + "; create them with ./lab class grade, or name the folder with --results");
@@ -124,23 +124,24 @@ public record ResultFolder(Path root) {
         return read();
     }
 
-    private LabRecord read(String lab) {
+    private GradedAssignment read(String lab) {
         Set<String> listed = new HashSet<>(classList(lab).submissions());
-        return JsonFiles.read(factsFile(lab), LabFacts.class)
-                .map(facts ->
-                        new LabRecord(lab, facts, new LabStore(root.resolve(lab)), name -> !listed.contains(name)))
+        return JsonFiles.read(factsFile(lab), AssignmentFacts.class)
+                .map(facts -> new GradedAssignment(
+                        lab, facts, new CodeAndResults(root.resolve(lab)), name -> !listed.contains(name)))
                 .orElseGet(() -> new OldLayout(this, lab).read());
     }
 
-    /** The lab in {@code term}; or a new one, with the seed of the last lab that has been graded. */
-    public LabRecord labOrNew(Term term, String lab, long schedules) {
-        if (term.labs().containsKey(lab)) {
-            return term.lab(lab);
+    /** The lab in {@code semester}; or a new one, with the seed of the last lab that has been graded. */
+    public GradedAssignment labOrNew(Semester semester, String lab, long schedules) {
+        if (semester.labs().containsKey(lab)) {
+            return semester.lab(lab);
         }
-        LabOptions options = term.labs().isEmpty()
+        LabOptions options = semester.labs().isEmpty()
                 ? LabOptions.defaults(schedules)
-                : term.lab(term.labs().lastKey()).facts().options().inheritedWith(schedules);
-        return new LabRecord(lab, LabFacts.of(options), new LabStore(root.resolve(lab)), name -> false);
+                : semester.lab(semester.labs().lastKey()).facts().options().inheritedWith(schedules);
+        return new GradedAssignment(
+                lab, AssignmentFacts.of(options), new CodeAndResults(root.resolve(lab)), name -> false);
     }
 
     /** Runs {@code update} while no other process changes the folder. The folder of an earlier release is migrated. */
@@ -187,7 +188,7 @@ public record ResultFolder(Path root) {
     }
 
     /** Stores the facts of {@code lab}. The names come first, because a name that is missing counts as removed. */
-    public void write(LabRecord lab) {
+    public void write(GradedAssignment lab) {
         if (LabDescription.find(lab.name()).isEmpty()) {
             FileAccess.write(root.resolve(lab.name()).resolve(".gitignore"), "*\n");
         }
@@ -209,9 +210,9 @@ public record ResultFolder(Path root) {
     }
 
     /** Stores the order of the assignments, so that no grade depends on a course file outside this folder. */
-    public void writeOrder(Term term) {
-        if (!term.order().isEmpty()) {
-            JsonFiles.write(root.resolve(ORDER), term.order());
+    public void writeOrder(Semester semester) {
+        if (!semester.order().isEmpty()) {
+            JsonFiles.write(root.resolve(ORDER), semester.order());
         }
     }
 

@@ -40,9 +40,9 @@ public final class ResultMerge {
     }
 
     /** Adds the facts {@code theirs}, which were read from {@code source}. */
-    public void add(ResultFolder source, Term theirs) {
-        Term stored = target.read();
-        Term ours = stored.order().containsAll(theirs.order()) ? stored : stored.inOrder(theirs.order());
+    public void add(ResultFolder source, Semester theirs) {
+        Semester stored = target.read();
+        Semester ours = stored.order().containsAll(theirs.order()) ? stored : stored.inOrder(theirs.order());
         target.writeOrder(ours);
         addRules(source);
         boolean hasLaterLab = ours.labs().isEmpty()
@@ -52,8 +52,8 @@ public final class ResultMerge {
                         .map(own -> hasLaterLab ? roster.including(own) : own)
                         .orElse(roster))
                 .ifPresent(target::writeRoster);
-        for (LabRecord lab : theirs.labs().values()) {
-            LabRecord own =
+        for (GradedAssignment lab : theirs.labs().values()) {
+            GradedAssignment own =
                     target.labOrNew(ours, lab.name(), lab.facts().options().schedules());
             List<Attempt> attempts = lab.facts().attempts().stream()
                     .filter(attempt -> attempt.origin().owners().isEmpty()
@@ -71,7 +71,7 @@ public final class ResultMerge {
     }
 
     /** Copies the keys, from which {@code class hunt} restores the folders, and each sheet that the target lacks. */
-    private static void addHunts(LabRecord source, LabRecord own) {
+    private static void addHunts(GradedAssignment source, GradedAssignment own) {
         Path folder = own.store().huntFolder();
         Path keys = new MeetingKeys(own).folder();
         SortedMap<String, byte[]> theirKeys = FileAccess.readAll(new MeetingKeys(source).folder());
@@ -100,7 +100,7 @@ public final class ResultMerge {
         }
     }
 
-    private void compareOptions(ResultFolder source, LabRecord ours, LabRecord theirs) {
+    private void compareOptions(ResultFolder source, GradedAssignment ours, GradedAssignment theirs) {
         List<String> options =
                 theirs.facts().options().differencesTo(ours.facts().options());
         if (!options.isEmpty()) {
@@ -113,20 +113,20 @@ public final class ResultMerge {
         }
     }
 
-    private static LabFacts united(LabFacts ours, LabFacts theirs, List<Attempt> attempts) {
-        LabFacts withRoster = ours.roster() == null ? theirs : ours;
+    private static AssignmentFacts united(AssignmentFacts ours, AssignmentFacts theirs, List<Attempt> attempts) {
+        AssignmentFacts withRoster = ours.roster() == null ? theirs : ours;
         List<AssignedFile> assignments = Stream.concat(
                         theirs.assignments().stream()
                                 .filter(each -> !ours.assignments().contains(each)),
                         ours.assignments().stream())
                 .toList();
-        List<LabFacts.Stray> strays = Stream.concat(ours.strays().stream(), theirs.strays().stream())
+        List<AssignmentFacts.UnownedFile> strays = Stream.concat(ours.strays().stream(), theirs.strays().stream())
                 .distinct()
                 .filter(stray -> assignments.stream()
                         .noneMatch(each -> each.file().equals(stray.name())
                                 && stray.fingerprint().equals(each.fingerprint())))
                 .toList();
-        return new LabFacts(
+        return new AssignmentFacts(
                 ours.options(),
                 withRoster.roster(),
                 withRoster.ownsRoster(),
@@ -136,7 +136,7 @@ public final class ResultMerge {
                 Sets.union(ours.hiddenTests(), theirs.hiddenTests()));
     }
 
-    private List<Attempt> united(LabRecord lab, LabStore source, List<Attempt> theirs) {
+    private List<Attempt> united(GradedAssignment lab, CodeAndResults source, List<Attempt> theirs) {
         List<Attempt> all = new ArrayList<>(lab.facts().attempts());
         List<Attempt> onlyOurs = all.stream()
                 .filter(own -> theirs.stream().noneMatch(own::isSameAs))
@@ -183,7 +183,7 @@ public final class ResultMerge {
     }
 
     /** The instructor's decisions in either folder count: an owner, accepted code, and regrades. */
-    private Attempt united(LabRecord lab, LabStore source, Attempt ours, Attempt theirs) {
+    private Attempt united(GradedAssignment lab, CodeAndResults source, Attempt ours, Attempt theirs) {
         if (ours.isUnread()) {
             return theirs;
         }
@@ -198,7 +198,7 @@ public final class ResultMerge {
                 ours.code() == null ? List.of() : revisions(lab, source, ours, theirs));
     }
 
-    private List<Revision> revisions(LabRecord lab, LabStore source, Attempt ours, Attempt theirs) {
+    private List<Revision> revisions(GradedAssignment lab, CodeAndResults source, Attempt ours, Attempt theirs) {
         int common = Math.min(ours.revisions().size(), theirs.revisions().size());
         Revision own = ours.revisions().get(common - 1);
         Revision other = theirs.revisions().get(common - 1);
@@ -218,7 +218,7 @@ public final class ResultMerge {
         return ours.revisions();
     }
 
-    private void addConflict(LabRecord lab, Attempt attempt) {
+    private void addConflict(GradedAssignment lab, Attempt attempt) {
         lab.membersOf(attempt).forEach(name -> conflicts.add(lab.name() + ": " + name));
     }
 }

@@ -4,7 +4,7 @@ package io.multiraft.grader.classroom;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.StoredText;
@@ -44,7 +44,7 @@ public record SubmissionResult(
         @JsonProperty("why") String regradeReason,
         GradeReport report,
         List<SubmissionResult> earlier,
-        Arrival arrival,
+        UploadDetails arrival,
         Integer timeLimitMinutes,
         StoredText reasonText) {
     /** The name under which code is graded. Equal code is graded once, so a report must name no student. */
@@ -148,7 +148,7 @@ public record SubmissionResult(
 
     /** This outcome as the result of the submission {@code name}. */
     SubmissionResult of(
-            String name, String newCode, String why, List<SubmissionResult> newEarlier, Arrival newArrival) {
+            String name, String newCode, String why, List<SubmissionResult> newEarlier, UploadDetails newArrival) {
         return new SubmissionResult(
                 lab,
                 name,
@@ -178,7 +178,7 @@ public record SubmissionResult(
 
     /** A text that is the same for all who have handed in this code together; empty for a single student. */
     public Optional<String> team() {
-        return Optional.ofNullable(arrival).map(Arrival::team).map(team -> team + " " + code);
+        return Optional.ofNullable(arrival).map(UploadDetails::team).map(team -> team + " " + code);
     }
 
     /** Whether the grader has run on code and has come to a verdict, which other settings could change. */

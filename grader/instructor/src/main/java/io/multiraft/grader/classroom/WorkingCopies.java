@@ -42,7 +42,7 @@ public record WorkingCopies(Path folder) {
 
     /** The code in {@link #sources}, if the instructor has changed it. */
     public Optional<SortedMap<String, byte[]>> correction(String submission) {
-        return Optional.of(LabStore.codeIn(sources(submission)))
+        return Optional.of(CodeAndResults.codeIn(sources(submission)))
                 .filter(code -> !code.isEmpty()
                         && !copied(submission).isEmpty()
                         && !StudentCode.hash(code).equals(copied(submission)));
@@ -54,7 +54,7 @@ public record WorkingCopies(Path folder) {
     }
 
     /** Brings the copies of a whole lab up to date. */
-    public void update(Map<String, Choice> choices, LabStore store) {
+    public void update(Map<String, Choice> choices, CodeAndResults store) {
         choices.values().forEach(choice -> update(choice, store));
         FileAccess.filesIn(folder.resolve("results")).stream()
                 .map(file -> file.getFileName().toString())
@@ -65,7 +65,7 @@ public record WorkingCopies(Path folder) {
     }
 
     /** Brings the copies of one student up to date. A correction stays until other code counts. */
-    public void update(Choice choice, LabStore store) {
+    public void update(Choice choice, CodeAndResults store) {
         String name = choice.submission();
         Optional<SubmissionResult> result = choice.result();
         Optional<SubmissionResult> old = result(name).map(SubmissionResult::anonymous);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The parts of a term that need Git or a shell. */
+/** The parts of a semester that need Git or a shell. */
 @Tag("ci")
 class ExternalProgramsTest {
     private Instructor you;

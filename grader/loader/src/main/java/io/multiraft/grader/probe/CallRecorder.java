@@ -192,7 +192,7 @@ public final class CallRecorder {
 
     void argument(Object value) {
         if (isInRecordedMethod() && stack.element().ownsCall()) {
-            int bucket = BucketNumbers.of(value);
+            int bucket = BucketOfArgument.of(value);
             if (bucket >= 0) {
                 stack.element().call.bucket = bucket;
             }

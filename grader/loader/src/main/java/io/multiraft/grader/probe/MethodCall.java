@@ -128,7 +128,7 @@ public final class MethodCall {
     /** A result of these calls that is a record with this number in it. */
     public Optional<Result> recordWith(int number) {
         return Stream.concat(Stream.ofNullable(result), otherRecords.stream())
-                .filter(each -> BucketNumbers.occursIn(each.value, number))
+                .filter(each -> BucketOfArgument.occursIn(each.value, number))
                 .findFirst();
     }
 

@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tries the {@link Candidates} in a student's code until a {@link BugTrial} finds a good bug. */
 public final class BugSearch implements AutoCloseable {
-    /** After a bug of bookkeeping, so many more changes are tried in the hope of one that harms the protocol. */
+    /** The number of further changes to try after a bookkeeping bug was found, to find one that harms the protocol. */
     private static final int TRIALS_FOR_BETTER_BUG = 15;
 
     private final PlantedBug.Request request;

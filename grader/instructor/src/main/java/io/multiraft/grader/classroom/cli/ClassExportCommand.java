@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.UpdateNote;
@@ -46,7 +46,7 @@ final class ClassExportCommand extends Subcommand {
         GradeTable table = state.table(results.readGraded());
         state.printOutdated(table);
         ExportFormat.Context context =
-                new ExportFormat.Context(ClassOptions.hiddenTests(table.term()), System.getenv(), Instant.now());
+                new ExportFormat.Context(ClassOptions.hiddenTests(table.semester()), System.getenv(), Instant.now());
         List<SubmissionResult> all = new ArrayList<>();
         for (String lab : table.labs()) {
             Set<String> heldBack = new HashSet<>();
@@ -81,7 +81,7 @@ final class ClassExportCommand extends Subcommand {
             }
         }
         int files = all.size();
-        for (LabRecord lab : table.term().labs().values()) {
+        for (GradedAssignment lab : table.semester().labs().values()) {
             files += exportMarks(lab, table, folder, context);
         }
         printLine(files + (files == 1 ? " file is in " : " files are in ") + folder);
@@ -89,7 +89,7 @@ final class ClassExportCommand extends Subcommand {
     }
 
     /** Writes a file for each student who has all marks of the hunt about {@code lab}, and returns their number. */
-    private int exportMarks(LabRecord lab, GradeTable table, Path folder, ExportFormat.Context context) {
+    private int exportMarks(GradedAssignment lab, GradeTable table, Path folder, ExportFormat.Context context) {
         String hunt = lab.name() + MarkSheets.SUFFIX;
         Map<String, MarkSheets.Marks> byStudent = Map.of();
         try {

@@ -4,8 +4,8 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.FailureDiagrams;
 import io.multiraft.grader.classroom.Jobs;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.export.FeedbackPage;
 import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.classroom.table.GradeTable;
@@ -51,7 +51,7 @@ final class ClassFeedbackCommand extends Subcommand {
     private int jobs = Runtime.getRuntime().availableProcessors();
 
     private final Map<String, Sandbox.Mode> sandboxes = new ConcurrentHashMap<>();
-    private Term term;
+    private Semester semester;
     private FailureDiagrams diagrams;
     private Set<String> hiddenTests;
 
@@ -63,10 +63,10 @@ final class ClassFeedbackCommand extends Subcommand {
         ResultFolder results = options.results();
         GradeTable table = rules.table(results);
         table.notes().forEach(this::printNotice);
-        term = table.term();
+        semester = table.semester();
         Optional<String> onlyLab = Optional.ofNullable(lab).map(table::column);
-        hiddenTests = ClassOptions.hiddenTests(term);
-        diagrams = new FailureDiagrams(LabHome.path(), results, term);
+        hiddenTests = ClassOptions.hiddenTests(semester);
+        diagrams = new FailureDiagrams(LabHome.path(), results, semester);
         Path folder = target == null ? results.root().resolve("feedback") : target;
         if (folder.toString().toLowerCase(Locale.ROOT).endsWith(".zip") && !Files.isDirectory(folder)) {
             writeArchive(table);
@@ -88,20 +88,21 @@ final class ClassFeedbackCommand extends Subcommand {
                     "an archive holds one lab; choose it with --lab " + String.join(" or --lab ", table.labs()));
         }
         String chosen = lab == null ? table.labs().get(0) : lab;
-        FeedbackArchive archive = new FeedbackArchive(term.lab(Term.assignmentOf(chosen)), chosen, table.rows());
+        FeedbackArchive archive =
+                new FeedbackArchive(semester.lab(Semester.assignmentOf(chosen)), chosen, table.rows());
         List<Row> rows = new ArrayList<>();
         for (Row row : table.rows()) {
             // the page for a group has only the result of the tests
             boolean hasContent = !archive.isShared(row)
-                    || (!Term.isHunt(chosen)
+                    || (!Semester.isHunt(chosen)
                             && row.choices().get(chosen).result().isPresent());
             if (archive.has(row) && !row.grades().get(chosen).isPending() && hasContent) {
                 rows.add(row);
             }
         }
-        if (Term.isHunt(chosen)) {
+        if (Semester.isHunt(chosen)) {
             printLine("students hand in nothing for a hunt, so upload the archive to the assignment "
-                    + Term.assignmentOf(chosen));
+                    + Semester.assignmentOf(chosen));
         }
         Jobs.forEach(
                 rows,
@@ -131,7 +132,11 @@ final class ClassFeedbackCommand extends Subcommand {
                         sandbox = sandboxes.computeIfAbsent(
                                 result.lab() + result.settings().isolated(),
                                 any -> ClassGradingOptions.checkSandbox(
-                                        term.lab(result.lab()).facts().options().with(result.settings()), err()));
+                                        semester.lab(result.lab())
+                                                .facts()
+                                                .options()
+                                                .with(result.settings()),
+                                        err()));
                     }
                     Optional<String> page = diagrams.page(result, test, sandbox);
                     if (page.isEmpty()) {

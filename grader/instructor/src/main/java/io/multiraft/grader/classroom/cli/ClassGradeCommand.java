@@ -6,17 +6,17 @@ import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.LabOptions;
-import io.multiraft.grader.classroom.LabRecord;
 import io.multiraft.grader.classroom.Registration;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.AssignedFiles;
 import io.multiraft.grader.classroom.download.Download;
-import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.MisnamedUploads;
 import io.multiraft.grader.classroom.download.UploadReader;
 import io.multiraft.grader.classroom.roster.Roster;
@@ -98,7 +98,7 @@ final class ClassGradeCommand extends Subcommand {
     private CodeGrader grader;
     private LabOptions chosen;
     private Optional<Roster> roster;
-    private Intake intake;
+    private DownloadContents contents;
     private List<AssignedFile> assignments = List.of();
     private GradeChanges changes;
 
@@ -115,19 +115,19 @@ final class ClassGradeCommand extends Subcommand {
         Part chosenPart = Part.parse(part);
         results = new ResultFolder(resultsPath);
         state = new ClassState(results, this::printNotice);
-        Term before = results.read();
-        Term term = before.inOrder(course.namesInFile());
-        LabRecord stored = results.labOrNew(term, lab, grader.defaultSchedules());
+        Semester before = results.read();
+        Semester semester = before.inOrder(course.namesInFile());
+        GradedAssignment stored = results.labOrNew(semester, lab, grader.defaultSchedules());
         if (submissions == null) {
             requireStoredCode(stored);
         }
         chosen = chosenOptions(stored);
-        roster = rosterOptions.roster(term, lab, this::printLine);
-        roster.ifPresent(each -> warnOfAnotherClass(term, each));
-        intake = submissions == null
-                ? Intake.NONE
-                : read(rosterOptions.apply(term, stored, roster).lab(lab));
-        GradeTable preview = withDownload(term);
+        roster = rosterOptions.roster(semester, lab, this::printLine);
+        roster.ifPresent(each -> warnOfAnotherClass(semester, each));
+        contents = submissions == null
+                ? DownloadContents.NONE
+                : read(rosterOptions.apply(semester, stored, roster).lab(lab));
+        GradeTable preview = withDownload(semester);
         if (submissions == null) {
             printLine("No download is named, so only the code that is stored in " + resultsPath + " is graded.");
         } else {
@@ -141,18 +141,18 @@ final class ClassGradeCommand extends Subcommand {
             printLine("This was a dry run: nothing was graded or stored.");
             return ExitCode.OK;
         }
-        roster.ifPresent(each -> rosterOptions.requireRealTeams(each, intake, term.rosterOf(lab)));
+        roster.ifPresent(each -> rosterOptions.requireRealTeams(each, contents, semester.rosterOf(lab)));
         sandbox(chosen);
         return grade(results.update(this::store), chosenPart, stored);
     }
 
-    private void requireStoredCode(LabRecord stored) {
+    private void requireStoredCode(GradedAssignment stored) {
         String advice = "name the download of " + lab + " after the assignment";
         if (stored.submissions().isEmpty()) {
             throw new IllegalArgumentException(resultsPath + " has no submissions for " + lab + "; " + advice);
         } else if (rosterOptions.isUsed()) {
             throw new IllegalArgumentException(
-                    "--roster, --roster-column, --teams and --assign decide whose each file is; " + advice);
+                    "--roster, --roster-column, --teams and --assign match files to students; " + advice);
         } else if (changesSettings && stored.lacksLastLabOf(scope)) {
             throw new IllegalArgumentException("the code of " + lab + " was stored without " + scope.lastLab()
                     + ", which belongs to it now; " + advice);
@@ -160,23 +160,24 @@ final class ClassGradeCommand extends Subcommand {
     }
 
     /** Prints what the download contains, and refuses it if it seems to be the wrong one. */
-    private void checkDownload(LabRecord stored, GradeTable preview) {
-        MisnamedUploads misnamed =
-                new MisnamedUploads(intake, lab, Lists.transform(stored.facts().attempts(), Attempt::origin));
-        new IntakeReport(intake, misnamed, preview, lab).lines().forEach(this::printLine);
-        if (intake.groups().isEmpty() && intake.strays().stream().noneMatch(Intake.Stray::isLeftOut)) {
+    private void checkDownload(GradedAssignment stored, GradeTable preview) {
+        MisnamedUploads misnamed = new MisnamedUploads(
+                contents, lab, Lists.transform(stored.facts().attempts(), Attempt::origin));
+        new DownloadReport(contents, misnamed, preview, lab).lines().forEach(this::printLine);
+        if (contents.groups().isEmpty()
+                && contents.strays().stream().noneMatch(DownloadContents.UnownedFile::isLeftOut)) {
             throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
         } else if (misnamed.suggestWrongDownload() && !acceptsOtherNames) {
             throw new IllegalArgumentException("the uploads in " + submissions + " are named for "
                     + String.join(" or ", misnamed.assignments()) + " (" + misnamed.count() + " of "
-                    + intake.groups().size()
+                    + contents.groups().size()
                     + "), so nothing was graded; name the download of " + lab
                     + (stored.submissions().isEmpty() ? "" : ", or leave it out to grade the stored code")
                     + "; if they are meant for " + lab + ", add --accept-other-names");
         }
     }
 
-    private LabOptions chosenOptions(LabRecord stored) {
+    private LabOptions chosenOptions(GradedAssignment stored) {
         LabOptions wanted = options.over(stored.facts().options(), acceptsChangedCode);
         List<String> differences = stored.facts().options().differencesTo(wanted);
         if (!differences.isEmpty()
@@ -194,12 +195,13 @@ final class ClassGradeCommand extends Subcommand {
     }
 
     /** A student who repeats the course would keep last year's attempts and marks. */
-    private void warnOfAnotherClass(Term term, Roster given) {
-        if (term.roster().isEmpty()) {
+    private void warnOfAnotherClass(Semester semester, Roster given) {
+        if (semester.roster().isEmpty()) {
             return;
         }
-        int newcomers =
-                given.without(term.roster().get().byKey().keySet()).students().size();
+        int newcomers = given.without(semester.roster().get().byKey().keySet())
+                .students()
+                .size();
         if (2 * newcomers >= given.students().size()) {
             printNotice("the roster has " + Quantity.of(newcomers, "new student") + " among "
                     + given.students().size() + ", and all earlier attempts and marks in " + resultsPath
@@ -216,11 +218,11 @@ final class ClassGradeCommand extends Subcommand {
         return sandboxes.computeIfAbsent(wanted.isolated(), any -> ClassGradingOptions.checkSandbox(wanted, err()));
     }
 
-    private Intake read(LabRecord record) {
+    private DownloadContents read(GradedAssignment record) {
         UploadReader reader = new UploadReader(results.nameOf(submissions), lab, LabHome.path());
         try (Download download = new Download(submissions)) {
             if (record.roster().isEmpty()) {
-                return Intake.byFileNames(download, record.files(), reader);
+                return DownloadContents.byFileNames(download, record.files(), reader);
             }
             StudentIndex index = new StudentIndex(record.roster().get());
             Map<String, String> storedFiles = new HashMap<>();
@@ -229,44 +231,44 @@ final class ClassGradeCommand extends Subcommand {
                     .forEach(attempt -> storedFiles.putAll(attempt.origin().files()));
             AssignedFiles owners =
                     new AssignedFiles(record.facts().assignments(), rosterOptions.assigned(index), storedFiles);
-            Intake read = Intake.byRoster(download, index, owners, reader);
+            DownloadContents read = DownloadContents.byRoster(download, index, owners, reader);
             assignments = owners.decided();
             return read;
         }
     }
 
-    private GradeTable withDownload(Term stored) {
-        Term term = rosterOptions.apply(
+    private GradeTable withDownload(Semester stored) {
+        Semester semester = rosterOptions.apply(
                 stored.inOrder(course.namesInFile()), results.labOrNew(stored, lab, chosen.schedules()), roster);
-        return state.table(term.with(
-                new Registration(term.lab(lab), intake, chosen, grader, scope).result(assignments, changesSettings)));
+        return state.table(semester.with(new Registration(semester.lab(lab), contents, chosen, grader, scope)
+                .result(assignments, changesSettings)));
     }
 
     /** All facts are stored before the first test runs, so an interruption leaves gaps and no outdated grades. */
     private GradeTable store() {
-        Term stored = results.read(); // another process may have added to it
+        Semester stored = results.read(); // another process may have added to it
         changes = new GradeChanges(results, state.beforeChange(stored, List.of(lab)));
         GradeTable table = withDownload(stored);
-        LabRecord record = table.term().lab(lab);
-        intake.handIns()
+        GradedAssignment record = table.semester().lab(lab);
+        contents.handIns()
                 .filter(handIn -> handIn.code() != null)
                 .forEach(handIn -> record.store().add(handIn.code().files()));
         record.store().addGrader(grader);
         changes.remember(table);
         table.roster().ifPresent(results::writeRoster);
-        results.writeOrder(table.term());
+        results.writeOrder(table.semester());
         results.write(record);
         state.updateCopies(table, lab);
         return table;
     }
 
     /** The parts do not depend on which results exist, so all machines agree on them. */
-    private int grade(GradeTable table, Part chosenPart, LabRecord before) {
+    private int grade(GradeTable table, Part chosenPart, GradedAssignment before) {
         Map<String, Choice> choices = table.choices(lab);
-        ClassGrading grading = new ClassGrading(results, table.term().lab(lab), grader, this::printLine);
+        ClassGrading grading = new ClassGrading(results, table.semester().lab(lab), grader, this::printLine);
         List<Choice> handled = new ArrayList<>();
         int known = 0;
-        for (Intake.Group group : chosenPart.of(intake.groups())) {
+        for (DownloadContents.Group group : chosenPart.of(contents.groups())) {
             Choice choice = choices.get(group.names().get(0));
             handled.add(choice);
             boolean needsGrading =
@@ -275,7 +277,7 @@ final class ClassGradeCommand extends Subcommand {
                     && !before.facts().attempts().contains(choice.attempt());
             known += needsGrading || isNewlyRejected ? 0 : 1;
         }
-        List<Choice> others = new ArrayList<>(Sets.difference(choices.keySet(), intake.names()).stream()
+        List<Choice> others = new ArrayList<>(Sets.difference(choices.keySet(), contents.names()).stream()
                 .map(choices::get)
                 .toList());
         chosenPart.of(others).stream()

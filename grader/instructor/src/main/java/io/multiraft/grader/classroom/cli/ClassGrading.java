@@ -3,9 +3,9 @@ package io.multiraft.grader.classroom.cli;
 
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Jobs;
 import io.multiraft.grader.classroom.LabOptions;
-import io.multiraft.grader.classroom.LabRecord;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.SubmissionResult;
@@ -25,14 +25,14 @@ import java.util.stream.Collectors;
 /** Grades the code that lacks a result, and prints the progress. Equal code is graded once. */
 final class ClassGrading {
     private final ResultFolder results;
-    private final LabRecord lab;
+    private final GradedAssignment lab;
     private final CodeGrader grader;
     private final Consumer<String> out;
     private final Map<Revision, List<Choice>> work = new LinkedHashMap<>();
     private int completed;
     private long startNanos;
 
-    ClassGrading(ResultFolder results, LabRecord lab, CodeGrader grader, Consumer<String> out) {
+    ClassGrading(ResultFolder results, GradedAssignment lab, CodeGrader grader, Consumer<String> out) {
         this.results = results;
         this.lab = lab;
         this.grader = grader;

@@ -3,8 +3,8 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Jobs;
-import io.multiraft.grader.classroom.LabRecord;
 import io.multiraft.grader.classroom.MeetingKeys;
 import io.multiraft.grader.classroom.MeetingKeys.Try;
 import io.multiraft.grader.classroom.Meetings;
@@ -70,7 +70,7 @@ final class ClassHuntCommand extends Subcommand {
             throw new IllegalArgumentException("--jobs and --time-limit must be positive");
         }
         ResultFolder results = options.results();
-        LabRecord lab = results.readGraded().lab(name);
+        GradedAssignment lab = results.readGraded().lab(name);
         keys = new MeetingKeys(lab);
         ClassState state = new ClassState(results, this::printNotice);
         GradeTable table = results.update(() -> state.beforeChange(results.read(), List.of(name)));
@@ -109,7 +109,7 @@ final class ClassHuntCommand extends Subcommand {
         return ExitCode.OK;
     }
 
-    private void printSummary(ResultFolder results, LabRecord lab) {
+    private void printSummary(ResultFolder results, GradedAssignment lab) {
         if (!problems.isEmpty()) {
             printLine("nothing could be prepared for:");
             problems.forEach(problem -> printLine("  " + UntrustedText.printable(problem)));

@@ -4,7 +4,7 @@ package io.multiraft.grader.classroom.cli;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.ResultMerge;
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.launcher.ExitCode;
@@ -49,7 +49,7 @@ final class ClassMergeCommand extends Subcommand {
         table.labs().stream()
                 .filter(lab -> table.rows().stream()
                         .anyMatch(row -> row.grades().get(lab).isPending()))
-                .forEach(lab -> printLine("  " + table.term().lab(lab).commandToFinish()));
+                .forEach(lab -> printLine("  " + table.semester().lab(lab).commandToFinish()));
         return missing.isEmpty()
                         && merge.conflicts().isEmpty()
                         && merge.otherOptions().isEmpty()
@@ -58,16 +58,16 @@ final class ClassMergeCommand extends Subcommand {
     }
 
     private GradeTable merge(ResultMerge merge, ResultFolder results, ClassState state) {
-        Map<ResultFolder, Term> terms =
+        Map<ResultFolder, Semester> semesters =
                 Maps.toMap(sources.stream().map(ResultFolder::new).toList(), ResultFolder::readGraded);
-        List<String> labs = terms.values().stream()
-                .flatMap(term -> term.labs().keySet().stream())
+        List<String> labs = semesters.values().stream()
+                .flatMap(semester -> semester.labs().keySet().stream())
                 .distinct()
                 .toList();
         GradeChanges changes = results.update(() -> {
-            Term stored = results.read();
+            Semester stored = results.read();
             GradeChanges before = new GradeChanges(results, state.beforeChange(stored, labs));
-            terms.forEach(merge::add);
+            semesters.forEach(merge::add);
             return before;
         });
         return state.finish(labs, changes, this::printLine);

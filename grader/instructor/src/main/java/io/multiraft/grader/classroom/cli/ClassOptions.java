@@ -3,7 +3,7 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.ResultFolder;
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.run.TestCatalogue;
 import java.nio.file.Path;
 import java.util.Set;
@@ -22,7 +22,7 @@ final class ClassOptions {
     }
 
     /** The names of the tests that students must not see, in this grader and in those that have created results. */
-    static Set<String> hiddenTests(Term term) {
-        return Sets.union(new TestCatalogue().hiddenNames(), term.hiddenTests());
+    static Set<String> hiddenTests(Semester semester) {
+        return Sets.union(new TestCatalogue().hiddenNames(), semester.hiddenTests());
     }
 }

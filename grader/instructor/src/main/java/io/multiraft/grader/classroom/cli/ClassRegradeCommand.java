@@ -5,13 +5,13 @@ import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.LabOptions;
-import io.multiraft.grader.classroom.LabRecord;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Revision;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.WorkingCopies;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
@@ -61,7 +61,7 @@ final class ClassRegradeCommand extends Subcommand {
         results.readGraded(); // so that a wrong folder is not created
         ClassState state = new ClassState(results, this::printNotice);
         table = results.update(() -> state.table(results.read()));
-        LabRecord record = table.term().lab(lab == null ? onlyLab() : lab);
+        GradedAssignment record = table.semester().lab(lab == null ? onlyLab() : lab);
         List<Choice> team = team(record.name());
         Choice choice = team.get(0);
         SortedMap<String, byte[]> code = code(record, team);
@@ -93,9 +93,9 @@ final class ClassRegradeCommand extends Subcommand {
 
     private GradeChanges store(
             SubmissionResult result, SortedMap<String, byte[]> code, List<Choice> team, ClassState state) {
-        Term term = results.read();
-        GradeChanges changes = new GradeChanges(results, state.beforeChange(term, List.of(result.lab())));
-        LabRecord record = term.lab(result.lab());
+        Semester semester = results.read();
+        GradeChanges changes = new GradeChanges(results, state.beforeChange(semester, List.of(result.lab())));
+        GradedAssignment record = semester.lab(result.lab());
         Revision revision = Revision.of(record.store().add(code), result.settings(), why);
         record.store().addGrader(grader);
         record.store().add(revision, result);
@@ -118,7 +118,7 @@ final class ClassRegradeCommand extends Subcommand {
                     "no code of " + who + " was corrected, so the last lab is graded; choose another one with --lab");
         }
         return Iterables.getLast(
-                corrected.isEmpty() ? labs : corrected, table.term().labs().lastKey());
+                corrected.isEmpty() ? labs : corrected, table.semester().labs().lastKey());
     }
 
     private Optional<Choice> choice(String each) {
@@ -152,7 +152,7 @@ final class ClassRegradeCommand extends Subcommand {
                 .toList();
     }
 
-    private SortedMap<String, byte[]> code(LabRecord record, List<Choice> team) {
+    private SortedMap<String, byte[]> code(GradedAssignment record, List<Choice> team) {
         Attempt attempt = team.get(0).attempt();
         WorkingCopies copies = results.copies(record.name());
         Optional<Choice> corrected = corrected(record.name(), team).stream().findFirst();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.LabRecord;
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.similarity.SimilarPair;
@@ -38,18 +38,19 @@ final class ClassSimilarCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        Term term = options.results().readGraded();
-        LabRecord record = term.lab(lab);
+        Semester semester = options.results().readGraded();
+        GradedAssignment record = semester.lab(lab);
         List<String> packages =
-                LabDescription.find(lab).isPresent() && !term.order().contains(lab)
+                LabDescription.find(lab).isPresent() && !semester.order().contains(lab)
                         ? List.of(lab)
                         : Course.of(LabHome.path()).named(lab).labs();
         if (packages.isEmpty()) {
             throw new IllegalArgumentException(lab + " has only puzzles, whose answers are too short to be compared");
         }
-        GradeTable table = new ClassState(options.results(), this::printNotice).table(term);
+        GradeTable table = new ClassState(options.results(), this::printNotice).table(semester);
         SimilarityReport report = SimilarityReport.of(record, packages, table.choices(lab), LabHome.path(), top);
-        Map<String, Student> students = term.rosterOf(lab).map(Roster::byKey).orElse(Map.of());
+        Map<String, Student> students =
+                semester.rosterOf(lab).map(Roster::byKey).orElse(Map.of());
         report.pairs().forEach(pair -> print(pair, students));
         printLine(String.format(
                 Locale.ROOT,

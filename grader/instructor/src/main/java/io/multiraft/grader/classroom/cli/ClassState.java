@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.MeetingKeys;
 import io.multiraft.grader.classroom.ResultFolder;
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The grades as the commands see them that change or copy results. A mistake in the rules does not stop these. */
+/** Computes grades for the commands that change or export results. These go on if the rules have a mistake. */
 final class ClassState {
     private final ResultFolder results;
     private final Consumer<String> notices;
@@ -29,22 +29,22 @@ final class ClassState {
         this.notices = notices;
     }
 
-    GradeTable table(Term term) {
+    GradeTable table(Semester semester) {
         try {
             return GradeTable.provisional(
-                    term, hasValidRules ? RulesOptions.stored(results) : GradingRules.NONE, course);
+                    semester, hasValidRules ? RulesOptions.stored(results) : GradingRules.NONE, course);
         } catch (IllegalArgumentException e) {
-            GradeTable table = GradeTable.provisional(term, GradingRules.NONE, course);
+            GradeTable table = GradeTable.provisional(semester, GradingRules.NONE, course);
             hasValidRules = false;
             notices.accept("this command does not use your rules: " + e.getMessage());
             return table;
         }
     }
 
-    /** The table of the stored {@code term}. Remembers what the marks of {@code labs} belong to, before these change. */
-    GradeTable beforeChange(Term term, Collection<String> labs) {
-        GradeTable table = table(term);
-        for (LabRecord lab : term.labs().values()) {
+    /** The table of the stored {@code semester}. Remembers what the marks of {@code labs} belong to, before these change. */
+    GradeTable beforeChange(Semester semester, Collection<String> labs) {
+        GradeTable table = table(semester);
+        for (GradedAssignment lab : semester.labs().values()) {
             if (labs.contains(lab.name()) && Files.exists(lab.store().huntFolder())) {
                 lab.marks().ifReadable(table.names()).ifPresent(marks -> remember(lab, marks, table));
             }
@@ -52,7 +52,7 @@ final class ClassState {
         return table;
     }
 
-    private static void remember(LabRecord lab, Map<String, MarkSheets.Marks> marks, GradeTable table) {
+    private static void remember(GradedAssignment lab, Map<String, MarkSheets.Marks> marks, GradeTable table) {
         MeetingKeys keys = new MeetingKeys(lab);
         for (GradeTable.Row row : table.rows()) {
             MarkSheets.Marks own = marks.get(row.name());
@@ -81,6 +81,6 @@ final class ClassState {
     }
 
     void updateCopies(GradeTable table, String lab) {
-        results.copies(lab).update(table.choices(lab), table.term().lab(lab).store());
+        results.copies(lab).update(table.choices(lab), table.semester().lab(lab).store());
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.table.GradeTable;
@@ -63,7 +63,7 @@ final class ClassTableCommand extends Subcommand {
         if (gradebook != null && gradebook.toString().toLowerCase(Locale.ROOT).endsWith(".xlsx")) {
             throw new IllegalArgumentException("--gradebook writes CSV; for " + gradebook + ", use --xlsx");
         } else if (gradebook != null) {
-            FileAccess.write(gradebook, Gradebook.csv(table, request(table.term()), notes::add));
+            FileAccess.write(gradebook, Gradebook.csv(table, request(table.semester()), notes::add));
         } else if (lab != null || column != null || outOf != null || roster != null) {
             throw new IllegalArgumentException(
                     "--lab, --column, --out-of and --roster describe the file for the platform; add --gradebook FILE");
@@ -83,12 +83,12 @@ final class ClassTableCommand extends Subcommand {
         return ExitCode.OK;
     }
 
-    private GradebookRequest request(Term term) {
+    private GradebookRequest request(Semester semester) {
         Roster export = null;
-        if (roster != null && term.roster().isPresent()) {
-            export = term.recognised(
-                    RosterReader.read(roster, term.roster().get().namedColumns(), this::printNotice),
-                    Objects.requireNonNullElse(lab, term.labs().lastKey()));
+        if (roster != null && semester.roster().isPresent()) {
+            export = semester.recognised(
+                    RosterReader.read(roster, semester.roster().get().namedColumns(), this::printNotice),
+                    Objects.requireNonNullElse(lab, semester.labs().lastKey()));
         }
         return new GradebookRequest(lab, column, outOf, export);
     }

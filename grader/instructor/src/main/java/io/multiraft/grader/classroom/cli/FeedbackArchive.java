@@ -2,9 +2,9 @@
 package io.multiraft.grader.classroom.cli;
 
 import io.multiraft.grader.classroom.Attempt;
-import io.multiraft.grader.classroom.LabRecord;
-import io.multiraft.grader.classroom.Term;
-import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.Semester;
+import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
@@ -42,7 +42,7 @@ import java.util.zip.ZipOutputStream;
 final class FeedbackArchive {
     private static final LocalDateTime TIME_OF_ENTRIES = LocalDateTime.of(2000, 1, 1, 0, 0);
 
-    private final LabRecord lab;
+    private final GradedAssignment lab;
 
     /** The name of the lab, or of its hunt. */
     private final String subject;
@@ -56,7 +56,7 @@ final class FeedbackArchive {
     private final Set<String> notes = new TreeSet<>();
 
     /** Finds the names of the files, and rejects a lab of which nothing comes from these platforms. */
-    FeedbackArchive(LabRecord lab, String subject, List<Row> rows) {
+    FeedbackArchive(GradedAssignment lab, String subject, List<Row> rows) {
         this.lab = lab;
         this.subject = subject;
         pageName = subject + "-feedback.html";
@@ -134,7 +134,8 @@ final class FeedbackArchive {
                 && (attempt.arrival().team() == null
                         || lab.roster()
                                 .map(StudentIndex::new)
-                                .map(index -> Intake.ownersOf(attempt.arrival().file(), index)
+                                .map(index -> DownloadContents.ownersOf(
+                                                attempt.arrival().file(), index)
                                         .contains(students.get(row.name())))
                                 .orElse(false));
     }
@@ -161,8 +162,9 @@ final class FeedbackArchive {
 
     private void share(Row row) {
         shared.add(row.name());
-        String consequence =
-                Term.isHunt(subject) ? "the archive leaves out their marks" : "these show only the result of the tests";
+        String consequence = Semester.isHunt(subject)
+                ? "the archive leaves out their marks"
+                : "these show only the result of the tests";
         notes.add("the members of a group get each other's pages, so " + consequence
                 + "; for personal pages, name a folder with --to");
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.LabStore;
+import io.multiraft.grader.classroom.CodeAndResults;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
@@ -46,7 +46,7 @@ record KeptResults(ResultFolder results, GradeTable table, String lab, Settings 
                 "  - grade everybody with today's version, which may lower grades that you have returned:",
                 "      " + results.commandToGradeAgain(lab),
                 "  - grade late students as the others were graded, in a clone that has the version of that time:"));
-        LabStore store = table.term().lab(lab).store();
+        CodeAndResults store = table.semester().lab(lab).store();
         List<Optional<Release>> releases =
                 ofOtherGrader.stream().map(store::releaseOf).distinct().toList();
         ResultFolder fromAnywhere = new ResultFolder(results.root().toAbsolutePath());

@@ -2,10 +2,10 @@
 package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Iterables;
-import io.multiraft.grader.classroom.LabFacts;
-import io.multiraft.grader.classroom.LabRecord;
-import io.multiraft.grader.classroom.Term;
-import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.AssignmentFacts;
+import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.Semester;
+import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.StudentIndex;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Who is in the class, and whose a file is. The results folder remembers these options. */
+/** Who is in the class, and which student each file belongs to. The results folder remembers these options. */
 final class RosterOptions {
     @Option(names = "--roster", paramLabel = "FILE")
     private Path file;
@@ -42,26 +42,26 @@ final class RosterOptions {
     }
 
     /** The roster of this grading, which is not stored yet. {@code out} receives what the instructor should check. */
-    Optional<Roster> roster(Term term, String lab, Consumer<String> out) {
-        Optional<Roster> roster = file == null ? term.rosterOf(lab) : Optional.of(read(term, lab, out));
+    Optional<Roster> roster(Semester semester, String lab, Consumer<String> out) {
+        Optional<Roster> roster = file == null ? semester.rosterOf(lab) : Optional.of(read(semester, lab, out));
         if ((roster.isEmpty() && (teams != null || !assignments.isEmpty())) || (file == null && !columns.isEmpty())) {
             throw new IllegalArgumentException("--teams, --assign and --roster-column need --roster");
         }
-        roster = roster.map(each -> teams == null ? keepingTeams(each, term, lab, out) : each.withTeams(teams));
+        roster = roster.map(each -> teams == null ? keepingTeams(each, semester, lab, out) : each.withTeams(teams));
         roster.ifPresent(each -> {
             out.accept(describe(each));
-            term.roster()
+            semester.roster()
                     .ifPresent(stored -> stored.without(
-                                    today(term, lab, each).byKey().keySet())
+                                    today(semester, lab, each).byKey().keySet())
                             .students()
                             .forEach(student -> out.accept("  no longer in the roster: " + student)));
         });
         return roster;
     }
 
-    private Roster read(Term term, String lab, Consumer<String> out) {
+    private Roster read(Semester semester, String lab, Consumer<String> out) {
         Map<String, String> named =
-                new TreeMap<>(term.rosterOf(lab).map(Roster::namedColumns).orElse(Map.of()));
+                new TreeMap<>(semester.rosterOf(lab).map(Roster::namedColumns).orElse(Map.of()));
         List<String> titles = new ArrayList<>();
         for (String column : columns) {
             int separator = column.indexOf('=');
@@ -74,17 +74,17 @@ final class RosterOptions {
             throw new IllegalArgumentException("--roster-column: " + file + " has no column " + titles.get(0)
                     + "; choose one of: " + String.join(", ", roster.header()));
         }
-        return term.recognised(roster, lab);
+        return semester.recognised(roster, lab);
     }
 
     /** A lab keeps its teams if a new list has none, or if its teams are those of a later lab. */
-    private static Roster keepingTeams(Roster roster, Term term, String lab, Consumer<String> out) {
-        if (!term.labs().containsKey(lab) || term.roster().isEmpty()) {
+    private static Roster keepingTeams(Roster roster, Semester semester, String lab, Consumer<String> out) {
+        if (!semester.labs().containsKey(lab) || semester.roster().isEmpty()) {
             return roster;
         }
-        Roster kept = roster.withTeamsOf(term.rosterOf(lab).orElseThrow());
-        boolean areOfLaterLab = term.lab(lab).roster().isPresent()
-                && laterLabs(term, lab)
+        Roster kept = roster.withTeamsOf(semester.rosterOf(lab).orElseThrow());
+        boolean areOfLaterLab = semester.lab(lab).roster().isPresent()
+                && laterLabs(semester, lab)
                         .anyMatch(later -> later.roster().teamsByKey().equals(roster.teamsByKey()));
         if (kept.teamsByKey().equals(roster.teamsByKey())
                 || !(roster.teamColumn().isEmpty() || areOfLaterLab)) {
@@ -95,40 +95,40 @@ final class RosterOptions {
         return kept;
     }
 
-    private static Stream<LabFacts> laterLabs(Term term, String lab) {
-        return term.labs().values().stream()
-                .filter(other -> term.isBefore(lab, other.name()))
-                .map(LabRecord::facts)
-                .filter(LabFacts::ownsRoster);
+    private static Stream<AssignmentFacts> laterLabs(Semester semester, String lab) {
+        return semester.labs().values().stream()
+                .filter(other -> semester.isBefore(lab, other.name()))
+                .map(GradedAssignment::facts)
+                .filter(AssignmentFacts::ownsRoster);
     }
 
     /** The list of an earlier lab can add students to the class, but it takes nobody out and brings nobody back. */
-    private Roster today(Term term, String lab, Roster roster) {
-        if (term.roster().isEmpty()
+    private Roster today(Semester semester, String lab, Roster roster) {
+        if (semester.roster().isEmpty()
                 || ((file != null || teams != null)
-                        && laterLabs(term, lab).findAny().isEmpty())) {
-            return file == null ? term.roster().orElseThrow().withTeamsOf(roster) : roster;
+                        && laterLabs(semester, lab).findAny().isEmpty())) {
+            return file == null ? semester.roster().orElseThrow().withTeamsOf(roster) : roster;
         }
-        return term.roster()
+        return semester.roster()
                 .get()
-                .including(
-                        roster.without(term.rosterOf(lab).orElseThrow().byKey().keySet()));
+                .including(roster.without(
+                        semester.rosterOf(lab).orElseThrow().byKey().keySet()));
     }
 
-    /** {@code term}, in which {@code lab} has {@code roster}. */
-    Term apply(Term term, LabRecord lab, Optional<Roster> roster) {
+    /** {@code semester}, in which {@code lab} has {@code roster}. */
+    Semester apply(Semester semester, GradedAssignment lab, Optional<Roster> roster) {
         return roster.map(each -> {
-                    Roster today = today(term, lab.name(), each);
+                    Roster today = today(semester, lab.name(), each);
                     Set<String> uploaders = lab.facts().attempts().stream()
                             .flatMap(attempt -> attempt.origin().owners().stream())
                             .collect(Collectors.toSet());
                     Roster own = each.withFormerMembers(lab.roster().orElse(each), uploaders)
                             .including(today);
-                    return new Term(Optional.of(today), term.labs(), term.order())
+                    return new Semester(Optional.of(today), semester.labs(), semester.order())
                             .with(lab.with(lab.facts()
                                     .with(own, file != null || lab.facts().ownsRoster())));
                 })
-                .orElseGet(() -> term.with(lab));
+                .orElseGet(() -> semester.with(lab));
     }
 
     private static String describe(Roster roster) {
@@ -144,12 +144,12 @@ final class RosterOptions {
      * A column "Group" may also list small tutorials. If most groups have a file for each member, with different code,
      * the instructor has to decide.
      */
-    void requireRealTeams(Roster roster, Intake intake, Optional<Roster> earlier) {
+    void requireRealTeams(Roster roster, DownloadContents contents, Optional<Roster> earlier) {
         boolean isGuess = teams == null
                 && !roster.teamColumn().matches("(?i)|.*(team|小组|队).*")
                 && earlier.filter(stored -> stored.teamColumn().equals(roster.teamColumn()))
                         .isEmpty();
-        List<Intake.Group> groups = intake.groups().stream()
+        List<DownloadContents.Group> groups = contents.groups().stream()
                 .filter(group -> group.names().size() > 1)
                 .toList();
         long workingAlone = groups.stream()
@@ -177,7 +177,7 @@ final class RosterOptions {
                 throw new IllegalArgumentException("--assign must have the form FILE=WHO, for example final.zip=1001");
             }
             String who = assignment.substring(separator + 1);
-            if (!who.equals(Intake.NOBODY) && index.named(who).isEmpty()) {
+            if (!who.equals(DownloadContents.NOBODY) && index.named(who).isEmpty()) {
                 throw new IllegalArgumentException(
                         "--assign: " + who + " is not in the roster" + index.suggestion(who));
             }

@@ -6,7 +6,7 @@ package io.multiraft.grader.classroom.download;
  *
  * @param file the path in the download
  * @param fingerprint of the content; null if an earlier release has not stored it, so that the download must do
- * @param who a student, a team, or {@link Intake#NOBODY}
+ * @param who a student, a team, or {@link DownloadContents#NOBODY}
  */
 public record AssignedFile(String download, String file, String fingerprint, String who) {
     /** Whether two paths are the same, apart from folders around one of them. */
@@ -18,7 +18,8 @@ public record AssignedFile(String download, String file, String fingerprint, Str
     boolean appliesTo(Upload upload, UploadReader reader) {
         if (!isSamePath(file, upload.name())) {
             return false;
-        } else if (!who.equals(Intake.NOBODY) && !Label.inPath(file).account().isEmpty()) {
+        } else if (!who.equals(DownloadContents.NOBODY)
+                && !Label.inPath(file).account().isEmpty()) {
             return true;
         }
         return fingerprint == null

@@ -64,14 +64,15 @@ public final class AssignedFiles {
     }
 
     /** Leaves out the requested files that only an earlier download has, and returns them. */
-    List<Intake.Stray> leaveOutStoredFiles(String download) {
-        List<Intake.Stray> leftOut = new ArrayList<>();
+    List<DownloadContents.UnownedFile> leaveOutStoredFiles(String download) {
+        List<DownloadContents.UnownedFile> leftOut = new ArrayList<>();
         requested.forEach((file, who) -> {
-            if (who.equals(Intake.NOBODY)
+            if (who.equals(DownloadContents.NOBODY)
                     && storedFiles.containsKey(file)
                     && found.putIfAbsent(file, Set.of(file)) == null) {
                 decided.add(new AssignedFile(download, file, storedFiles.get(file), who));
-                leftOut.add(new Intake.Stray(file, storedFiles.get(file), Intake.Stray.LEFT_OUT, false));
+                leftOut.add(new DownloadContents.UnownedFile(
+                        file, storedFiles.get(file), DownloadContents.UnownedFile.LEFT_OUT, false));
             }
         });
         return leftOut;
@@ -84,7 +85,7 @@ public final class AssignedFiles {
             if (paths.isEmpty()) {
                 throw new IllegalArgumentException("--assign: " + Download.shortName(download) + " has no file " + file
                         + "; name it as --dry-run shows it");
-            } else if (paths.size() > 1 && !who.equals(Intake.NOBODY)) {
+            } else if (paths.size() > 1 && !who.equals(DownloadContents.NOBODY)) {
                 throw new IllegalArgumentException("--assign: several files are called " + file + "; name one of "
                         + UntrustedText.printable(String.join(", ", paths)) + ", or rename it");
             }

@@ -7,11 +7,11 @@ import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.submission.Skeletons;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.classroom.submission.Submission;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -194,12 +194,12 @@ final class Attempts {
         return remarks;
     }
 
-    private Arrival arrival(List<Batch> parts, List<Text> remarks) {
+    private UploadDetails arrival(List<Batch> parts, List<Text> remarks) {
         Upload last = Iterables.getLast(parts).last();
         // without a roster, the exact name leads to the same submission next time
         String name =
                 index.isEmpty() ? last.name() : parts.stream().map(Batch::name).collect(Collectors.joining(" with "));
-        return Arrival.of(name, last.label().time(), last.label().isLate(), null, remarks);
+        return UploadDetails.of(name, last.label().time(), last.label().isLate(), null, remarks);
     }
 
     private Origin origin(List<Batch> parts) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
-import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
 import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.Optional;
 
@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param failure why there is no code: a {@link RejectedSubmissionException}, or a failure of this machine
  * @param namedFor the assignment that its last upload is named for, if there is one
  */
-public record HandIn(Origin origin, Arrival arrival, StudentCode code, Throwable failure, Optional<String> namedFor) {
+public record HandIn(
+        Origin origin, UploadDetails arrival, StudentCode code, Throwable failure, Optional<String> namedFor) {
     /** Why there is no code. */
     public Text problem() {
         return failure instanceof RejectedSubmissionException rejected

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param who the part that names the student; the whole name if it is not that of a known platform
  * @param account the platform's own number of the student; empty if there is none
- * @param time as in {@link Arrival#time}
+ * @param time as in {@link UploadDetails#time}
  * @param sequence a number that is higher for later uploads; null if there is none
  */
 public record Label(Platform platform, String who, String account, String time, boolean isLate, BigInteger sequence) {

@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
  * of students. Many mean that the instructor has named the wrong download.
  */
 public final class MisnamedUploads {
-    private final Intake intake;
+    private final DownloadContents contents;
     private final String assignment;
     private final Set<Map<String, String>> storedFiles;
 
     /** {@code stored} are the origins of the attempts that {@code assignment} has already. These need no new decision. */
-    public MisnamedUploads(Intake intake, String assignment, List<Origin> stored) {
-        this.intake = intake;
+    public MisnamedUploads(DownloadContents contents, String assignment, List<Origin> stored) {
+        this.contents = contents;
         this.assignment = assignment;
         storedFiles = stored.stream()
                 .filter(origin -> !origin.owners().isEmpty())
@@ -28,7 +28,7 @@ public final class MisnamedUploads {
     }
 
     /** Those of one student or team. */
-    public List<HandIn> of(Intake.Group group) {
+    public List<HandIn> of(DownloadContents.Group group) {
         return group.attempts().stream()
                 .filter(handIn -> handIn.namedFor()
                         .filter(name -> !name.equals(assignment))
@@ -40,7 +40,7 @@ public final class MisnamedUploads {
 
     /** The assignments that they are named for. */
     public Set<String> assignments() {
-        return intake.groups().stream()
+        return contents.groups().stream()
                 .flatMap(group -> of(group).stream())
                 .flatMap(handIn -> handIn.namedFor().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -48,7 +48,7 @@ public final class MisnamedUploads {
 
     /** The number of students or teams who have such an upload. */
     public long count() {
-        return intake.groups().stream().filter(group -> !of(group).isEmpty()).count();
+        return contents.groups().stream().filter(group -> !of(group).isEmpty()).count();
     }
 
     /**
@@ -57,10 +57,10 @@ public final class MisnamedUploads {
      */
     public boolean suggestWrongDownload() {
         long count = count();
-        long named = intake.groups().stream()
+        long named = contents.groups().stream()
                 .filter(group -> group.attempts().stream()
                         .anyMatch(handIn -> handIn.namedFor().isPresent()))
                 .count();
-        return count > 0 && 2 * count >= (count == 1 ? intake.groups().size() : named);
+        return count > 0 && 2 * count >= (count == 1 ? contents.groups().size() : named);
     }
 }

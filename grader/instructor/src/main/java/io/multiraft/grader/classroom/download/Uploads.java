@@ -51,7 +51,7 @@ record Uploads(Download download, StudentIndex index, AssignedFiles assignments,
                 upload.path(),
                 upload.name(),
                 new Label(label.platform(), who, "", label.time(), label.isLate(), label.sequence()),
-                Match.of(who.equals(Intake.NOBODY) ? List.of() : index.named(who)),
+                Match.of(who.equals(DownloadContents.NOBODY) ? List.of() : index.named(who)),
                 true);
     }
 

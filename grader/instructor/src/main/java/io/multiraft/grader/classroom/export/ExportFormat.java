@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.export;
 
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.report.JUnitXml;
 import io.multiraft.grader.text.Text;
@@ -61,7 +61,7 @@ public enum ExportFormat {
     public String convert(String student, String hunt, MarkSheets.Marks marks, Context context) {
         // the environment names the assignment with the code, whose result the marks must not replace
         Map<String, String> environment = new HashMap<>(context.environment());
-        environment.computeIfPresent("ASSIGNMENT", (variable, name) -> Term.assignmentOf(name) + MarkSheets.SUFFIX);
+        environment.computeIfPresent("ASSIGNMENT", (variable, name) -> Semester.assignmentOf(name) + MarkSheets.SUFFIX);
         return convert(
                 StudentReport.ofHunt(student, hunt, marks), hunt, new Context(Set.of(), environment, context.now()));
     }

@@ -3,8 +3,8 @@ package io.multiraft.grader.classroom.export;
 
 import com.google.common.html.HtmlEscapers;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.UpdateNote;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable;
@@ -75,7 +75,7 @@ public final class FeedbackPage {
         }
         row.grades().forEach((name, grade) -> {
             String wanted = onlyLab.orElse(name);
-            if (name.equals(wanted) || (Term.assignmentOf(name).equals(wanted) && !grade.isPending())) {
+            if (name.equals(wanted) || (Semester.assignmentOf(name).equals(wanted) && !grade.isPending())) {
                 page.addLab(name, grade);
             }
         });

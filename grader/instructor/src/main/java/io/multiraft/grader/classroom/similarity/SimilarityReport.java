@@ -3,7 +3,7 @@ package io.multiraft.grader.classroom.similarity;
 
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.Choice;
-import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.similarity.SimilarPair.LineRange;
@@ -59,7 +59,7 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
      * @param top the number of pairs to describe
      */
     public static SimilarityReport of(
-            LabRecord record, List<String> labs, SortedMap<String, Choice> choices, Path home, int top) {
+            GradedAssignment record, List<String> labs, SortedMap<String, Choice> choices, Path home, int top) {
 
         Set<Long> skeleton = new HashSet<>();
         for (String lab : labs) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.Term;
-import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.Semester;
+import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
@@ -27,16 +27,16 @@ final class ClassMembers {
     private final Map<String, Map<String, String>> submissions = new LinkedHashMap<>();
 
     /** {@code isStrict} says whether an unknown name in the rules is a mistake, or is skipped. */
-    ClassMembers(Term term, boolean isStrict) {
+    ClassMembers(Semester semester, boolean isStrict) {
         this.isStrict = isStrict;
-        Optional<Roster> roster = term.roster();
+        Optional<Roster> roster = semester.roster();
         roster.ifPresent(each -> each.students().forEach(student -> submissions.put(student.key(), new HashMap<>())));
         rosterKeys.addAll(submissions.keySet());
         Map<String, Map<String, String>> others = new TreeMap<>();
-        for (String lab : term.labs().keySet()) {
-            indexes.put(lab, term.rosterOf(lab).map(StudentIndex::new));
+        for (String lab : semester.labs().keySet()) {
+            indexes.put(lab, semester.rosterOf(lab).map(StudentIndex::new));
             Map<Boolean, List<String>> names =
-                    term.lab(lab).submissions().stream().collect(Collectors.partitioningBy(rosterKeys::contains));
+                    semester.lab(lab).submissions().stream().collect(Collectors.partitioningBy(rosterKeys::contains));
             names.get(true).forEach(name -> submissions.get(name).put(lab, name));
             Map<String, Long> claims = names.get(false).stream()
                     .flatMap(name -> studentsIn(name, lab).stream())
@@ -58,7 +58,7 @@ final class ClassMembers {
 
     /** The students that the name of a submission mentions which was graded before there was a roster. */
     private List<String> studentsIn(String submission, String lab) {
-        return indexes.get(lab).map(each -> Intake.ownersOf(submission, each)).orElse(List.of()).stream()
+        return indexes.get(lab).map(each -> DownloadContents.ownersOf(submission, each)).orElse(List.of()).stream()
                 .map(Student::key)
                 .filter(rosterKeys::contains)
                 .toList();
@@ -85,7 +85,7 @@ final class ClassMembers {
      * @throws IllegalArgumentException if there are none
      */
     List<String> named(String who, String lab) {
-        Optional<StudentIndex> index = indexes.get(Term.assignmentOf(lab));
+        Optional<StudentIndex> index = indexes.get(Semester.assignmentOf(lab));
         if (submissions.containsKey(who)) {
             return List.of(who);
         }

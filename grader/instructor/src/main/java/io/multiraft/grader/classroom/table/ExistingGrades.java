@@ -2,7 +2,7 @@
 package io.multiraft.grader.classroom.table;
 
 import io.multiraft.grader.classroom.ResultFolder;
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import java.util.HashMap;
@@ -25,15 +25,22 @@ final class ExistingGrades {
      * @param roster the list in whose form the grades are returned
      * @param isExport whether the instructor has named this list for the gradebook, so that it is the newest one
      */
-    ExistingGrades(Term term, String lab, GradeColumn target, Roster roster, boolean isExport, Consumer<String> notes) {
+    ExistingGrades(
+            Semester semester,
+            String lab,
+            GradeColumn target,
+            Roster roster,
+            boolean isExport,
+            Consumer<String> notes) {
         this.lab = lab;
         this.notes = notes;
         // an assignment without a roster of its own has that of the last one, whose column "Grade" is not its own
-        boolean isOwn = term.labs().containsKey(lab) && term.lab(lab).facts().ownsRoster();
+        boolean isOwn =
+                semester.labs().containsKey(lab) && semester.lab(lab).facts().ownsRoster();
         if (isExport || isOwn || !target.isAnonymousIn(roster)) {
             byStudent.putAll(target.gradesIn(roster));
         }
-        term.roster()
+        semester.roster()
                 .filter(today -> !isExport && !target.isAnonymousIn(today))
                 .ifPresent(today -> byStudent.putAll(target.gradesIn(today)));
     }

@@ -5,18 +5,18 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
-import io.multiraft.grader.classroom.LabRecord;
-import io.multiraft.grader.classroom.LabStore;
+import io.multiraft.grader.classroom.CodeAndResults;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Revision;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
-import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.sim.UntrustedText;
@@ -47,12 +47,12 @@ public final class Explanation {
     public static List<String> lines(ResultFolder results, GradeTable table, GradingRules rules, Row row) {
         Explanation explanation = new Explanation(results, rules, row);
         explanation.lines.add(row.who());
-        table.columns().forEach(name -> explanation.addGrade(name, table.term()));
+        table.columns().forEach(name -> explanation.addGrade(name, table.semester()));
         explanation.addTotal();
         return explanation.lines.stream().map(UntrustedText::printable).toList();
     }
 
-    private void addGrade(String name, Term term) {
+    private void addGrade(String name, Semester semester) {
         LabGrade grade = row.grades().get(name);
         lines.add("");
         lines.add(name + ": "
@@ -62,13 +62,13 @@ public final class Explanation {
                     case NOT_GRADED_YET -> "not graded yet";
                     case EXCUSED -> "excused";
                 });
-        if (term.labs().containsKey(name)) {
-            addAttempts(term.lab(name));
+        if (semester.labs().containsKey(name)) {
+            addAttempts(semester.lab(name));
         }
         grade.remarks().forEach(remark -> lines.add("  " + remark));
     }
 
-    private void addAttempts(LabRecord lab) {
+    private void addAttempts(GradedAssignment lab) {
         lab.roster()
                 .ifPresent(roster -> Optional.ofNullable(roster.teamsByKey().get(row.name()))
                         .ifPresent(team -> lines.add("  team " + team + ": "
@@ -97,7 +97,7 @@ public final class Explanation {
     }
 
     private static String describe(Attempt attempt) {
-        Arrival arrival = attempt.arrival();
+        UploadDetails arrival = attempt.arrival();
         Origin origin = attempt.origin();
         return arrival.file()
                 + (origin.download().isEmpty() ? "" : " from " + Download.shortName(origin.download()))
@@ -108,7 +108,7 @@ public final class Explanation {
                 + (origin.ownership() == Ownership.INSTRUCTOR ? ", named with --assign" : "");
     }
 
-    private void addResults(Attempt attempt, LabStore store, List<SubmissionResult> replaced) {
+    private void addResults(Attempt attempt, CodeAndResults store, List<SubmissionResult> replaced) {
         if (attempt.rejection() != null) {
             lines.add("    " + attempt.rejection().summary());
         }
@@ -126,7 +126,7 @@ public final class Explanation {
     }
 
     /** Adds the results of the same code that have counted before, the newest first. */
-    private void addReplacedResults(Revision revision, LabStore store, List<SubmissionResult> replaced) {
+    private void addReplacedResults(Revision revision, CodeAndResults store, List<SubmissionResult> replaced) {
         Settings next = revision.settings();
         for (SubmissionResult old : Lists.reverse(replaced)) {
             boolean isOfRevision = old.dependsOnSettings()

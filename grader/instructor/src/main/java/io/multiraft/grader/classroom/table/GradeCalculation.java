@@ -3,11 +3,11 @@ package io.multiraft.grader.classroom.table;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.multiraft.grader.classroom.AssignmentFacts;
 import io.multiraft.grader.classroom.Choice;
-import io.multiraft.grader.classroom.LabFacts;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Roster;
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 
 /** Applies the rules to the results of a class. Each entry of the rules changes a grade, or causes a note. */
 final class GradeCalculation {
-    private final Term term;
+    private final Semester semester;
     private final Course course;
     private final boolean isStrict;
     private final GradingRules rules;
@@ -49,14 +49,14 @@ final class GradeCalculation {
     private final List<StepStatistics> steps = new ArrayList<>();
     private boolean isAnybodyLate;
 
-    GradeCalculation(Term term, GradingRules rules, Course course, boolean isStrict) {
+    GradeCalculation(Semester semester, GradingRules rules, Course course, boolean isStrict) {
         this.course = course;
-        this.term = term;
+        this.semester = semester;
         this.rules = rules;
         this.isStrict = isStrict;
-        this.roster = term.roster();
-        this.labs = List.copyOf(term.labs().keySet());
-        this.members = new ClassMembers(term, isStrict);
+        this.roster = semester.roster();
+        this.labs = List.copyOf(semester.labs().keySet());
+        this.members = new ClassMembers(semester, isStrict);
         // a mistake in a sheet must not stop a grading
         this.hunts = isStrict ? findHunts() : List.of();
     }
@@ -66,7 +66,7 @@ final class GradeCalculation {
         List<String> found = new ArrayList<>();
         for (String lab : labs) {
             String hunt = lab + MarkSheets.SUFFIX;
-            if (rules.weight(hunt) > 0 || !term.lab(lab).marks().files().isEmpty()) {
+            if (rules.weight(hunt) > 0 || !semester.lab(lab).marks().files().isEmpty()) {
                 found.add(hunt);
             }
         }
@@ -102,7 +102,10 @@ final class GradeCalculation {
                         total(row.getValue())))
                 .toList();
         return new GradeTable(
-                term, rows, steps, notes.stream().map(UntrustedText::printable).toList());
+                semester,
+                rows,
+                steps,
+                notes.stream().map(UntrustedText::printable).toList());
     }
 
     private void addLab(String lab) {
@@ -117,7 +120,7 @@ final class GradeCalculation {
         long max =
                 byRow.values().stream().mapToLong(SubmissionResult::max).max().orElse(0);
         long bonus = byRow.values().stream()
-                .mapToLong(result -> term.lab(lab).store().scoringOf(result).bonus())
+                .mapToLong(result -> semester.lab(lab).store().scoringOf(result).bonus())
                 .max()
                 .orElse(0);
         PossiblePoints possible = new PossiblePoints(max, bonus);
@@ -146,7 +149,7 @@ final class GradeCalculation {
     }
 
     private void holdBackRepeatedParts() {
-        RepeatedParts repeated = new RepeatedParts(term, course);
+        RepeatedParts repeated = new RepeatedParts(semester, course);
         List<String> counting =
                 labs.stream().filter(lab -> rules.weight(lab) > 0).toList();
         for (String lab : counting) {
@@ -171,8 +174,8 @@ final class GradeCalculation {
     }
 
     private void addHunt(String hunt) {
-        String lab = Term.assignmentOf(hunt);
-        HuntGrades marks = new HuntGrades(term.lab(lab).marks(), members.keys(), notes);
+        String lab = Semester.assignmentOf(hunt);
+        HuntGrades marks = new HuntGrades(semester.lab(lab).marks(), members.keys(), notes);
         Map<String, String> excuses = members.byRow("excused", hunt, rules.excused());
         Map<String, List<Correction>> corrections = corrections(hunt);
         grades.forEach((key, row) -> row.put(
@@ -181,7 +184,7 @@ final class GradeCalculation {
                         .corrected(corrections.getOrDefault(key, List.of()))));
         List<String> open = List.copyOf(
                 Maps.filterValues(grades, row -> row.get(hunt).isPending()).keySet());
-        MarkSheets sheets = term.lab(lab).marks();
+        MarkSheets sheets = semester.lab(lab).marks();
         if (!open.isEmpty() && sheets.files().isEmpty()) {
             notes.add(hunt + " has a weight, but no sheet with marks in " + sheets.folder()
                     + "; to prepare the meetings, run " + results(lab).command("hunt " + lab));
@@ -201,7 +204,7 @@ final class GradeCalculation {
         for (String key : members.keys()) {
             members.submission(key, lab).ifPresent(name -> {
                 Choice choice = new Choice(
-                        term.lab(lab),
+                        semester.lab(lab),
                         name,
                         (arrival, last) ->
                                 rules.late().leavesPoints(lateness.days(key, arrival, last), freeDays.get(key)));
@@ -230,7 +233,7 @@ final class GradeCalculation {
 
     private Map<String, Text> excuses(String lab) {
         Map<String, Text> byRow = new TreeMap<>();
-        term.lab(lab)
+        semester.lab(lab)
                 .roster()
                 .ifPresent(own -> GradeColumn.ofLab(lab, own)
                         .ifPresent(column -> column.excusedIn(own)
@@ -277,7 +280,7 @@ final class GradeCalculation {
                 .toList();
         if (!open.isEmpty()) {
             notes.add(lab + " is not graded yet for " + Lateness.some(open) + "; run "
-                    + term.lab(lab).commandToFinish());
+                    + semester.lab(lab).commandToFinish());
         }
         if (all.stream()
                         .filter(SubmissionResult::dependsOnSettings)
@@ -289,11 +292,11 @@ final class GradeCalculation {
                     "the results of " + lab + " come from different seeds, options or versions of the grader; to grade"
                             + " all alike, run " + results(lab).commandToGradeAgain(lab));
         }
-        term.lab(lab).facts().strays().stream()
+        semester.lab(lab).facts().strays().stream()
                 .collect(Collectors.groupingBy(
-                        LabFacts.Stray::download,
+                        AssignmentFacts.UnownedFile::download,
                         TreeMap::new,
-                        Collectors.mapping(LabFacts.Stray::name, Collectors.toList())))
+                        Collectors.mapping(AssignmentFacts.UnownedFile::name, Collectors.toList())))
                 .forEach((download, files) -> notes.add(lab + ": these files in " + Download.shortName(download)
                         + " belong to nobody, and are not graded: " + Lateness.some(files)));
         if (all.stream()
@@ -306,7 +309,7 @@ final class GradeCalculation {
     }
 
     private ResultFolder results(String lab) {
-        return term.lab(lab).store().resultFolder();
+        return semester.lab(lab).store().resultFolder();
     }
 
     private double total(Map<String, LabGrade> byLab) {
@@ -331,12 +334,12 @@ final class GradeCalculation {
     /** An assignment of the course file may turn out to require nothing, whereas a whole lab always requires points. */
     private boolean canLowerTotal(String name, LabGrade grade) {
         return grade.possible().kind() == PossiblePoints.Kind.REQUIRED
-                || !term.order().contains(name);
+                || !semester.order().contains(name);
     }
 
     /** Whether the last grading had a course file without this assignment or hunt. */
     private boolean isOutsideCourseFile(String name) {
-        return !term.order().isEmpty() && !term.order().contains(Term.assignmentOf(name));
+        return !semester.order().isEmpty() && !semester.order().contains(Semester.assignmentOf(name));
     }
 
     /** Rejects missing weights, and notes the entries for labs without results. */
@@ -353,8 +356,9 @@ final class GradeCalculation {
         rules.weights().keySet().forEach(lab -> add.accept(lab, "its weight"));
         rules.deadlines().keySet().forEach(lab -> add.accept(lab, "its deadline"));
         unused.keySet()
-                .removeIf(name -> term.order()
-                        .contains(Term.assignmentOf(name))); // the rules of a whole term are written at its start
+                .removeIf(name -> semester.order()
+                        .contains(
+                                Semester.assignmentOf(name))); // the rules of a whole semester are written at its start
         rules.extensions().keySet().forEach(lab -> add.accept(lab, "[extensions." + lab + "]"));
         rules.daysLate().keySet().forEach(lab -> add.accept(lab, "[days-late." + lab + "]"));
         rules.excused().keySet().forEach(lab -> add.accept(lab, "[excused." + lab + "]"));

@@ -92,7 +92,7 @@ public final class GradeChanges {
                                 .grade()
                                 .equals(row.grades().get(lab).text())
                         || row.grades().entrySet().stream()
-                                .anyMatch(grade -> now.term().isBefore(grade.getKey(), lab)
+                                .anyMatch(grade -> now.semester().isBefore(grade.getKey(), lab)
                                         && grade.getValue().isPending()));
     }
 

@@ -2,7 +2,7 @@
 package io.multiraft.grader.classroom.table;
 
 import io.multiraft.grader.classroom.Choice;
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.course.Course;
@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 /**
  * The grades of a class.
  *
- * @param term the facts from which the grades follow
+ * @param semester the facts from which the grades follow
  * @param rows one for each student of the roster, and one for each other submission
  * @param steps how many submissions have completed each step, and why others have not
  * @param notes what the instructor should know, for example about rules without an effect
  */
-public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, List<String> notes) {
+public record GradeTable(Semester semester, List<Row> rows, List<StepStatistics> steps, List<String> notes) {
 
     /**
      * The grades of one student, or of one submission that belongs to nobody in a roster.
@@ -57,23 +57,23 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
      *
      * @throws IllegalArgumentException if the rules name an unknown student or team, or lack a weight
      */
-    public static GradeTable of(Term term, GradingRules rules, Course course) {
-        return new GradeCalculation(term, rules, course, true).table();
+    public static GradeTable of(Semester semester, GradingRules rules, Course course) {
+        return new GradeCalculation(semester, rules, course, true).table();
     }
 
     /** The same with rules that do not fit the class yet: unknown names are skipped, and weights may be missing. */
-    public static GradeTable provisional(Term term, GradingRules rules, Course course) {
-        return new GradeCalculation(term, rules, course, false).table();
+    public static GradeTable provisional(Semester semester, GradingRules rules, Course course) {
+        return new GradeCalculation(semester, rules, course, false).table();
     }
 
     /** Who is in the class today. */
     public Optional<Roster> roster() {
-        return term.roster();
+        return semester.roster();
     }
 
     /** The labs that have been graded, the earliest first. */
     public List<String> labs() {
-        return List.copyOf(term.labs().keySet());
+        return List.copyOf(semester.labs().keySet());
     }
 
     /** All that has a grade: the {@link #labs}, and then their bug hunts. */
@@ -83,7 +83,7 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
 
     /** The names of the bug hunts, such as {@code lab1-hunt}. */
     public List<String> hunts() {
-        return columns().stream().filter(Term::isHunt).toList();
+        return columns().stream().filter(Semester::isHunt).toList();
     }
 
     /**
@@ -107,7 +107,10 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
     /** This table with {@code more} notes. */
     public GradeTable withNotes(List<String> more) {
         return new GradeTable(
-                term, rows, steps, Stream.concat(notes.stream(), more.stream()).toList());
+                semester,
+                rows,
+                steps,
+                Stream.concat(notes.stream(), more.stream()).toList());
     }
 
     /** What counts in {@code lab}, by the name of the submission. */
@@ -122,7 +125,7 @@ public record GradeTable(Term term, List<Row> rows, List<StepStatistics> steps, 
     /** The rows that an instructor means by {@code who}: a submission, a student, or a team of {@code lab}. */
     public List<Row> named(String who, String lab) {
         List<String> keys =
-                new ClassMembers(term, false).named(who, term.lab(lab).name());
+                new ClassMembers(semester, false).named(who, semester.lab(lab).name());
         return rows.stream().filter(row -> keys.contains(row.name())).toList();
     }
 

@@ -46,7 +46,7 @@ public final class Gradebook {
         this.request = request;
         this.notes = note -> notes.accept(UntrustedText.printable(note));
         labs = new ArrayList<>(request.labs(table));
-        roster = request.roster(table.term(), labs);
+        roster = request.roster(table.semester(), labs);
         worksheet = roster.worksheet();
         if (worksheet.isEmpty() && MoodleWorksheet.hasEnglishTitles(roster.header())) {
             throw new IllegalArgumentException("the columns or identifiers of Moodle's worksheet were changed;"
@@ -202,7 +202,7 @@ public final class Gradebook {
         // in Canvas, extra credit is an assignment with no possible points
         String possible = table.max(lab) == 0 && target.max() == 0 ? "0" : Numbers.exact(max);
         ExistingGrades existing =
-                new ExistingGrades(table.term(), lab, target, roster, request.export() != null, notes);
+                new ExistingGrades(table.semester(), lab, target, roster, request.export() != null, notes);
         return new Column(target.title(), target.exists() ? "" : possible, student -> {
             LabGrade grade = rows.get(student.key()).grades().get(lab);
             if (excused.contains(student.key()) || grade.state() == LabGrade.State.EXCUSED) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.LabRecord;
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.List;
@@ -25,12 +25,12 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
 
     /** The labs to return. A worksheet of Moodle, a column and a maximum each belong to one lab. */
     List<String> labs(GradeTable table) {
-        Term term = table.term();
+        Semester semester = table.semester();
         Roster newest = Optional.ofNullable(export)
-                .or(term::roster)
+                .or(semester::roster)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "a gradebook needs a roster; grade the download of this assignment again with --roster FILE"));
-        List<String> all = List.copyOf(term.labs().keySet());
+        List<String> all = List.copyOf(semester.labs().keySet());
         if (lab != null) {
             return List.of(table.column(lab));
         } else if (!isExplicit() && newest.worksheet().isEmpty()) {
@@ -39,7 +39,7 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
             return all;
         }
         List<String> owners = all.stream()
-                .filter(each -> newest.equals(term.lab(each).facts().roster()))
+                .filter(each -> newest.equals(semester.lab(each).facts().roster()))
                 .toList();
         if (isExplicit() || export != null || owners.size() != 1) {
             throw new IllegalArgumentException(
@@ -53,16 +53,18 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
     }
 
     /** The list in whose form the grades are returned: that of the lab, unless only today's has a column for it. */
-    Roster roster(Term term, List<String> labs) {
-        boolean isHunt = Term.isHunt(labs.get(0));
-        if (isHunt && export == null && term.roster().orElseThrow().worksheet().isPresent()) {
+    Roster roster(Semester semester, List<String> labs) {
+        boolean isHunt = Semester.isHunt(labs.get(0));
+        if (isHunt
+                && export == null
+                && semester.roster().orElseThrow().worksheet().isPresent()) {
             throw new IllegalArgumentException("Moodle needs an assignment of its own for " + lab
                     + "; download its worksheet, and add --roster FILE");
         } else if (labs.size() > 1 || isHunt) {
-            return export == null ? term.roster().orElseThrow() : export;
+            return export == null ? semester.roster().orElseThrow() : export;
         }
-        LabRecord record = term.lab(labs.get(0));
-        Roster roster = export == null ? term.rosterOf(record.name()).orElseThrow() : export;
+        GradedAssignment record = semester.lab(labs.get(0));
+        Roster roster = export == null ? semester.rosterOf(record.name()).orElseThrow() : export;
         if (roster.worksheet().isPresent()) {
             if (!record.fitsWorksheet(roster)
                     .orElse(export != null || record.facts().ownsRoster())) {
@@ -71,7 +73,7 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
                                 + "; download the right one, and add --roster FILE");
             }
         } else if (export == null && existing(record.name(), roster).isEmpty()) {
-            return term.roster()
+            return semester.roster()
                     .filter(today -> today.worksheet().isEmpty()
                             && existing(record.name(), today).isPresent())
                     .orElse(roster);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -92,6 +92,6 @@ public record GradingRules(
 
     /** The weight of {@code lab}. A bug hunt counts only if the rules give it one. */
     double weight(String lab) {
-        return weights.isEmpty() && !Term.isHunt(lab) ? 1 : weights.getOrDefault(lab, 0.0);
+        return weights.isEmpty() && !Semester.isHunt(lab) ? 1 : weights.getOrDefault(lab, 0.0);
     }
 }

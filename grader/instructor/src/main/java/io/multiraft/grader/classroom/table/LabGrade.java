@@ -4,8 +4,8 @@ package io.multiraft.grader.classroom.table;
 import io.multiraft.grader.classroom.FallbackNotes;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
-import io.multiraft.grader.classroom.submission.Arrival;
 import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.LateRule;
 import io.multiraft.grader.course.LabStep;
@@ -80,7 +80,7 @@ public record LabGrade(
         if (result.regradeReason() != null) {
             remarks.add(Text.of("feedback.graded-again", result.regradeReason()));
         }
-        Arrival arrival = result.arrival();
+        UploadDetails arrival = result.arrival();
 
         if (arrival.team() != null) {
             remarks.add(Text.of("feedback.team", arrival.team()));

@@ -2,7 +2,7 @@
 package io.multiraft.grader.classroom.table;
 
 import io.multiraft.grader.classroom.Choice;
-import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.classroom.table.GradingRules.Extension;
 import io.multiraft.grader.text.Text;
 import java.time.LocalDateTime;
@@ -47,7 +47,7 @@ final class Lateness {
     }
 
     /** The late days of an attempt of the row {@code key}, whose last attempt has arrived as {@code last}. */
-    double days(String key, Arrival arrival, Arrival last) {
+    double days(String key, UploadDetails arrival, UploadDetails last) {
         if (isEntered(key, arrival, last)) {
             return daysLate.get(key);
         }
@@ -55,7 +55,7 @@ final class Lateness {
     }
 
     /** Days that were entered are those of the last attempt, and of all that are not known to be less late. */
-    private boolean isEntered(String key, Arrival arrival, Arrival last) {
+    private boolean isEntered(String key, UploadDetails arrival, UploadDetails last) {
         boolean hasOwnTime = deadline(key) != null
                 && arrival.time() != null
                 && !arrival.time().equals(last.time());
@@ -75,7 +75,7 @@ final class Lateness {
 
     /** The delay of the attempt that counts for the row {@code key}. Call this once for each row. */
     Delay of(String key, Choice choice) {
-        Arrival arrival = choice.arrival();
+        UploadDetails arrival = choice.arrival();
         Delay delay;
         if (isEntered(key, arrival, choice.lastArrival())) {
             noteIfPresent("extensions", extensions, key, "[days-late." + lab + "] decides");
@@ -98,12 +98,12 @@ final class Lateness {
         return delay;
     }
 
-    private boolean isOrSeemsLate(Arrival arrival) {
+    private boolean isOrSeemsLate(UploadDetails arrival) {
         ZonedDateTime deadline = rules.deadlines().get(lab);
         return arrival.markedLate() || (deadline != null && arrival.time() != null && days(arrival, deadline) > 0);
     }
 
-    private Delay computed(String key, Arrival arrival) {
+    private Delay computed(String key, UploadDetails arrival) {
         ZonedDateTime usual = rules.deadlines().get(lab);
         Extension extension = extensions.get(key);
         ZonedDateTime deadline = deadline(key);
@@ -148,7 +148,7 @@ final class Lateness {
     }
 
     /** Each day that has begun counts. */
-    private double days(Arrival arrival, ZonedDateTime deadline) {
+    private double days(UploadDetails arrival, ZonedDateTime deadline) {
         ZonedDateTime time = arrival.time().endsWith("Z")
                 ? ZonedDateTime.parse(arrival.time())
                 : LocalDateTime.parse(arrival.time())

@@ -6,11 +6,11 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.FallbackNotes;
-import io.multiraft.grader.classroom.LabRecord;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.MeetingKeys;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Scoring;
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.MarkSheets.Marks;
 import io.multiraft.grader.classroom.submission.Scope;
@@ -49,7 +49,7 @@ public final class OutdatedWork {
     /** Says what is outdated in {@code results}, and what to enter. {@code home} is the root of this repository. */
     public static List<String> notes(Path home, ResultFolder results, GradeTable table) {
         OutdatedWork work = new OutdatedWork(home, results, table);
-        for (LabRecord lab : table.term().labs().values()) {
+        for (GradedAssignment lab : table.semester().labs().values()) {
             work.checkResults(lab);
             work.checkFallbacks(lab);
             work.checkMeetings(lab);
@@ -61,7 +61,7 @@ public final class OutdatedWork {
     /** Names the meetings without marks that another version of the grader has prepared. They change no table. */
     public static List<String> uncheckedMeetings(ResultFolder results, GradeTable table) {
         List<String> notes = new ArrayList<>();
-        for (LabRecord lab : table.term().labs().values()) {
+        for (GradedAssignment lab : table.semester().labs().values()) {
             MeetingKeys keys = new MeetingKeys(lab);
             if (!Files.exists(keys.folder())) {
                 continue;
@@ -81,8 +81,8 @@ public final class OutdatedWork {
         return notes;
     }
 
-    private void checkResults(LabRecord lab) {
-        List<String> order = table.term().order();
+    private void checkResults(GradedAssignment lab) {
+        List<String> order = table.semester().order();
         if (course.namesInFile().contains(lab.name()) || (order.isEmpty() && course.goesLabByLab())) {
             compareScorings(lab);
         } else if (course.hasFile() && (order.isEmpty() || order.contains(lab.name()))) {
@@ -92,7 +92,7 @@ public final class OutdatedWork {
         }
     }
 
-    private void compareScorings(LabRecord lab) {
+    private void compareScorings(GradedAssignment lab) {
         Set<Scoring> used = new LinkedHashSet<>();
         for (Choice choice : table.choices(lab.name()).values()) {
             choice.result().map(lab.store()::scoringOf).ifPresent(used::add);
@@ -116,7 +116,7 @@ public final class OutdatedWork {
         }
     }
 
-    private String howToGradeAgain(LabRecord lab) {
+    private String howToGradeAgain(GradedAssignment lab) {
         Scope scope = Scope.of(home, lab.name());
         return lab.lacksLastLabOf(scope)
                 ? "the stored code lacks " + scope.lastLab() + ", so name the download of " + lab.name() + " in "
@@ -124,7 +124,7 @@ public final class OutdatedWork {
                 : "run " + results.commandToGradeAgain(lab.name());
     }
 
-    private void checkFallbacks(LabRecord lab) {
+    private void checkFallbacks(GradedAssignment lab) {
         List<String> names = table.choices(lab.name()).values().stream()
                 .filter(choice ->
                         choice.result().filter(FallbackNotes::mayHideViolation).isPresent())
@@ -137,7 +137,7 @@ public final class OutdatedWork {
         }
     }
 
-    private void checkMeetings(LabRecord lab) {
+    private void checkMeetings(GradedAssignment lab) {
         MeetingKeys keys = new MeetingKeys(lab);
         if (!Files.exists(keys.folder())) {
             return;
@@ -173,7 +173,7 @@ public final class OutdatedWork {
     private void checkMarksWithoutResults() {
         for (Path folder : FileAccess.list(results.root())) {
             String name = folder.getFileName().toString();
-            MarkSheets sheets = new MarkSheets(Term.isHunt(name) ? folder : folder.resolve("hunt"));
+            MarkSheets sheets = new MarkSheets(Semester.isHunt(name) ? folder : folder.resolve("hunt"));
             if (!table.labs().contains(name) && !sheets.files().isEmpty()) {
                 notes.add("the files in " + sheets.folder()
                         + " are not read; marks count only in the folder hunt of an assignment that has results");

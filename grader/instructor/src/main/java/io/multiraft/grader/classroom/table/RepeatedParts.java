@@ -3,8 +3,8 @@ package io.multiraft.grader.classroom.table;
 
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.Term;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.text.Text;
@@ -21,14 +21,14 @@ import java.util.TreeMap;
  * moved them. The results of the assignment that has lost such a part do not count until it is graded again.
  */
 final class RepeatedParts {
-    private final Term term;
+    private final Semester semester;
     private final Course course;
 
     /** The assignments in whose results each part is, the earliest first. */
     private final Map<String, List<String>> labsByPart = new TreeMap<>();
 
-    RepeatedParts(Term term, Course course) {
-        this.term = term;
+    RepeatedParts(Semester semester, Course course) {
+        this.semester = semester;
         this.course = course;
     }
 
@@ -43,7 +43,7 @@ final class RepeatedParts {
     }
 
     private Set<String> partsOf(String lab, SubmissionResult result) {
-        return term.lab(lab).store().scoringOf(result).parts().keySet();
+        return semester.lab(lab).store().scoringOf(result).parts().keySet();
     }
 
     /** Why an added {@code result} must not count; empty if it may. */
@@ -58,7 +58,7 @@ final class RepeatedParts {
 
     /** Without a course file, an instructor can collect a single step before its whole lab. */
     private boolean mayRepeat() {
-        return term.order().isEmpty();
+        return semester.order().isEmpty();
     }
 
     private String ownerOf(String part) {
@@ -91,7 +91,7 @@ final class RepeatedParts {
         }
         return "; nothing may count twice, so those of " + lab + " are held back until you "
                 + (course.find(lab).isPresent()
-                        ? "run " + term.lab(lab).store().resultFolder().commandToGradeAgain(lab)
+                        ? "run " + semester.lab(lab).store().resultFolder().commandToGradeAgain(lab)
                         : "give it the weight 0 in " + ResultFolder.RULES);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import io.multiraft.grader.classroom.Term;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.classroom.table.GradingRules.Extension;
@@ -185,7 +185,7 @@ final class RulesFile {
     }
 
     private String lab(TomlValue where, String name) {
-        String lab = Term.assignmentOf(name);
+        String lab = Semester.assignmentOf(name);
         if (LabDescription.find(lab).isEmpty()
                 && !assignments.contains(lab)
                 && !LabStep.namesOf(LabStep.ALL).contains(lab)) {

@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LabStoreTest {
+class CodeAndResultsTest {
     @Test
     void answersToPuzzlesAreStoredWithTheCode(@TempDir Path folder) {
-        LabStore store = new LabStore(folder);
+        CodeAndResults store = new CodeAndResults(folder);
         Map<String, byte[]> code =
                 Map.of(SampleFiles.LAB1 + "Node.java", new byte[1], "lab1-raft/puzzles/figure-8.run", new byte[2]);
 

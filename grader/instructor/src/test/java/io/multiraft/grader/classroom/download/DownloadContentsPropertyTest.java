@@ -31,7 +31,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /** Whatever a download looks like, no file and no student is lost, and nobody gets the file of somebody else. */
-class IntakePropertyTest {
+class DownloadContentsPropertyTest {
     /** The last two are not in the roster. */
     private static final List<String> NAMES =
             List.of("Daya Lin", "Lin Wei", "José García", "王小明", "王小", "王伟", "王伟", "Wei Lindqvist", "王小明明");
@@ -95,9 +95,9 @@ class IntakePropertyTest {
             FileAccess.writeAll(
                     folder, isArchive ? Map.of("download", zip(files)) : SampleFiles.below("download/", files));
             Roster roster = roster(folder);
-            Intake intake;
+            DownloadContents contents;
             try (Download opened = new Download(folder.resolve("download"))) {
-                intake = Intake.byRoster(
+                contents = DownloadContents.byRoster(
                         opened,
                         new StudentIndex(roster),
                         new AssignedFiles(List.of(), Map.of(), Map.of()),
@@ -107,12 +107,12 @@ class IntakePropertyTest {
             owners.forEach((path, owner) -> {
                 Predicate<String> holdsFile = name -> path.equals(name) || path.startsWith(name + "/");
                 List<String> places = new ArrayList<>();
-                intake.groups()
+                contents.groups()
                         .forEach(group -> group.uploads().stream()
                                 .filter(holdsFile)
                                 .forEach(name -> places.addAll(group.names())));
-                intake.strays().stream()
-                        .map(Intake.Stray::name)
+                contents.strays().stream()
+                        .map(DownloadContents.UnownedFile::name)
                         .filter(holdsFile)
                         .forEach(name -> places.add("reported"));
                 assertThat(places).as(path).singleElement().isIn(owner, "reported");
@@ -121,7 +121,8 @@ class IntakePropertyTest {
                 }
             });
             assertThat(Stream.concat(
-                            intake.names().stream(), intake.missing().stream().map(Student::key)))
+                            contents.names().stream(),
+                            contents.missing().stream().map(Student::key)))
                     .containsExactlyInAnyOrderElementsOf(roster.byKey().keySet());
         }
     }

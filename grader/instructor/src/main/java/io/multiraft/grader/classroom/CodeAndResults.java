@@ -19,13 +19,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The code of a lab by its hash, and its results by code and settings. Nothing is ever removed. */
-public final class LabStore {
+public final class CodeAndResults {
     /** Keeps the paths of source files within the limit of Windows. */
     private static final int NAME_LENGTH = 32;
 
     private static final String SCORINGS = "scorings";
 
-    /** The release is no key of a result, because earlier releases could not read such a result to grade late students. */
+    /** Releases have files of their own, because an earlier grader refuses a result with an unknown JSON key. */
     private static final String RELEASES = "releases";
 
     private final Path folder;
@@ -35,7 +35,7 @@ public final class LabStore {
     /** Where an earlier release has put code, by its hash. */
     private final Map<String, List<Path>> oldCode = new HashMap<>();
 
-    LabStore(Path folder) {
+    CodeAndResults(Path folder) {
         this.folder = folder;
     }
 
@@ -113,7 +113,7 @@ public final class LabStore {
     /** The code with this hash; no files if an earlier release has not kept it. */
     public SortedMap<String, byte[]> code(String hash) {
         return Stream.concat(Stream.of(codeFolder(hash)), oldCode.getOrDefault(hash, List.of()).stream())
-                .map(LabStore::codeIn)
+                .map(CodeAndResults::codeIn)
                 .filter(files -> StudentCode.hash(files).equals(hash))
                 .findFirst()
                 .orElseGet(TreeMap::new);
@@ -152,7 +152,7 @@ public final class LabStore {
     }
 
     /** Stores the code of {@code attempts}, and those of their results that only {@code source} has. */
-    void addAll(LabStore source, List<Attempt> attempts) {
+    void addAll(CodeAndResults source, List<Attempt> attempts) {
         for (String subfolder : List.of(SCORINGS, RELEASES)) {
             FileAccess.writeAll(folder.resolve(subfolder), FileAccess.readAll(source.folder.resolve(subfolder)));
         }

@@ -28,17 +28,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The facts of one lab, and what follows from them without the instructor's rules: who has made which attempts. */
-public final class LabRecord {
+public final class GradedAssignment {
     private final String name;
-    private final LabFacts facts;
-    private final LabStore store;
+    private final AssignmentFacts facts;
+    private final CodeAndResults store;
     private final Set<String> removed;
     private final Map<String, String> teamsByKey;
     private final Map<String, List<Student>> teams;
     private final SortedMap<String, List<Attempt>> attempts = new TreeMap<>();
 
-    /** {@code isRemoved} tells the submissions that the instructor has taken out of the class. */
-    LabRecord(String name, LabFacts facts, LabStore store, Predicate<String> isRemoved) {
+    /** {@code isRemoved} is true for the submissions that the instructor has removed from the class. */
+    GradedAssignment(String name, AssignmentFacts facts, CodeAndResults store, Predicate<String> isRemoved) {
         this.name = name;
         this.facts = facts;
         this.store = store;
@@ -58,11 +58,11 @@ public final class LabRecord {
         return name;
     }
 
-    public LabFacts facts() {
+    public AssignmentFacts facts() {
         return facts;
     }
 
-    public LabStore store() {
+    public CodeAndResults store() {
         return store;
     }
 
@@ -77,13 +77,13 @@ public final class LabRecord {
     }
 
     /** This lab with other facts, which are not stored yet. */
-    public LabRecord with(LabFacts other) {
+    public GradedAssignment with(AssignmentFacts other) {
         return with(other, Set.of());
     }
 
     /** The same, with the submissions {@code restored} back in the class. */
-    LabRecord with(LabFacts other, Set<String> restored) {
-        return new LabRecord(name, other, store, Sets.difference(removed, restored)::contains);
+    GradedAssignment with(AssignmentFacts other, Set<String> restored) {
+        return new GradedAssignment(name, other, store, Sets.difference(removed, restored)::contains);
     }
 
     /** The names of all who have an attempt, sorted. */
@@ -135,7 +135,7 @@ public final class LabRecord {
     }
 
     /** This lab, in which {@code revision} counts for the attempts {@code corrected}. */
-    public LabRecord regraded(Collection<Attempt> corrected, Revision revision) {
+    public GradedAssignment regraded(Collection<Attempt> corrected, Revision revision) {
         return with(facts.with(facts.attempts().stream()
                 .map(attempt ->
                         corrected.stream().anyMatch(each -> each.isSameAs(attempt) && each.sharesOwnerWith(attempt))

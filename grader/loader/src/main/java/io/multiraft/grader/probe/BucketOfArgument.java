@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Tells which bucket an argument of a given type, such as a chunk or a request, is about. Runs no code under test. */
-final class BucketNumbers {
+final class BucketOfArgument {
     /** A field of a protobuf message ends with an underscore. */
     private static final Set<String> NAMES = Set.of("bucket", "bucket_");
 
@@ -30,7 +30,7 @@ final class BucketNumbers {
         }
     };
 
-    private BucketNumbers() {}
+    private BucketOfArgument() {}
 
     /** Whether {@code value} is a record with an {@code int} that equals {@code bucket}, whatever that stands for. */
     static boolean occursIn(Object value, int bucket) {

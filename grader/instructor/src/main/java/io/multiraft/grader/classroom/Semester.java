@@ -15,22 +15,22 @@ import java.util.stream.Collectors;
 /**
  * All facts of a class at one moment. Its grades are a function of this and of the instructor's rules.
  *
- * @param roster who is in the class today. The teams of a lab are in {@link LabRecord#roster}
+ * @param roster who is in the class today. The teams of a lab are in {@link GradedAssignment#roster}
  * @param labs the graded assignments by name, the earliest first. This package calls each a lab, as its files and options do
  * @param order the assignments in the course file at the last grading; empty if there was no such file
  */
-public record Term(Optional<Roster> roster, SortedMap<String, LabRecord> labs, List<String> order) {
-    public Term {
+public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignment> labs, List<String> order) {
+    public Semester {
         // a step that is graded by itself follows its lab
-        SortedMap<String, LabRecord> sorted = new TreeMap<>(Comparator.<String>comparingInt(order::indexOf)
+        SortedMap<String, GradedAssignment> sorted = new TreeMap<>(Comparator.<String>comparingInt(order::indexOf)
                 .thenComparing(name -> LabStep.find(name).map(LabStep::lab).orElse("") + name));
         sorted.putAll(labs);
         labs = sorted;
     }
 
-    /** This term with the assignments {@code names} of a course file. It keeps its order if there are none. */
-    public Term inOrder(List<String> names) {
-        return names.isEmpty() ? this : new Term(roster, labs, names);
+    /** This semester with the assignments {@code names} of a course file. It keeps its order if there are none. */
+    public Semester inOrder(List<String> names) {
+        return names.isEmpty() ? this : new Semester(roster, labs, names);
     }
 
     /** Whether the assignment {@code first} is due before {@code second}. */
@@ -38,11 +38,11 @@ public record Term(Optional<Roster> roster, SortedMap<String, LabRecord> labs, L
         return labs.comparator().compare(first, second) < 0;
     }
 
-    /** This term with other facts of one lab. */
-    public Term with(LabRecord lab) {
-        SortedMap<String, LabRecord> all = new TreeMap<>(labs);
+    /** This semester with other facts of one lab. */
+    public Semester with(GradedAssignment lab) {
+        SortedMap<String, GradedAssignment> all = new TreeMap<>(labs);
         all.put(lab.name(), lab);
-        return new Term(roster, all, order);
+        return new Semester(roster, all, order);
     }
 
     /**
@@ -50,7 +50,7 @@ public record Term(Optional<Roster> roster, SortedMap<String, LabRecord> labs, L
      *
      * @throws IllegalArgumentException if it has not been graded
      */
-    public LabRecord lab(String name) {
+    public GradedAssignment lab(String name) {
         if (!labs.containsKey(name)) {
             throw new IllegalArgumentException(
                     "there are no results for " + name + ", only for " + String.join(", ", labs.keySet()));

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The downloads of learning platforms are assigned to the right students, or else are reported. */
-class IntakeTest {
+class DownloadContentsTest {
     private static final String ROSTER = """
             id,login,name,team
             1001,dlin,"Lin, Daya",
@@ -62,18 +62,18 @@ class IntakeTest {
         }
     }
 
-    private Intake read() {
+    private DownloadContents read() {
         FileAccess.writeAll(folder.resolve("download"), files);
         return read(folder.resolve("download"));
     }
 
-    private Intake read(Path path) {
+    private DownloadContents read(Path path) {
         FileAccess.write(folder.resolve("roster.csv"), ROSTER);
         FileAccess.write(folder.resolve("home").resolve(SampleFiles.LAB1 + "Log.java"), "");
         try (Download download = new Download(path)) {
             StudentIndex index =
                     new StudentIndex(RosterReader.read(folder.resolve("roster.csv"), Map.of(), note -> {}));
-            return Intake.byRoster(
+            return DownloadContents.byRoster(
                     download,
                     index,
                     new AssignedFiles(List.of(), assigned, Map.of()),
@@ -81,7 +81,7 @@ class IntakeTest {
         }
     }
 
-    private Intake.Group group() {
+    private DownloadContents.Group group() {
         return Iterables.getOnlyElement(read().groups());
     }
 
@@ -160,9 +160,9 @@ class IntakeTest {
             """)
     void aFileThatFitsNobodyOrSeveralIsReported(String name, String reason) {
         add(name);
-        Intake intake = read();
-        assertThat(intake.handIns()).isEmpty();
-        assertThat(intake.strays())
+        DownloadContents contents = read();
+        assertThat(contents.handIns()).isEmpty();
+        assertThat(contents.strays())
                 .singleElement()
                 .satisfies(stray -> assertThat(stray.reason()).startsWith(reason));
         assigned.put(name, "dlin");
@@ -188,7 +188,7 @@ class IntakeTest {
         add(older, newer);
         assertThat(code(newest(), "Node")).endsWith(newer);
         assertThat(group().attempts()).hasSize(2);
-        assigned.put(newest().arrival().file(), Intake.NOBODY);
+        assigned.put(newest().arrival().file(), DownloadContents.NOBODY);
         assertThat(code(newest(), "Node")).endsWith(older);
     }
 
@@ -244,11 +244,12 @@ class IntakeTest {
         Charset gbk = Charset.forName("GBK");
         byte[] student = zip(Map.of("作业.doc", bytes(""), "附件/lab1.zip", archive("deep")), gbk);
         byte[] section = zip(Map.of("计算机学院-王小明.zip", student, "计算机学院-李华.zip", archive("")), gbk);
-        Intake intake = read(Files.write(folder.resolve("all.zip"), zip(Map.of("第一次作业/软件工程.zip", section), gbk)));
-        assertThat(intake.groups())
-                .extracting(Intake.Group::names)
+        DownloadContents contents =
+                read(Files.write(folder.resolve("all.zip"), zip(Map.of("第一次作业/软件工程.zip", section), gbk)));
+        assertThat(contents.groups())
+                .extracting(DownloadContents.Group::names)
                 .containsExactly(List.of("0020270001"), List.of("0020270002"));
-        assertThat(code(intake.groups().get(0).attempts().get(0), "Node")).endsWith("deep");
+        assertThat(code(contents.groups().get(0).attempts().get(0), "Node")).endsWith("deep");
     }
 
     @Test

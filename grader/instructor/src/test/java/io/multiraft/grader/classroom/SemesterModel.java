@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * What the grades of a term must be, without any files. A submission may be 3 days late, a day costs 10%, and each
+ * What the grades of a semester must be, without any files. A submission may be 3 days late, a day costs 10%, and each
  * student has one free day. The code of an upload is the number of points that it earns with the seed 1 and
  * the first grader. A later grader is known by its strictness, which is the number of points that it gives less.
  */
-final class TermModel {
+final class SemesterModel {
     static final int STUDENTS = 4;
 
     /** {@code minute} is unique, and orders the uploads of a day. */
@@ -64,7 +64,7 @@ final class TermModel {
 
     final SortedMap<String, Lab> labs;
 
-    TermModel(List<String> order) {
+    SemesterModel(List<String> order) {
         labs = new TreeMap<>(Comparator.comparing(order::indexOf));
     }
 

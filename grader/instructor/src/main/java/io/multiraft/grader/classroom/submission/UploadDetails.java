@@ -18,7 +18,7 @@ import java.util.Objects;
  * @param remarkTexts the remarks as texts; empty in a result of an earlier release
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record Arrival(
+public record UploadDetails(
         String file,
         String time,
         boolean markedLate,
@@ -27,13 +27,13 @@ public record Arrival(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<StoredText> remarkTexts) {
 
     /** Adds what the result of an earlier release does not have. */
-    public Arrival {
+    public UploadDetails {
         remarkTexts = Objects.requireNonNullElse(remarkTexts, List.of());
     }
 
-    /** An arrival with these remarks. */
-    public static Arrival of(String file, String time, boolean markedLate, String team, List<Text> remarks) {
-        return new Arrival(
+    /** The details of an upload with these remarks. */
+    public static UploadDetails of(String file, String time, boolean markedLate, String team, List<Text> remarks) {
+        return new UploadDetails(
                 file,
                 time,
                 markedLate,
@@ -47,16 +47,18 @@ public record Arrival(
         return StoredText.or(remarkTexts, remarks);
     }
 
-    /** The arrival of code that was handed in before as {@code first}. Handing it in again does not make it late. */
-    public Arrival repeating(Arrival first) {
+    /** These details for code that was handed in before as {@code first}. Handing it in again does not make it late. */
+    public UploadDetails repeating(UploadDetails first) {
         boolean wasEarlier = first.time != null
                 ? time == null || first.time.compareTo(time) < 0
                 : time == null && markedLate && !first.markedLate && !first.file.equals(file);
-        return wasEarlier ? new Arrival(first.file, first.time, first.markedLate, team, remarks, remarkTexts) : this;
+        return wasEarlier
+                ? new UploadDetails(first.file, first.time, first.markedLate, team, remarks, remarkTexts)
+                : this;
     }
 
-    /** The same arrival at another time. */
-    public Arrival at(String newTime) {
-        return new Arrival(file, newTime, markedLate, team, remarks, remarkTexts);
+    /** The same details with another time. */
+    public UploadDetails at(String newTime) {
+        return new UploadDetails(file, newTime, markedLate, team, remarks, remarkTexts);
     }
 }

@@ -11,20 +11,20 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
 /**
- * In a {@link RandomTerm}, the table is that of a simple model, each changed grade is reported, repeating a command
- * changes nothing, and a command for one lab changes nothing of another. The grader is updated in mid-term, which
- * changes no grade without {@code --change-settings} or a regrade. Most terms have a random course file.
+ * In a {@link RandomSemester}, the table is that of a simple model, each changed grade is reported, repeating a command
+ * changes nothing, and a command for one lab changes nothing of another. The grader is updated in mid-semester, which
+ * changes no grade without {@code --change-settings} or a regrade. Most semesters have a random course file.
  * {@code TranscriptsTest} checks the maxima of the same courses with real gradings, and in the commands of students.
  */
-class TermPropertyTest {
+class SemesterPropertyTest {
     @Property(tries = 1, seed = "1", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
-    void aTermFollowsTheModel(@ForAll long seed) {
+    void aSemesterFollowsTheModel(@ForAll long seed) {
         play(seed, 10);
     }
 
     @Tag("release")
     @Property(tries = 40, seed = "2", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
-    void manyTermsFollowTheModel(@ForAll long seed) {
+    void manySemestersFollowTheModel(@ForAll long seed) {
         play(seed, 20);
     }
 
@@ -41,9 +41,9 @@ class TermPropertyTest {
 
     private static void playWithChanges(long seed, int commands) {
         try (TemporaryFolder folder = new TemporaryFolder("lab-test-")) {
-            ChangingTerm term = new ChangingTerm(folder.path(), seed);
-            IntStream.range(0, commands).forEach(command -> term.step());
-            term.end();
+            ChangingSemester semester = new ChangingSemester(folder.path(), seed);
+            IntStream.range(0, commands).forEach(command -> semester.step());
+            semester.end();
         }
     }
 
@@ -51,11 +51,11 @@ class TermPropertyTest {
         String home = SampleFiles.HOME.toString();
         try (TemporaryFolder folder = new TemporaryFolder("lab-test-")) {
             System.setProperty("lab.home", folder.path().toString());
-            RandomTerm term = new RandomTerm(folder.path(), seed);
-            IntStream.range(0, commands / 2).forEach(command -> term.step());
-            term.updateGrader();
-            IntStream.range(commands / 2, commands).forEach(command -> term.step());
-            term.end();
+            RandomSemester semester = new RandomSemester(folder.path(), seed);
+            IntStream.range(0, commands / 2).forEach(command -> semester.step());
+            semester.updateGrader();
+            IntStream.range(commands / 2, commands).forEach(command -> semester.step());
+            semester.end();
         } finally {
             System.setProperty("lab.home", home);
         }

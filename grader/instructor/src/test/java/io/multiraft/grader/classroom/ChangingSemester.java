@@ -19,11 +19,11 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A term in which the course file, the seed, the submissions and the marks change at random. After each command, the
+ * A semester in which the course file, the seed, the submissions and the marks change at random. After each command, the
  * table equals that of a fresh grading, or it names what is outdated. The instructor saves each download under the same name,
  * so it holds the uploads of either assignment when a printed command is followed.
  */
-final class ChangingTerm {
+final class ChangingSemester {
     private static final List<String> NAMES = List.of("first", "second");
     private static final List<String> STUDENTS = List.of("1001", "1002");
     private static final String DOWNLOAD = "submissions";
@@ -55,7 +55,7 @@ final class ChangingTerm {
 
     private int uploads;
 
-    ChangingTerm(Path folder, long seed) {
+    ChangingSemester(Path folder, long seed) {
         you = new Instructor(folder);
         you.earnsPercentage = true;
         random = new Random(seed);
@@ -220,7 +220,7 @@ final class ChangingTerm {
         for (String lab : NAMES) {
             LabGrade grade = row.grades().get(lab);
             if (!grade.isPending()) {
-                steps.addAll(table.term()
+                steps.addAll(table.semester()
                         .lab(lab)
                         .store()
                         .scoringOf(grade.result())

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An instructor takes a class from the download of Canvas to the gradebook and the feedback pages. */
 @Tag("ci")
-class TermTest {
+class SemesterTest {
     private static final String ROSTER = """
             \uFEFFStudent,ID,SIS User ID,SIS Login ID,Section
                 Points Possible,,,,

@@ -5,12 +5,12 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.download.Intake;
+import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.download.MisnamedUploads;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
-import io.multiraft.grader.classroom.submission.Arrival;
+import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
@@ -23,28 +23,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tells the instructor what a download contains, and which attempts count with it, before anything is graded. */
-final class IntakeReport {
+final class DownloadReport {
     private static final int MAX_FILES = 3;
 
-    private final Intake intake;
+    private final DownloadContents contents;
     private final MisnamedUploads misnamed;
     private final Map<String, Student> students;
     private final Map<String, Choice> choices;
     private final List<String> lines = new ArrayList<>();
 
     /** {@code table} must already contain the download. */
-    IntakeReport(Intake intake, MisnamedUploads misnamed, GradeTable table, String lab) {
-        this.intake = intake;
+    DownloadReport(DownloadContents contents, MisnamedUploads misnamed, GradeTable table, String lab) {
+        this.contents = contents;
         this.misnamed = misnamed;
-        students = table.term().rosterOf(lab).map(Roster::byKey).orElse(Map.of());
+        students = table.semester().rosterOf(lab).map(Roster::byKey).orElse(Map.of());
         choices = table.choices(lab);
     }
 
     List<String> lines() {
-        section(students.isEmpty() ? "found" : "matched", IntakeReport::files);
+        section(students.isEmpty() ? "found" : "matched", DownloadReport::files);
         section(
                 "missing, nothing handed in",
-                intake.missing().stream()
+                contents.missing().stream()
                         .filter(student -> !choices.containsKey(student.key()))
                         .map(Student::toString));
         section("handed in more than once", (group, choice) -> choice.isRepeated() ? remarks(choice) : "");
@@ -66,8 +66,8 @@ final class IntakeReport {
         section("an equal file of another download stays assigned", equalFiles());
         section(
                 "files that belong to nobody",
-                intake.strays().stream().map(stray -> stray.name() + "  " + stray.reason()));
-        if (!students.isEmpty() && intake.strays().stream().anyMatch(Intake.Stray::needsAttention)) {
+                contents.strays().stream().map(stray -> stray.name() + "  " + stray.reason()));
+        if (!students.isEmpty() && contents.strays().stream().anyMatch(DownloadContents.UnownedFile::needsAttention)) {
             lines.add("To grade such a file, name its owner with --assign FILE=ID.");
         }
         lines.add("");
@@ -76,9 +76,9 @@ final class IntakeReport {
 
     private Stream<String> equalFiles() {
         Map<String, String> files = new HashMap<>();
-        intake.handIns().forEach(handIn -> files.putAll(handIn.origin().files()));
-        intake.strays().forEach(stray -> files.put(stray.name(), stray.fingerprint()));
-        return Sets.difference(choices.keySet(), intake.names()).stream()
+        contents.handIns().forEach(handIn -> files.putAll(handIn.origin().files()));
+        contents.strays().forEach(stray -> files.put(stray.name(), stray.fingerprint()));
+        return Sets.difference(choices.keySet(), contents.names()).stream()
                 .flatMap(name -> Stream.of(choices.get(name).attempt())
                         .filter(attempt -> attempt.origin().ownership() == Ownership.INSTRUCTOR
                                 && files.entrySet()
@@ -88,10 +88,10 @@ final class IntakeReport {
                                         + attempt.arrival().file()));
     }
 
-    private void section(String title, BiFunction<Intake.Group, Choice, String> entry) {
+    private void section(String title, BiFunction<DownloadContents.Group, Choice, String> entry) {
         section(
                 title,
-                intake.groups().stream()
+                contents.groups().stream()
                         .flatMap(group -> Stream.of(entry.apply(
                                         group, choices.get(group.names().get(0))))
                                 .filter(text -> !text.isEmpty())
@@ -112,15 +112,15 @@ final class IntakeReport {
                 .collect(Collectors.joining(" + "));
     }
 
-    private static boolean isIn(Intake.Group group, Choice choice) {
+    private static boolean isIn(DownloadContents.Group group, Choice choice) {
         return group.attempts().stream()
                 .anyMatch(handIn -> Objects.equals(
                         handIn.code() == null ? null : handIn.code().hash(),
                         choice.attempt().code()));
     }
 
-    private static String files(Intake.Group group, Choice choice) {
-        Arrival arrival = isIn(group, choice)
+    private static String files(DownloadContents.Group group, Choice choice) {
+        UploadDetails arrival = isIn(group, choice)
                 ? choice.arrival()
                 : Iterables.getLast(group.attempts()).arrival();
         List<String> files = group.uploads();

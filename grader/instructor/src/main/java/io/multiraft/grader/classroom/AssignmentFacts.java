@@ -16,32 +16,32 @@ import java.util.TreeSet;
  * @param strays the files without an owner that may contain code
  * @param hiddenTests all tests that were hidden in any grading. A later grader may not know them any more
  */
-public record LabFacts(
+public record AssignmentFacts(
         LabOptions options,
         Roster roster,
         boolean ownsRoster,
         List<Attempt> attempts,
         List<AssignedFile> assignments,
-        List<Stray> strays,
+        List<UnownedFile> strays,
         Set<String> hiddenTests) {
     /** A file without an owner. Its {@code fingerprint} is empty if it is not known. */
-    public record Stray(String download, String name, String fingerprint) {}
+    public record UnownedFile(String download, String name, String fingerprint) {}
 
-    public LabFacts {
+    public AssignmentFacts {
         hiddenTests = new TreeSet<>(hiddenTests);
     }
 
     /** The facts of a lab that has not been graded. */
-    static LabFacts of(LabOptions options) {
-        return new LabFacts(options, null, false, List.of(), List.of(), List.of(), Set.of());
+    static AssignmentFacts of(LabOptions options) {
+        return new AssignmentFacts(options, null, false, List.of(), List.of(), List.of(), Set.of());
     }
 
     /** These facts with another roster. */
-    public LabFacts with(Roster other, boolean isOwn) {
-        return new LabFacts(options, other, isOwn, attempts, assignments, strays, hiddenTests);
+    public AssignmentFacts with(Roster other, boolean isOwn) {
+        return new AssignmentFacts(options, other, isOwn, attempts, assignments, strays, hiddenTests);
     }
 
-    LabFacts with(List<Attempt> others) {
-        return new LabFacts(options, roster, ownsRoster, others, assignments, strays, hiddenTests);
+    AssignmentFacts with(List<Attempt> others) {
+        return new AssignmentFacts(options, roster, ownsRoster, others, assignments, strays, hiddenTests);
     }
 }

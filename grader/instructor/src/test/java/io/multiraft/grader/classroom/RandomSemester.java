@@ -19,18 +19,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Enters random commands, and compares the table with a {@link TermModel} after each of them. */
-final class RandomTerm {
+/** Enters random commands, and compares the table with a {@link SemesterModel} after each of them. */
+final class RandomSemester {
     private final Instructor you;
     private final Random random;
-    private final TermModel model;
+    private final SemesterModel model;
 
     private final Map<String, Integer> maxima;
 
     /** The two assignments that are graded, the earlier one first. */
     private final List<String> names;
 
-    private final Map<String, List<TermModel.Upload>> downloads = new HashMap<>();
+    private final Map<String, List<SemesterModel.Upload>> downloads = new HashMap<>();
     private final List<Integer> unusedCode =
             new ArrayList<>(IntStream.rangeClosed(0, 100).boxed().toList());
     private final List<String> log = new ArrayList<>();
@@ -38,7 +38,7 @@ final class RandomTerm {
     /** The last grades that the instructor was told. */
     private final Map<String, String> told = new HashMap<>();
 
-    RandomTerm(Path folder, long seed) {
+    RandomSemester(Path folder, long seed) {
         you = new Instructor(folder);
         random = new Random(seed);
         Collections.shuffle(unusedCode, random);
@@ -47,7 +47,7 @@ final class RandomTerm {
         while (names.size() > 2) {
             names.remove(random.nextInt(names.size()));
         }
-        model = new TermModel(names);
+        model = new SemesterModel(names);
         you.rules(
                 "deadlines = { %s = '2027-03-01 UTC', %s = '2027-03-01 UTC' }".formatted(names.get(0), names.get(1)),
                 "late = { percent-per-day = 10, free-days = 1, max-days = 3 }");
@@ -60,7 +60,7 @@ final class RandomTerm {
         return course.maxima();
     }
 
-    /** Ends the term: completes the gradings, and compares the maxima of the results with those of the course. */
+    /** Ends the semester: completes the gradings, and compares the maxima of the results with those of the course. */
     void end() {
         names.forEach(lab -> assertNoGaps(lab, complete(lab, grade(lab))));
         you.run("export --format prairielearn");
@@ -125,10 +125,10 @@ final class RandomTerm {
     }
 
     private String grade(String name) {
-        TermModel.Lab lab = model.labs.computeIfAbsent(name, any -> new TermModel.Lab());
+        SemesterModel.Lab lab = model.labs.computeIfAbsent(name, any -> new SemesterModel.Lab());
         String command = "grade " + name + " " + download(name);
         if (lab.teams == null || random.nextInt(3) == 0) {
-            lab.teams = random.ints(TermModel.STUDENTS, 0, 3).boxed().toList();
+            lab.teams = random.ints(SemesterModel.STUDENTS, 0, 3).boxed().toList();
             writeRoster(lab);
             command += " --roster roster.csv --teams Team";
         }
@@ -140,12 +140,12 @@ final class RandomTerm {
         return command;
     }
 
-    private void writeRoster(TermModel.Lab lab) {
+    private void writeRoster(SemesterModel.Lab lab) {
         you.write(
                 "roster.csv",
                 "ID,Team",
-                IntStream.range(0, TermModel.STUDENTS)
-                        .mapToObj(student -> TermModel.id(student) + ",T" + lab.teams.get(student))
+                IntStream.range(0, SemesterModel.STUDENTS)
+                        .mapToObj(student -> SemesterModel.id(student) + ",T" + lab.teams.get(student))
                         .collect(Collectors.joining("\n")));
     }
 
@@ -153,13 +153,13 @@ final class RandomTerm {
     private String download(String lab) {
         String name = lab + "-" + random.nextInt(4);
         if (!downloads.containsKey(name)) {
-            List<TermModel.Upload> uploads =
+            List<SemesterModel.Upload> uploads =
                     new ArrayList<>(downloads.getOrDefault(lab + "-" + random.nextInt(4), List.of()));
             uploads.removeIf(upload -> random.nextBoolean());
             for (int i = random.nextInt(3); i >= 0; i--) {
                 int code = unusedCode.remove(0);
-                uploads.add(new TermModel.Upload(
-                        random.nextInt(TermModel.STUDENTS), random.nextInt(6), code * 37 % 101, code));
+                uploads.add(new SemesterModel.Upload(
+                        random.nextInt(SemesterModel.STUDENTS), random.nextInt(6), code * 37 % 101, code));
             }
             uploads.forEach(upload -> you.put(
                     lab,
@@ -167,7 +167,7 @@ final class RandomTerm {
                             Locale.ROOT,
                             "%s/L_%s_attempt_2027-03-%02d-%02d-%02d-00_a",
                             name,
-                            TermModel.id(upload.student()),
+                            SemesterModel.id(upload.student()),
                             1 + upload.daysLate(),
                             10 + upload.minute() / 60,
                             upload.minute() % 60),
@@ -190,14 +190,14 @@ final class RandomTerm {
     }
 
     private void regrade(String lab) {
-        int student = random.nextInt(TermModel.STUDENTS);
-        TermModel.Upload upload = model.grades(student).get(lab).upload();
+        int student = random.nextInt(SemesterModel.STUDENTS);
+        SemesterModel.Upload upload = model.grades(student).get(lab).upload();
         if (upload != null) {
             int code = unusedCode.remove(0);
-            you.correct(lab, TermModel.id(student), code);
+            you.correct(lab, SemesterModel.id(student), code);
             model.labs.get(lab).corrections.put(upload, code);
             model.labs.get(lab).graders.put(code, you.strictness);
-            complete(lab, "regrade " + TermModel.id(student) + " --why appeal --lab " + lab);
+            complete(lab, "regrade " + SemesterModel.id(student) + " --why appeal --lab " + lab);
         }
     }
 
@@ -216,9 +216,9 @@ final class RandomTerm {
     }
 
     /** The other machine has today's grader, whose results only fill gaps. Returns whether one contradicts a stored one. */
-    private boolean mergeGraders(TermModel.Lab lab) {
+    private boolean mergeGraders(SemesterModel.Lab lab) {
         boolean hasConflict = false;
-        for (TermModel.Upload upload : lab.uploads) {
+        for (SemesterModel.Upload upload : lab.uploads) {
             int code = lab.codeOf(upload);
             lab.graders.putIfAbsent(code, you.strictness);
             if (you.gradings.contains(List.of(code, lab.seed))) {
@@ -253,7 +253,7 @@ final class RandomTerm {
             model.labs
                     .get(lab)
                     .gradings
-                    .add(new TermModel.Grading(codeAndSeed.get(0), codeAndSeed.get(1), you.strictness));
+                    .add(new SemesterModel.Grading(codeAndSeed.get(0), codeAndSeed.get(1), you.strictness));
         }
         you.gradings.clear();
         Map<String, String> cells = new TreeMap<>();

@@ -22,12 +22,12 @@ import java.util.stream.Stream;
  * @param download as in {@link Origin#download}
  * @param missing the students of the roster without a file
  */
-public record Intake(String download, List<Group> groups, List<Student> missing, List<Stray> strays) {
+public record DownloadContents(String download, List<Group> groups, List<Student> missing, List<UnownedFile> strays) {
     /** The owner of a file that the instructor wants to be left out. */
     public static final String NOBODY = "nobody";
 
     /** Stands for the download of a command that grades only stored code. */
-    public static final Intake NONE = new Intake("", List.of(), List.of(), List.of());
+    public static final DownloadContents NONE = new DownloadContents("", List.of(), List.of(), List.of());
 
     /**
      * What a student or a team has handed in.
@@ -42,7 +42,7 @@ public record Intake(String download, List<Group> groups, List<Student> missing,
      *
      * @param needsAttention whether it may be somebody's code
      */
-    public record Stray(String name, String fingerprint, String reason, boolean needsAttention) {
+    public record UnownedFile(String name, String fingerprint, String reason, boolean needsAttention) {
         static final String LEFT_OUT = "left out with --assign";
 
         /** Whether the instructor has decided this. */
@@ -56,14 +56,15 @@ public record Intake(String download, List<Group> groups, List<Student> missing,
      *
      * @param earlierFiles the file of each earlier submission, by its name
      */
-    public static Intake byFileNames(Download download, Map<String, String> earlierFiles, UploadReader reader) {
+    public static DownloadContents byFileNames(
+            Download download, Map<String, String> earlierFiles, UploadReader reader) {
         Path folder = download.withoutWrapper();
         List<Submission> submissions = Submission.in(folder, earlierFiles);
         Set<Path> paths = submissions.stream().map(Submission::path).collect(Collectors.toSet());
-        List<Stray> strays = Download.contentOf(folder).stream()
+        List<UnownedFile> strays = Download.contentOf(folder).stream()
                 .filter(path -> !paths.contains(path))
                 .map(path -> path.getFileName().toString())
-                .map(name -> new Stray(
+                .map(name -> new UnownedFile(
                         name, "", "it is no folder or archive; single files need --roster", name.endsWith(".java")))
                 .toList();
         Attempts attempts = new Attempts(reader, Optional.empty());
@@ -74,15 +75,15 @@ public record Intake(String download, List<Group> groups, List<Student> missing,
                     return new Group(List.of(each.name()), List.of(each.fileName()), attempts.in(List.of(upload)));
                 })
                 .toList();
-        return new Intake(reader.download(), groups, List.of(), strays);
+        return new DownloadContents(reader.download(), groups, List.of(), strays);
     }
 
     /** Reads a download, and assigns its files to the students of a roster. */
-    public static Intake byRoster(
+    public static DownloadContents byRoster(
             Download download, StudentIndex index, AssignedFiles assignments, UploadReader reader) {
         Submission.requireNoSingleRepository(download.root());
         List<Upload> uploads = new Uploads(download, index, assignments, reader).all();
-        List<Stray> strays = assignments.leaveOutStoredFiles(reader.download());
+        List<UnownedFile> strays = assignments.leaveOutStoredFiles(reader.download());
         assignments.requireOneFileEach(reader.download());
         Map<Student, List<Upload>> byStudent = new HashMap<>();
         for (Upload upload : uploads) {
@@ -108,13 +109,13 @@ public record Intake(String download, List<Group> groups, List<Student> missing,
                 .toList();
         uploads.stream()
                 .filter(upload -> !upload.match().hasOwner())
-                .map(upload -> new Stray(
+                .map(upload -> new UnownedFile(
                         upload.name(),
                         reader.fingerprint(upload),
                         whyStray(upload, index),
                         upload.mayContainCode() && !upload.isAssigned()))
                 .forEach(strays::add);
-        return new Intake(reader.download(), groups, students.get(false), strays);
+        return new DownloadContents(reader.download(), groups, students.get(false), strays);
     }
 
     /** The students whose file certainly has this name, without their teams. */
@@ -127,7 +128,7 @@ public record Intake(String download, List<Group> groups, List<Student> missing,
         Match match = upload.match();
         if (upload.isAssigned()) {
             return upload.label().who().equals(NOBODY)
-                    ? Stray.LEFT_OUT
+                    ? UnownedFile.LEFT_OUT
                     : "its owner " + upload.label().who() + " is no longer in the roster";
         } else if (!upload.mayContainCode()) {
             return "it is no code";
