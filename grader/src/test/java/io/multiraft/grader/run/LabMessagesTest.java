@@ -82,7 +82,7 @@ class LabMessagesTest {
                         "Client",
                         "context.cancelTimer\\(DEADLINE_TIMER\\);",
                         ""))
-                .contains("c1 reports a second result of command", "GaveUp with the reason \"");
+                .contains("c1", "a second result of command", "GaveUp with the reason \"");
     }
 
     @Test

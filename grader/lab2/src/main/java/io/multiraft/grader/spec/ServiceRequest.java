@@ -94,8 +94,7 @@ final class ServiceRequest {
     void complete(Outcome outcome, long nowMicros) {
         if (completion.isPresent()) {
             Outcome first = completion.get().outcome();
-            throw CallbackFailure.of(
-                    Text.of("kv-spec.second-outcome", text, describe(first), describe(outcome), member.address()));
+            throw CallbackFailure.of(Text.of("kv-spec.second-outcome", text, describe(first), describe(outcome)));
         }
         completion = Optional.of(new Completion(outcome, nowMicros, member.appliedIndex(), member.isLeader()));
     }
