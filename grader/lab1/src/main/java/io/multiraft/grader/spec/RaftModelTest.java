@@ -168,7 +168,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     protected Folding folding() {
         return Folding.NONE
                 .withResults("raft-spec.new-role", "raft-spec.now-leader")
-                .withIntroductions("spec.group-size", "raft-spec.all-reply", "raft-spec.requests-lost", "raft-spec.final-checks");
+                .withIntroductions(
+                        "spec.group-size", "raft-spec.all-reply", "raft-spec.requests-lost", "raft-spec.final-checks");
     }
 
     @Override
