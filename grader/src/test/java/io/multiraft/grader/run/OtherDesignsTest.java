@@ -78,7 +78,8 @@ class OtherDesignsTest {
         "other.bucket == bucket, aReceivedBucketHasExactlyTheDataOfItsChunks"
     })
     void aLateOkForAPushConfirmsNoOtherHandover(String isTakenForSame, String test) {
-        String late = "if (number != ended && reply.getError() == TransferError.OK) transfers.values().stream()"
+        String late = "if ((number != ended || transfers.get(bucket) != this) && reply.getError() == TransferError.OK)"
+                + " transfers.values().stream()"
                 + ".filter(other -> other != this && " + isTakenForSame + ")"
                 + ".findFirst().ifPresent(other -> other.acknowledged(chunk));";
         RunOutcome outcome = PUSH.with("Sender", ".withDeadline(options.transferTimeout())", "")
