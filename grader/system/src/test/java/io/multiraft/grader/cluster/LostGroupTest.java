@@ -229,7 +229,7 @@ class LostGroupTest {
         assertThat(blockedBy(ConfigCommands.move(1 - healthy, 2))).isEmpty();
         assertThat(blockedBy(ConfigCommands.move(healthy, 3)))
                 .singleElement(STRING)
-                .contains("bucket " + healthy + " unavailable", "group 2 is still waiting", "from group 1");
+                .contains("no group can serve bucket " + healthy, "group 2 is still waiting", "from group 1");
         // group 3 waits for group 2, which runs
         assertThat(blockedBy(ConfigCommands.move(healthy, 2)))
                 .hasSize(2)
