@@ -83,8 +83,9 @@ class RealSystemTest {
             assertThat(each.err()).allMatch(RealSystemTest::isWaitingNotice);
         }
         for (int id = 1; id <= 3; id++) {
-            startServer(id, servers);
+            running.set(id - 1, startServer(id, servers));
         }
+        running.forEach(LabProcess::awaitReady); // the start of a JVM must not count towards the client's deadline
         assertThat(get(session, "log")).isEqualTo(found(acknowledged.toString()));
         assertThat(get(session, "gone")).isEqualTo(new KvResult.NoSuchKey());
     }
