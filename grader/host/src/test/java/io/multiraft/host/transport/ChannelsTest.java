@@ -4,6 +4,7 @@ package io.multiraft.host.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.net.InetAddresses;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
@@ -61,7 +62,7 @@ class ChannelsTest {
 
     @Test
     void aHostNameThatIsValidInAUriStaysTheAuthority() throws Exception {
-        byte[] loopback = InetAddress.getByName("::1").getAddress();
+        byte[] loopback = InetAddresses.forString("::1").getAddress();
         assertThat(authorityOf(Inet6Address.getByAddress("kv-1", loopback, 1))).isEqualTo("kv-1:1");
         assertThat(authorityOf(Inet6Address.getByAddress("kv_1", loopback, 1))).isEqualTo("[0:0:0:0:0:0:0:1]:1");
     }

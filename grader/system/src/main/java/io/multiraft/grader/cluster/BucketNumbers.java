@@ -5,7 +5,7 @@ import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,8 +30,8 @@ public final class BucketNumbers {
      *
      * @throws CannotRunException if one is malformed, or is not below {@code bucketCount}
      */
-    public static SortedSet<Integer> parse(List<String> ranges, int bucketCount) {
-        SortedSet<Integer> buckets = new TreeSet<>();
+    public static NavigableSet<Integer> parse(List<String> ranges, int bucketCount) {
+        NavigableSet<Integer> buckets = new TreeSet<>();
         for (String range : ranges) {
             Matcher bounds = RANGE.matcher(range.strip());
             if (!bounds.matches()) {
