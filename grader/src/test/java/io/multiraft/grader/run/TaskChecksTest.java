@@ -145,9 +145,7 @@ class TaskChecksTest {
         write("2D", 2, "PendingReads", "peers.forEach(peer -> confirmedRounds.put(peer, 0L));", "// TODO 2D");
         edit("RaftNode", "follower.peer(), round)", "follower.peer(), leader.pendingReads().round())");
 
-        String report = grade(/* brief= */ false, "2Dtask2");
-
-        assertThat(report.substring(report.indexOf("Fix this first")))
+        assertThat(grade(/* brief= */ false, "2Dtask2"))
                 .contains("rule 2D.3", " hint ")
                 .doesNotContain("PendingReads");
     }

@@ -41,8 +41,7 @@ public record FailureOrigin(LabStep step, String test, Optional<LabTask> current
     }
 
     /**
-     * Names a method that the run has called, and that still is a stub which does nothing. A constructor is never named,
-     * because fields can get their values where they are declared.
+     * Names a method that the run has called, and that still is a stub which does nothing.
      *
      * @param code that of the failed run
      */
@@ -54,9 +53,14 @@ public record FailureOrigin(LabStep step, String test, Optional<LabTask> current
         return neededTasks()
                 .flatMap(task -> task.gapsAmong(open).stream()
                         .filter(gap -> gap.step().equals(task.step().name()))
-                        .filter(gap -> gap.name().contains(".") && ran.contains(gap.name()) && Stubs.isUntouched(gap))
+                        .filter(gap -> ran.contains(gap.name()) && isStillToWrite(gap))
                         .map(gap -> Text.of("tasks.reached-gap", gap.name(), gap.place(), gap.step(), task.heading())))
                 .findFirst();
+    }
+
+    /** An empty constructor does not count, because fields can get their values where they are declared. */
+    static boolean isStillToWrite(UnwrittenMethod gap) {
+        return gap.throwsException() || (gap.name().contains(".") && Stubs.isUntouched(gap));
     }
 
     /** The tasks up to the one that the test checks; up to the end of its step if it checks none. */

@@ -64,8 +64,15 @@ final class NextTaskText {
                         Text.format("tasks.part-of-check", partlyChecked.get().command()));
             }
         }
+        // after a failure, a TODO comment that is merely left over would look like its cause
+        boolean hasFailed = progress.firstUnfinished()
+                .filter(task -> progress.statusOf(task) == Status.FAILED)
+                .isPresent();
+        List<UnwrittenMethod> gaps = step.unwrittenMethods().stream()
+                .filter(gap -> !hasFailed || FailureOrigin.isStillToWrite(gap))
+                .toList();
         return progress.current()
-                .map(task -> describe(task, step.unwrittenMethods()))
+                .map(task -> describe(task, gaps))
                 .orElseGet(() -> List.of(Text.format("tasks.last-done", step.step())));
     }
 
