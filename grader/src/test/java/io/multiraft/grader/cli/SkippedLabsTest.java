@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands at the end of the handout of lab 4 work for a reader who has written only labs 3 and 4. */
-@Tag("release")
 class SkippedLabsTest {
     @TempDir
     private static Path folder;
@@ -59,6 +58,7 @@ class SkippedLabsTest {
     }
 
     @Test
+    @Tag("ci")
     void theClusterRunsTheReadersLabsOnTopOfTheReference() throws Exception {
         List<String> commands = commandsBelow("Your own cluster");
         try (LabProcess cluster = start(commands.get(0) + " --no-page --port 0")) {
@@ -76,6 +76,7 @@ class SkippedLabsTest {
     }
 
     @Test
+    @Tag("release")
     void aCommandThatMeetsASkippedLabNamesTheWayAroundIt() throws Exception {
         try (LabProcess cluster = start("cluster up --impl mine --data .lab/stops --no-page --port 0")) {
             assertThat(cluster.awaitLine("has stopped")).contains("leave out --impl", "--raft reference");
@@ -84,6 +85,7 @@ class SkippedLabsTest {
     }
 
     @Test
+    @Tag("release")
     void theLastExperimentRuns() throws Exception {
         assertThat(outputOf(commandsBelow("What it was all for").get(0))).contains(".html");
     }
