@@ -9,7 +9,7 @@ import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.CodeOfPage;
 import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.text.Text;
-import io.multiraft.grader.watch.Browser;
+import io.multiraft.grader.watch.DesktopBrowser;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,7 +39,7 @@ final class ShowCommand extends Subcommand {
                         test.isEmpty() ? Text.format("cli.no-diagram") : Text.format("cli.no-diagram-of-test", test)));
         CodeOfPage.noteOn(page, LabHome.path()).ifPresent(note -> err().println(Text.format("report.note", note)));
         String address = page.toUri().toString();
-        boolean isOpened = !printOnly && Browser.open(address);
+        boolean isOpened = !printOnly && DesktopBrowser.open(address);
         printLine(isOpened || printOnly ? address : Text.format("cli.open-page", address));
         return ExitCode.OK;
     }

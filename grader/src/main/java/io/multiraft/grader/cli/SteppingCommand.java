@@ -10,7 +10,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.text.Text;
-import io.multiraft.grader.watch.Browser;
+import io.multiraft.grader.watch.DesktopBrowser;
 import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
@@ -37,7 +37,7 @@ abstract class SteppingCommand extends Subcommand {
             try (ExplorePage page = new ExplorePage(session, port)) {
                 printLine(Text.format("explore.serving", page.address()));
                 if (!printOnly) {
-                    Browser.open(page.address().toString());
+                    DesktopBrowser.open(page.address().toString());
                 }
                 Thread.currentThread().join();
             }

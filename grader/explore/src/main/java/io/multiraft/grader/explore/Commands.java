@@ -40,7 +40,7 @@ final class Commands {
     private final Simulation simulation;
     private final ManualControl control;
     private final Nodes nodes;
-    private final Journal journal;
+    private final ActionRecorder recorder;
     private final Optional<ClientHistory> history;
     private final Set<List<String>> written = new HashSet<>();
     private final Multiset<ByteString> accepted = HashMultiset.create();
@@ -54,14 +54,14 @@ final class Commands {
             Simulation simulation,
             ManualControl control,
             Nodes nodes,
-            Journal journal,
+            ActionRecorder recorder,
             Optional<ClientHistory> history) {
         this.simulation = simulation;
         this.control = control;
         this.nodes = nodes;
-        this.journal = journal;
+        this.recorder = recorder;
         this.history = history;
-        this.callCount = journal.names().lastTransaction();
+        this.callCount = recorder.names().lastTransaction();
     }
 
     void send(Line line) {
@@ -71,7 +71,7 @@ final class Commands {
             throw new InvalidRunException(line.number(), Text.of("explore.invalid-value"));
         } else if (!node.isUp()) {
             throw new InapplicableActionException(Text.of("explore.is-down", node));
-        } else if (journal.awaitsResult(node)) {
+        } else if (recorder.awaitsResult(node)) {
             throw new InapplicableActionException(Text.of("explore.client-busy", node));
         }
         switch (line.verb()) {
@@ -82,7 +82,7 @@ final class Commands {
                 await(
                         node,
                         (nodes.kind() == SystemKind.TRANSACTIONS ? "T" + ++callCount + ": " : "")
-                                + journal.names().command(command),
+                                + recorder.names().command(command),
                         history.map(known -> known.recordCall(numberOf(node), command, simulation::nowMicros)));
                 submit(node, command.toByteString());
             }
@@ -92,7 +92,7 @@ final class Commands {
                         configCommand(line, words.stream().map(Long::valueOf).toList());
                 await(
                         node,
-                        journal.names().command(command),
+                        recorder.names().command(command),
                         history.map(known -> known.recordCall(node.toString(), command)));
                 submit(node, command.toByteString());
             }
@@ -116,7 +116,7 @@ final class Commands {
                 .build();
         await(
                 client,
-                journal.names().command(call),
+                recorder.names().command(call),
                 history.map(known -> known.recordCall(numberOf(client), transaction, simulation::nowMicros)));
         ByteString request = call.toByteString();
         control.perform(() -> simulation.submit(client.address(), TransactionalClient.TASK, request, result -> {}));
@@ -126,7 +126,7 @@ final class Commands {
         nodes.proposals().ifPresent(checker -> checker.recordProposed(command));
         Consumer<RaftHarness.ProposedEntry> onAccepted = entry -> {
             accepted.add(command);
-            journal.noteEntry(entry.index(), entry.term(), command);
+            recorder.noteEntry(entry.index(), entry.term(), command);
             nodes.proposals().ifPresent(checker -> checker.recordAccepted(command, entry.index()));
         };
         control.perform(() -> simulation.submit(
@@ -176,7 +176,7 @@ final class Commands {
         String command = name + " → ";
         List<String> commands = sent.get(client);
         commands.add(command + "…");
-        journal.awaitResult(client, result -> {
+        recorder.awaitResult(client, result -> {
             commands.set(commands.size() - 1, command + RunNames.result(result));
             check.ifPresent(each -> each.accept(result));
             return commands.get(commands.size() - 1);

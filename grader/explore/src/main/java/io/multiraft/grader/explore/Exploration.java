@@ -44,7 +44,7 @@ final class Exploration {
     private volatile Simulation simulation = Nodes.newSimulation();
     private volatile int currentLine;
     private int simulationCount;
-    private Journal journal;
+    private ActionRecorder recorder;
     private Position.Origin origin;
     private ManualControl control;
     private Nodes nodes;
@@ -67,12 +67,12 @@ final class Exploration {
 
     /** Brings the system to the state before the first action. {@code whole} matters only if a test is taken over. */
     void begin(WholeRun whole) {
-        journal = new Journal(simulation, start.setup().system(), codeRecorders.apply(simulation));
+        recorder = new ActionRecorder(simulation, start.setup().system(), codeRecorders.apply(simulation));
         attempt(start.fork() == null ? this::boot : () -> takeOver(whole));
-        List<Position.Effect> before = journal.takeEffects();
+        List<Position.Effect> before = recorder.takeEffects();
         firstEvent = simulation.eventCount();
         for (SimNode node : simulation.nodes()) {
-            firstRoles.put(node, (String) journal.state().of(node).get("role"));
+            firstRoles.put(node, (String) recorder.state().of(node).get("role"));
         }
         origin = start.fork() == null ? null : whole.around(firstEvent, before);
     }
@@ -91,7 +91,7 @@ final class Exploration {
         // in a puzzle, the check of durability would give the answer away
         nodes.boot(start.setup(), start.goal() == null, history.configs());
         control.wrapObservers(findings::deferring);
-        simulation.addObserver(new ServerHarms(findings, journal));
+        simulation.addObserver(new ServerHarms(findings, recorder));
         control.syncDisks();
         start.setup().actions().forEach(this::dispatch);
     }
@@ -105,8 +105,8 @@ final class Exploration {
                 if (++simulationCount >= whole.simulations()) {
                     ManualControl.stopAfter(started, fork.event());
                     stepsOfTest.clear();
-                    journal = new Journal(started, start.setup().system(), codeRecorders.apply(started));
-                    journal.onEffect(effect -> stepsOfTest.putIfAbsent(effect.event(), effect));
+                    recorder = new ActionRecorder(started, start.setup().system(), codeRecorders.apply(started));
+                    recorder.onEffect(effect -> stepsOfTest.putIfAbsent(effect.event(), effect));
                 }
             }
 
@@ -127,11 +127,11 @@ final class Exploration {
     private void takeControl(Optional<ClientHistory> history) {
         control = new ManualControl(simulation);
         nodes = new Nodes(simulation, start.setup().system(), code);
-        commands = new Commands(simulation, control, nodes, journal, history);
+        commands = new Commands(simulation, control, nodes, recorder, history);
         traffic = new Traffic(
                 simulation,
                 control,
-                journal,
+                recorder,
                 () -> start.goal() == null
                         ? findings.violation().isPresent()
                         : findings.factsOf(start.goal()).isPresent());
@@ -152,7 +152,7 @@ final class Exploration {
             findings.passes(commands::checkProposals);
         });
         if (end == null || end.cause() == Cause.FAILURE || end.cause() == Cause.HARM) {
-            steps.add(new Position.Step(journal.takeEffects(), false, event));
+            steps.add(new Position.Step(recorder.takeEffects(), false, event));
         } else if (start.skipsMisfits()) {
             steps.add(new Position.Step(
                     List.of(Position.Effect.remark(Text.of("explore.skipped", end.facts()))), true, event));
@@ -242,9 +242,9 @@ final class Exploration {
                 List.copyOf(steps),
                 Stream.concat(
                                 simulation.nodes().stream().map(node -> describe(node, withFields)),
-                                journal.scriptedPeers().stream().map(Exploration::describe))
+                                recorder.scriptedPeers().stream().map(Exploration::describe))
                         .toList(),
-                journal.entries(),
+                recorder.entries(),
                 messages,
                 control.inFlight().size() - messages.size(),
                 end,
@@ -282,8 +282,8 @@ final class Exploration {
                 Nodes.isServer(node),
                 /* scripted= */ false,
                 node.isUp(),
-                journal.awaitsResult(node),
-                node.isUp() && !journal.awaitsResult(node)
+                recorder.awaitsResult(node),
+                node.isUp() && !recorder.awaitsResult(node)
                         ? nodes.commandsOf(node).stream().map(Verb::word).toList()
                         : List.of(),
                 simulation.nodes().stream()
@@ -291,13 +291,13 @@ final class Exploration {
                         .map(SimNode::toString)
                         .toList(),
                 firstRoles.get(node),
-                journal.state().of(node),
+                recorder.state().of(node),
                 withFields ? Variables.of(node.objectsUnderTest()) : Map.of(),
                 control.timers().stream()
                         .filter(timer -> timer.node().equals(node))
                         .map(timer -> new Position.Timer(
                                 Traffic.nameOf(timer), Math.max(0, timer.dueMicros() - simulation.nowMicros()) / 1_000))
                         .toList(),
-                nodes.kind() == SystemKind.RAFT ? journal.appliedBy(node) : commands.sentBy(node));
+                nodes.kind() == SystemKind.RAFT ? recorder.appliedBy(node) : commands.sentBy(node));
     }
 }

@@ -33,15 +33,15 @@ final class ServerHarms implements Observer {
     private record Owner(SimNode server, long version) {}
 
     private final Findings findings;
-    private final Journal journal;
+    private final ActionRecorder recorder;
     private final Map<InGroup, Address> leaders = new HashMap<>();
     private final Map<InGroup, AppliedCommand> commands = new HashMap<>();
     private final Set<InGroup> writes = new HashSet<>();
     private final Map<Integer, Owner> lastWriters = new HashMap<>();
 
-    ServerHarms(Findings findings, Journal journal) {
+    ServerHarms(Findings findings, ActionRecorder recorder) {
         this.findings = findings;
-        this.journal = journal;
+        this.recorder = recorder;
     }
 
     @Override
@@ -83,7 +83,7 @@ final class ServerHarms implements Observer {
                 && report.detail() instanceof ExecutedWrite write
                 && writes.add(new InGroup(group, write.command()))) {
             int bucket = Key2BucketID.of(write.command().getKey(), Nodes.BUCKETS);
-            journal.state().bucketsOf(node).stream()
+            recorder.state().bucketsOf(node).stream()
                     .filter(state -> state.getBucket() == bucket && state.getStatus() == BucketStatus.SERVING)
                     .forEach(state -> checkWriter(bucket, new Owner(node, state.getVersion())));
         }

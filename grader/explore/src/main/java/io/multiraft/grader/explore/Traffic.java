@@ -50,16 +50,16 @@ final class Traffic {
 
     private final Simulation simulation;
     private final ManualControl control;
-    private final Journal journal;
+    private final ActionRecorder recorder;
     private final BooleanSupplier hasEnded;
     private final ProtocolText protocol = new ProtocolText(Language.current());
     private final Set<InFlight> held = new HashSet<>();
 
     /** An action with several events stops as soon as the run {@code hasEnded}. */
-    Traffic(Simulation simulation, ManualControl control, Journal journal, BooleanSupplier hasEnded) {
+    Traffic(Simulation simulation, ManualControl control, ActionRecorder recorder, BooleanSupplier hasEnded) {
         this.simulation = simulation;
         this.control = control;
-        this.journal = journal;
+        this.recorder = recorder;
         this.hasEnded = hasEnded;
     }
 
@@ -75,7 +75,7 @@ final class Traffic {
     private Set<Address> addresses() {
         Set<Address> all = new LinkedHashSet<>();
         simulation.nodes().forEach(node -> all.add(node.address()));
-        all.addAll(journal.scriptedPeers());
+        all.addAll(recorder.scriptedPeers());
         control.inFlight()
                 .forEach(copy ->
                         all.addAll(List.of(copy.message().from(), copy.message().to())));
@@ -119,7 +119,7 @@ final class Traffic {
 
     void deliver(InFlight copy) {
         if (isIneffective(copy.message())) {
-            journal.note(Text.of(
+            recorder.note(Text.of(
                     control.canArrive(copy.message()) ? "explore.too-late" : "explore.lost",
                     copy.message().to()));
         }
@@ -136,14 +136,14 @@ final class Traffic {
     }
 
     private void noteLoss(Message message) {
-        journal.note(Text.of(
+        recorder.note(Text.of(
                 message.isReply() ? "explore.dropped-reply" : "explore.dropped",
-                journal.labelOf(message).words()));
+                recorder.labelOf(message).words()));
     }
 
     /** From now on, only an action that names this message delivers it. */
     void hold(InFlight copy) {
-        journal.note(Text.of("explore.held", journal.labelOf(copy.message()).words()));
+        recorder.note(Text.of("explore.held", recorder.labelOf(copy.message()).words()));
         held.add(copy);
     }
 
@@ -185,11 +185,11 @@ final class Traffic {
     /** Delivers messages and fires timers for this time, or else until something changes. */
     void run(Optional<Long> millis) {
         long deadline = simulation.nowMicros() + millis.orElse(MAX_QUIET_MILLIS) * 1_000;
-        long changes = journal.changeCount();
-        repeat(() -> (millis.isPresent() || journal.changeCount() == changes)
+        long changes = recorder.changeCount();
+        repeat(() -> (millis.isPresent() || recorder.changeCount() == changes)
                 && (deliverNext(message -> true) || fireNext(deadline)));
-        if (journal.changeCount() == changes && !hasEnded.getAsBoolean()) {
-            journal.note(Text.of("explore.nothing-changes"));
+        if (recorder.changeCount() == changes && !hasEnded.getAsBoolean()) {
+            recorder.note(Text.of("explore.nothing-changes"));
         }
     }
 
@@ -235,7 +235,7 @@ final class Traffic {
                     message.from().text(),
                     message.to().text(),
                     message.isReply(),
-                    journal.labelOf(message),
+                    recorder.labelOf(message),
                     protocol.message(message),
                     earlier == 0 ? selector : selector + " " + (earlier + 1),
                     held.contains(copy),

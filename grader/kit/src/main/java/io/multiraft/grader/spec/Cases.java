@@ -16,7 +16,10 @@ import java.util.stream.Stream;
  * state, and each deadline under each kind of traffic.
  */
 public final class Cases {
-    /** Odd, so that it permutes the runs: a part of them gets cases of all kinds. */
+    /**
+     * Consecutive runs begin this many cases apart, so that even a few runs get cases of different kinds. The number is
+     * odd, and so a power of two of consecutive runs still begin at every position once.
+     */
     private static final int STRIDE = 37;
 
     private Cases() {}

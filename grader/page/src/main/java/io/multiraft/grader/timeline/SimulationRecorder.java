@@ -135,7 +135,7 @@ final class SimulationRecorder implements RunRecorder {
     /** What a node has printed in its constructors, before its first event. */
     private final List<String> printsBeforeStart = new ArrayList<>();
 
-    private final ScriptedRequests scriptedRequests;
+    private final DirectRequestRecorder scriptedRequests;
     private final TxnCauseMarks transactions;
     private final StorageDescription storage = new StorageDescription();
     private final FieldRecorder fields;
@@ -155,7 +155,7 @@ final class SimulationRecorder implements RunRecorder {
         this.unsentMessages = new UnsentMessages(events);
         this.transactions = new TxnCauseMarks(names, events.all());
         this.faults = new FaultRecorder(events);
-        this.scriptedRequests = new ScriptedRequests(events, messages.all(), operations, this::lane);
+        this.scriptedRequests = new DirectRequestRecorder(events, messages.all(), operations, this::lane);
     }
 
     int currentEvent() {

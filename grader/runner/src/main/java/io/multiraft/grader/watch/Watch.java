@@ -159,7 +159,7 @@ public final class Watch {
             case 'l' -> screen.showOrHideList();
             case 'r' -> restart(screen.failedTest());
             case 'p' ->
-                screen.page().ifPresent(page -> Browser.open(page.toUri().toString()));
+                screen.page().ifPresent(page -> DesktopBrowser.open(page.toUri().toString()));
             case 'n' -> goToNextStep();
             default -> {
                 // any other key only draws the screen again, for example after the window has changed

@@ -72,19 +72,19 @@ public final class GeneratedMutants {
      * @param options stands for the options of {@code runner} that can change a result
      */
     public Report evaluate(PatchRunner runner, String options, Consumer<String> output) {
-        String version = Journal.hashOfSources(home) + "-" + options;
+        String version = ResultLog.hashOfSources(home) + "-" + options;
         Map<String, Classification> classes = new LinkedHashMap<>();
         selected.keySet().forEach(lab -> classes.put(lab, Classification.read(classifications, lab)));
         List<Entry> entries = new ArrayList<>();
         List<Status> statuses = new ArrayList<>();
         selected.forEach((lab, mutations) -> {
-            Journal journal = new Journal(home.resolve(".lab/generated"), lab + "-" + version);
+            ResultLog results = new ResultLog(home.resolve(".lab/generated"), lab + "-" + version);
             List<Status> ofLab = new ArrayList<>();
             try (MutationEvaluation evaluation = new MutationEvaluation(runner, home)) {
                 runner.evaluateAll(
                         mutations,
                         (unused, each) ->
-                                journal.find(each.id()).orElseGet(() -> journal.add(evaluation.evaluate(each))),
+                                results.find(each.id()).orElseGet(() -> results.add(evaluation.evaluate(each))),
                         result -> {
                             Mutation mutation = mutations.get(ofLab.size());
                             Status status = classes.get(lab).statusOf(result);

@@ -118,10 +118,10 @@ class MutationsTest {
 
     @Test
     void aJournalHasTheWholeResultsOfAllRunsWithItsName() {
-        MutationResult first = new Journal(folder, "seed1").add(new MutationResult("a", Outcome.KILLED, "test"));
-        new Journal(folder, "seed1-schedules5").add(new MutationResult("b", Outcome.SURVIVED, ""));
+        MutationResult first = new ResultLog(folder, "seed1").add(new MutationResult("a", Outcome.KILLED, "test"));
+        new ResultLog(folder, "seed1-schedules5").add(new MutationResult("b", Outcome.SURVIVED, ""));
         FileAccess.write(folder.resolve("seed1.interrupted.jsonl"), "{\"id\":\"c\",\"outc");
-        Journal resumed = new Journal(folder, "seed1");
+        ResultLog resumed = new ResultLog(folder, "seed1");
         assertThat(resumed.find("a")).contains(first);
         assertThat(resumed.find("b")).isEmpty();
         assertThat(resumed.find("c")).isEmpty();

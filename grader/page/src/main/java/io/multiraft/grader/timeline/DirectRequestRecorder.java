@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Draws the requests that a test passes to a node by calling a method, and their outcomes, as messages of clients. */
-final class ScriptedRequests {
+final class DirectRequestRecorder {
     /** All further clients share one lane. */
     private static final int MAX_CLIENTS = 6;
 
@@ -37,7 +37,7 @@ final class ScriptedRequests {
     private final Set<Address> clients = new HashSet<>();
     private final Map<Object, Sent> requests = new LinkedHashMap<>();
 
-    ScriptedRequests(
+    DirectRequestRecorder(
             EventList events,
             List<SentMessage> messages,
             ClientOperations operations,

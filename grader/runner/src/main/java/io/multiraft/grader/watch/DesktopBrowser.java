@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Opens pages in the user's browser. */
-public final class Browser {
+public final class DesktopBrowser {
     /** Programs that open a file on Linux, macOS and the Windows Subsystem for Linux. */
     private static final List<String> OPENERS = List.of("xdg-open", "open", "wslview");
 
     private static final long OPENER_TIMEOUT_SECONDS = 5;
 
-    private Browser() {}
+    private DesktopBrowser() {}
 
     /** Opens the page at {@code address}. Returns false if this is impossible on this computer. */
     public static boolean open(String address) {

@@ -21,16 +21,16 @@ import java.util.stream.Stream;
  * The results so far, so that a run can be interrupted and shared by several computers. Each run appends to a file of
  * its own, and reads those of all runs with the same sources and options.
  */
-final class Journal {
+final class ResultLog {
     private final Map<String, MutationResult> results = new ConcurrentHashMap<>();
     private final Path file;
 
     /**
-     * Opens the journal in {@code folder}.
+     * Opens the log in {@code folder}.
      *
      * @param name stands for everything on which the results depend
      */
-    Journal(Path folder, String name) {
+    ResultLog(Path folder, String name) {
         FileAccess.runUnchecked(() -> Files.createDirectories(folder));
         FileAccess.list(folder).stream()
                 .filter(each -> each.getFileName().toString().startsWith(name + "."))

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Follows a run, and collects what the nodes do in each action. */
-final class Journal implements RunRecorder {
+final class ActionRecorder implements RunRecorder {
     private static final int MAX_EFFECTS = 100;
 
     private static final int MAX_APPLIED = 4;
@@ -77,7 +77,7 @@ final class Journal implements RunRecorder {
     private boolean isInspecting;
 
     /** {@code code} learns when handlers begin and end. */
-    Journal(Simulation simulation, SystemKind system, RunRecorder code) {
+    ActionRecorder(Simulation simulation, SystemKind system, RunRecorder code) {
         this.code = code;
         this.simulation = simulation;
         this.system = system;
