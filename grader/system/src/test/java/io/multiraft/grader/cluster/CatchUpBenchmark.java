@@ -26,8 +26,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Measures what it costs a follower to catch up, for {@code docs/performance.md}. The arguments are sizes of the store
- * in megabytes, in ascending order. Needs Linux, {@code ss} and {@code jcmd}.
+ * Measures what it costs a follower to catch up after a pause, and with a snapshot. Run this source file with {@code
+ * grader/target/lab/grader.jar} on the class path. The arguments are sizes of the store in megabytes, in ascending
+ * order. Needs Linux, {@code ss} and {@code jcmd}.
  */
 public final class CatchUpBenchmark {
     private static final int VALUE_BYTES = 10_000;
