@@ -49,7 +49,9 @@
         <include>lab?-*/pom.xml</include>
         <include>lab?-*/skeleton.sha256</include>
         <include>lab?-*/src/main/**</include>
+        <include>solutions/README*.md</include>
         <include>solutions/src/main/**</include>
+        <include>grader/README*.md</include>
         <include>grader/host/pom.xml</include>
         <include>grader/host/src/main/**</include>
         <include>grader/points.properties</include>
