@@ -97,7 +97,7 @@ class RandomStepsTest {
         assertThat(folding.apply(waits.subList(0, 8), Text.EMPTY)).hasSize(8);
         assertThat(folding.apply(waits, Text.EMPTY))
                 .map(Text::toString)
-                .containsExactly("This happens several times. The last time: 9 ms pass.");
+                .containsExactly("The last of several similar events: 9 ms pass.");
     }
 
     private final class FailsOnce extends ModelBasedTest<String> {
