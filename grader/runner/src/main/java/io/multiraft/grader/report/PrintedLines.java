@@ -4,6 +4,8 @@ package io.multiraft.grader.report;
 import com.google.common.base.Ascii;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Text;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,8 +28,8 @@ public final class PrintedLines {
             return List.of();
         }
         List<String> all = FileAccess.unchecked(() -> {
-            try (Stream<String> lines = Files.lines(home.resolve(failure.trace()))) {
-                return ofLastSimulation(lines::iterator);
+            try (BufferedReader trace = Files.newBufferedReader(home.resolve(failure.trace()))) {
+                return ofLastSimulation(trace);
             }
         });
         int omitted = all.size() - MAX_LINES;
@@ -40,10 +42,10 @@ public final class PrintedLines {
     }
 
     /** A test can run several simulations, each of which numbers its events anew. Only the last one has failed. */
-    private static List<String> ofLastSimulation(Iterable<String> trace) {
+    private static List<String> ofLastSimulation(BufferedReader trace) throws IOException {
         List<String> printed = new ArrayList<>();
         long lastEvent = 0;
-        for (String text : trace) {
+        for (String text = trace.readLine(); text != null; text = trace.readLine()) {
             Matcher line = LINE.matcher(text);
             if (!line.matches()) {
                 continue;
