@@ -19,7 +19,7 @@ class QuotationTest {
     @Test
     void aRuleComesWithItsTableAndWithoutLaterRules() {
         assertThat(quotation("1A.4").text()).endsWith("[1A.4]");
-        assertThat(quotation("2B.7").text()).contains("[2B.7] On real servers");
+        assertThat(quotation("2B.7").text()).contains("[2B.7] proposeInternal uses it");
         assertThat(quotation("1B.16").limits()).anyMatch(limit -> limit.contains("1 MiB"));
         assertThat(quotation("2B.1").table()).extracting(row -> row.get(0)).contains("equal", "lower");
         assertThat(List.of("2A.operations", "3B.10", "4A.shard-client", "4B.status"))
