@@ -76,13 +76,13 @@
     <protobuf.version>4.36.1</protobuf.version>
     <!-- the latest patch release of the version that this gRPC is built with -->
     <netty.version>4.2.22.Final</netty.version>
-    <surefire.version>3.5.6</surefire.version>
+    <surefire.version>3.6.1</surefire.version>
     <junit.version>5.14.5</junit.version>
     <!-- Never newer: from 1.10 on, its authors ask that coding agents do not use it. See ADR 52. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
-    <java-diff-utils.version>4.16</java-diff-utils.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <javaparser.version>3.28.2</javaparser.version>
     <prometheus.version>1.10.0</prometheus.version>
     <leveldbjni.version>1.8</leveldbjni.version>
@@ -92,8 +92,8 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <fastexcel.version>0.20.2</fastexcel.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <archunit.version>1.4.2</archunit.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <archunit.version>1.5.1</archunit.version>
     <error-prone.version>2.42.0</error-prone.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
   </properties>
@@ -141,7 +141,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
@@ -153,12 +153,12 @@
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>2.20.0</version>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-tree</artifactId>
-        <version>9.9.1</version>
+        <version>9.11.1</version>
       </dependency>
       <dependency>
         <groupId>org.fusesource.leveldbjni</groupId>
@@ -185,17 +185,17 @@
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm</artifactId>
-        <version>9.9.1</version>
+        <version>9.11.1</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-analysis</artifactId>
-        <version>9.9.1</version>
+        <version>9.11.1</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-commons</artifactId>
-        <version>9.9.1</version>
+        <version>9.11.1</version>
       </dependency>
       <dependency>
         <groupId>com.github.siom79.japicmp</groupId>
@@ -240,7 +240,7 @@
       <dependency>
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>
-        <version>5.17.0</version>
+        <version>5.19.1</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -383,7 +383,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

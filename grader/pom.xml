@@ -135,7 +135,7 @@
     <dependency>
       <groupId>org.javassist</groupId>
       <artifactId>javassist</artifactId>
-      <version>3.30.2-GA</version>
+      <version>3.33.0-GA</version>
       <scope>test</scope>
     </dependency>
     <dependency>
