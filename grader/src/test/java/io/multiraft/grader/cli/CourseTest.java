@@ -274,7 +274,7 @@ class CourseTest {
     @Order(6)
     void theCheckFindsChangesToGivenCodeAndLeakedReferenceCode() throws IOException, InterruptedException {
         new SkeletonFolder(labs()).write(Skeleton.upTo("2A", HOME, "lab2"));
-        Files.writeString(labs().resolve(RAFT), "// changed\n", StandardOpenOption.APPEND);
+        Files.writeString(labs().resolve(RAFT), "class Changed {}\n", StandardOpenOption.APPEND);
         LabCommand check = check();
         assertThat(check.exitCode()).isEqualTo(1);
         assertThat(check.out().lines())
