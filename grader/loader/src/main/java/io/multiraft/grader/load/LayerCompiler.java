@@ -54,8 +54,6 @@ public final class LayerCompiler {
 
     private static final String TEMPORARY_PREFIX = "unfinished-";
 
-    /** Far longer than any compilation takes. */
-
     /** A process that was suspended while it compiled needs its folder again, perhaps days later. */
     private static final Duration MAX_TEMPORARY_AGE = Duration.ofDays(30);
 
