@@ -8,8 +8,6 @@ import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
-import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientFactory;
@@ -23,16 +21,14 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
  * A client reaches all servers of a group, but the leader that it knows stays cut off in a minority, whose other server
  * still names it. The servers are scripted, and the client must find the leader of the majority.
  */
-public final class ClientPartitionTest extends ModelBasedTest<Void> implements Observer {
+public final class ClientPartitionTest extends ModelBasedTest<Void> {
     /** Enough for a client that chooses servers at random, almost certainly. */
     private static final int ATTEMPTS_PER_SERVER = 30;
 
@@ -61,7 +57,6 @@ public final class ClientPartitionTest extends ModelBasedTest<Void> implements O
     private final KvClientFactory factory;
     private final Partition partition;
     private final Simulation simulation;
-    private final Map<Address, ScriptedPeer> peers = new HashMap<>();
     private final List<Address> asked = new ArrayList<>();
     private boolean isSplit;
 
@@ -111,8 +106,7 @@ public final class ClientPartitionTest extends ModelBasedTest<Void> implements O
 
     @Override
     public void execute(List<Void> none) {
-        simulation.addObserver(this);
-        partition.servers().forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
+        ReplyingServers.addTo(simulation, partition.servers(), REPLY_DELAY_MICROS, this::replyTo);
         ClientNode<KvCommand, KvResult> client =
                 ClientNode.ofStore(simulation, CLIENT, () -> factory.create(partition.servers(), OPTIONS));
         Address oldLeader = partition.minority().get(0);
@@ -156,15 +150,9 @@ public final class ClientPartitionTest extends ModelBasedTest<Void> implements O
                         : Text.of("kv-spec.partition.no-result", CLIENT, leader, asked.size()));
     }
 
-    @Override
-    public void onSend(Message message) {
-        ScriptedPeer server = peers.get(message.to());
-        if (server != null) {
-            asked.add(message.to());
-            replyOf(message.to())
-                    .ifPresent(reply -> simulation.after(
-                            REPLY_DELAY_MICROS, () -> server.reply(new ScriptedPeer.Incoming<>(message, null), reply)));
-        }
+    private Optional<KvReply> replyTo(Message request) {
+        asked.add(request.to());
+        return replyOf(request.to());
     }
 
     private Optional<KvReply> replyOf(Address server) {

@@ -9,8 +9,6 @@ import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
-import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
@@ -26,9 +24,7 @@ import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -37,7 +33,7 @@ import java.util.function.BooleanSupplier;
  * No reply may hold a client forever. Scripted servers execute one command. Then some of them, among them the leader
  * that the client knows, keep giving the same reply, and the client must reach one of the others.
  */
-public final class RepeatedReplyTest extends ModelBasedTest<Void> implements Observer {
+public final class RepeatedReplyTest extends ModelBasedTest<Void> {
     /** Enough for a client that chooses servers at random, almost certainly. */
     private static final int MAX_ATTEMPTS = 100;
 
@@ -71,7 +67,6 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> implements Obs
     private final ClientFactory factory;
     private final Answer answer;
     private final Simulation simulation;
-    private final Map<Address, ScriptedPeer> peers = new HashMap<>();
     private boolean hasFailed;
     private int attempts;
 
@@ -103,8 +98,7 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> implements Obs
 
     @Override
     public void execute(List<Void> none) {
-        simulation.addObserver(this);
-        SERVERS.forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
+        ReplyingServers.addTo(simulation, SERVERS, REPLY_DELAY_MICROS, this::replyTo);
         ClientNode<KvCommand, KvResult> client =
                 ClientNode.ofStore(simulation, CLIENT, () -> factory.create(OPTIONS, () -> hasFailed));
         requireResult(client);
@@ -129,15 +123,9 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> implements Obs
                 () -> Text.of("kv-spec.partition.no-result", CLIENT, leader(), attempts));
     }
 
-    @Override
-    public void onSend(Message message) {
-        ScriptedPeer server = peers.get(message.to());
-        if (server != null) {
-            attempts++;
-            replyOf(message.to())
-                    .ifPresent(reply -> simulation.after(
-                            REPLY_DELAY_MICROS, () -> server.reply(new ScriptedPeer.Incoming<>(message, null), reply)));
-        }
+    private Optional<KvReply> replyTo(Message request) {
+        attempts++;
+        return replyOf(request.to());
     }
 
     private Optional<KvReply> replyOf(Address server) {

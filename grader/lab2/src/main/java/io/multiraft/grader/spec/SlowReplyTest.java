@@ -7,8 +7,6 @@ import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
-import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientFactory;
@@ -20,16 +18,14 @@ import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
  * A client waits for a reply until its attempt times out. Each scripted server executes a command, but replies only
  * shortly before that timeout. So the client needs a single attempt.
  */
-public final class SlowReplyTest extends ModelBasedTest<Void> implements Observer {
+public final class SlowReplyTest extends ModelBasedTest<Void> {
     private static final KvClientOptions OPTIONS = KvClientOptions.DEFAULT;
     private static final long REPLY_DELAY_MICROS = OPTIONS.attemptTimeout().toNanos() / 1_000 * 4 / 5;
     private static final Address CLIENT = new Address("c1");
@@ -37,7 +33,6 @@ public final class SlowReplyTest extends ModelBasedTest<Void> implements Observe
 
     private final KvClientFactory factory;
     private final Simulation simulation;
-    private final Map<Address, ScriptedPeer> peers = new HashMap<>();
     private int attempts;
 
     private SlowReplyTest(KvClientFactory factory, long seed) {
@@ -57,8 +52,7 @@ public final class SlowReplyTest extends ModelBasedTest<Void> implements Observe
 
     @Override
     public void execute(List<Void> none) {
-        simulation.addObserver(this);
-        SERVERS.forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
+        ReplyingServers.addTo(simulation, SERVERS, REPLY_DELAY_MICROS, this::replyTo);
         ClientNode<KvCommand, KvResult> client =
                 ClientNode.ofStore(simulation, CLIENT, () -> factory.create(SERVERS, OPTIONS));
         List<KvResult> results = new ArrayList<>();
@@ -70,14 +64,8 @@ public final class SlowReplyTest extends ModelBasedTest<Void> implements Observe
                 () -> Text.of("kv-spec.client-retries-early", attempts, REPLY_DELAY_MICROS / 1_000));
     }
 
-    @Override
-    public void onSend(Message message) {
-        ScriptedPeer server = peers.get(message.to());
-        if (server != null) {
-            attempts++;
-            simulation.after(
-                    REPLY_DELAY_MICROS,
-                    () -> server.reply(new ScriptedPeer.Incoming<>(message, null), KvReply.getDefaultInstance()));
-        }
+    private Optional<KvReply> replyTo(Message request) {
+        attempts++;
+        return Optional.of(KvReply.getDefaultInstance());
     }
 }

@@ -14,8 +14,6 @@ import io.multiraft.grader.harness.ClientNode;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
-import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
@@ -32,7 +30,6 @@ import io.multiraft.shard.rpc.ShardRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +42,7 @@ import java.util.stream.Stream;
  * For each {@link RoutingTask}, a short exchange between the client and two scripted groups. The bucket of the only key
  * belongs to group 2 in version 1, and to group 1 in version 2.
  */
-public final class RoutingTaskTest extends ModelBasedTest<Void> implements Observer {
+public final class RoutingTaskTest extends ModelBasedTest<Void> {
     private static final Address CLIENT = new Address("c1");
     private static final Map<Long, List<Address>> GROUPS = new TreeMap<>(Map.of(1L, serversOf(1), 2L, serversOf(2)));
     private static final long FIRST_OWNER = 2;
@@ -64,7 +61,6 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
     private final RoutingTask task;
     private final ShardClientFactory factory;
     private final Simulation simulation;
-    private final Map<Address, ScriptedPeer> peers = new HashMap<>();
     private final List<Message> requests = new ArrayList<>();
     private final List<KvResult> results = new ArrayList<>();
     private final List<Integer> commandsOfResults = new ArrayList<>();
@@ -103,10 +99,8 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
 
     @Override
     public void execute(List<Void> none) {
-        simulation.addObserver(this);
-        GROUPS.values().stream()
-                .flatMap(List::stream)
-                .forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
+        List<Address> servers = GROUPS.values().stream().flatMap(List::stream).toList();
+        ReplyingServers.addTo(simulation, servers, MILLI, this::replyTo);
         client = ClientNode.ofStore(
                 simulation, CLIENT, () -> factory.create(configClient, KvClientOptions.DEFAULT.withDeadline(DEADLINE)));
         record(Text.of("routing-task.owner", latestVersion, BUCKET, FIRST_OWNER));
@@ -254,14 +248,8 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> implements Obser
                 KvReply.newBuilder().setError(error).setLeaderHint(leaderHint).build());
     }
 
-    @Override
-    public void onSend(Message message) {
-        ScriptedPeer server = peers.get(message.to());
-        if (server != null) {
-            requests.add(message);
-            replyOf.apply(message.to())
-                    .ifPresent(reply -> simulation.after(
-                            MILLI, () -> server.reply(new ScriptedPeer.Incoming<>(message, null), reply)));
-        }
+    private Optional<KvReply> replyTo(Message request) {
+        requests.add(request);
+        return replyOf.apply(request.to());
     }
 }
