@@ -65,7 +65,7 @@ public record LaterGap(String method, Text owner, List<StackTraceElement> caller
     /** A constructor has the name of its class, and a lambda that of the method around it. */
     private static String nameOf(StackTraceElement frame) {
         String type = frame.getClassName().replaceFirst(".*[.$]", "");
-        String method = frame.getMethodName().replaceFirst("^lambda\\$(\\w+)\\$\\d+$", "$1");
+        String method = CodeUnderTest.withoutLambda(frame.getMethodName());
         return method.equals("<init>") ? type : type + "." + method;
     }
 

@@ -2,6 +2,7 @@
 package io.multiraft.grader.report;
 
 import com.google.common.collect.Lists;
+import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.stream.Stream;
 final class CrashText {
 
     private static final Pattern PACKAGE = Pattern.compile("^([a-z]\\w*\\.)+(?=[A-Z])");
-    private static final Pattern LAMBDA = Pattern.compile("lambda\\$(\\w+)\\$\\d+");
 
     private CrashText() {}
 
@@ -70,6 +70,6 @@ final class CrashText {
 
     /** A class or a frame without its package. A lambda gets the name of the method that contains it. */
     private static String shortName(Object name) {
-        return LAMBDA.matcher(PACKAGE.matcher(name.toString()).replaceFirst("")).replaceFirst("$1");
+        return CodeUnderTest.withoutLambda(PACKAGE.matcher(name.toString()).replaceFirst(""));
     }
 }
