@@ -64,7 +64,7 @@ final class DiagnosedRun {
         if (marked.isEmpty()) {
             expected.ifPresent(this::markRound);
         }
-        if (marked.isEmpty() || run.violatingEvent().isPresent() || hasWrongResult()) {
+        if (marked.isEmpty() || run.violatingEvent().isPresent() || run.hasWrongResult()) {
             violation().ifPresent(this::mark);
         }
         if (marked.isEmpty()) {
@@ -181,13 +181,9 @@ final class DiagnosedRun {
         return requests.elementSet().stream().max(Comparator.comparingInt(requests::count));
     }
 
-    private boolean hasWrongResult() {
-        return run.timeline().operations().stream().anyMatch(operation -> operation.problem() != null);
-    }
-
     private Optional<Integer> violation() {
         if (!run.timeline().keyEvents().isEmpty()
-                && (hasWrongResult() || run.violatingEvent().isPresent())) {
+                && (run.hasWrongResult() || run.violatingEvent().isPresent())) {
             return Optional.of(run.nearestWithCode(LeadingEvents.violationIn(run.timeline())));
         }
         // the test has inspected a node, so its last action has left what was found

@@ -85,11 +85,7 @@ final class LeadingEvents {
         if (reply != null && reply.reply && reply.sendingEventIndex != null) {
             markLastBefore(reply.sendingEventIndex + 1, event -> {
                 Timeline.SentMessage request = messageOf(event);
-                return event.ranCode
-                        && request != null
-                        && !request.reply
-                        && request.from == reply.to
-                        && request.to == reply.from;
+                return event.ranCode && request != null && reply.canAnswer(request);
             });
         }
     }

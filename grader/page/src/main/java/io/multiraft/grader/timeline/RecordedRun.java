@@ -95,25 +95,27 @@ record RecordedRun(
      * which that server has received the request. A reply is wrong if its result is, or if it calls the command invalid.
      */
     List<Integer> originsOfWrongReply(int index) {
-        boolean hasWrongResult = timeline.operations().stream().anyMatch(operation -> operation.problem() != null);
         Timeline.SentMessage reply = messageOf(index)
                 .filter(message -> message.reply && message.topic == Label.Topic.COMMAND && isServer(message.from))
                 .filter(message ->
-                        hasWrongResult || String.valueOf(message.text).contains("error=BAD_COMMAND"))
+                        hasWrongResult() || String.valueOf(message.text).contains("error=BAD_COMMAND"))
                 .filter(message -> message.sendingEventIndex != null)
                 .orElse(null);
         if (reply == null) {
             return List.of();
         }
         IntStream arrival = before(reply.sendingEventIndex + 1)
-                .filter(earlier -> messageOf(earlier)
-                        .filter(request -> !request.reply && request.from == reply.to && request.to == reply.from)
-                        .isPresent())
+                .filter(earlier -> messageOf(earlier).filter(reply::canAnswer).isPresent())
                 .limit(1);
         return IntStream.concat(IntStream.of(reply.sendingEventIndex), arrival)
                 .distinct()
                 .boxed()
                 .toList();
+    }
+
+    /** Whether a client has got a result that the checker of the history objects to. */
+    boolean hasWrongResult() {
+        return timeline.operations().stream().anyMatch(operation -> operation.problem() != null);
     }
 
     /** The requests above Raft that a node has sent from the event {@code first} on. */

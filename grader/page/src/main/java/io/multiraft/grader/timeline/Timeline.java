@@ -304,6 +304,11 @@ public record Timeline(
         /** Whether it was still on its way when the run ended. */
         @JsonInclude(JsonInclude.Include.NON_DEFAULT)
         public boolean inFlight;
+
+        /** Whether {@code request} is a request from the receiver of this reply to its sender. */
+        boolean canAnswer(SentMessage request) {
+            return !request.reply && request.from == to && request.to == from;
+        }
     }
 
     /**
