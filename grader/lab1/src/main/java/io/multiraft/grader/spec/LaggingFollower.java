@@ -35,7 +35,7 @@ record LaggingFollower(
         if (n1.role() != Role.LEADER) {
             return;
         }
-        test.record(Text.of("raft-spec.left-behind", peer.name(), COMMANDS));
+        test.record(Text.of("raft-spec.follower-misses-commands", peer.name(), COMMANDS));
         List<ScriptedRaftPeer> others =
                 peers.stream().filter(other -> other != peer).toList();
         for (int i = 0; i < COMMANDS; i++) {

@@ -74,7 +74,7 @@ final class RaftSnapshotRules {
         }
     }
 
-    /** The finding for a follower that has waited for a snapshot in vain. */
+    /** The finding for a follower that needs a snapshot, but has not received it. */
     Text describeStarved(String follower, long seconds) {
         Long olderIndex = lateConfirmations.get(follower);
         if (olderIndex == null || n1.server().openSnapshots() > 0) {

@@ -41,7 +41,7 @@ class RunningTimeTest {
 
     @Test
     @Tag("ci")
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "stops the process with SIGSTOP")
     void theClockOfAStoppedProcessStandsStill() throws Exception {
         Duration pause = Duration.ofSeconds(2);
         Process process = new ProcessBuilder(JavaCommand.of(List.of(), Child.class.getName())).start();
