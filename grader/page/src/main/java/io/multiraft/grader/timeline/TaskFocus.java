@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the last relevant event in which the code of a task has run. This code consists of the task's methods, their
- * callbacks, and the methods of no other task that they call.
+ * callbacks, and the methods of no other task that they call. An event about the node, bucket or key of the finding is
+ * preferred. Up to three more events show the task's other methods.
  */
 final class TaskFocus {
     private static final int MAX_EVENTS = 4;

@@ -27,7 +27,18 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The benchmark of {@code docs/client.md}. Its arguments are options of {@code ./lab cluster up}. */
+/**
+ * Measures the client library under load, in a cluster that it starts with the given options of {@code ./lab cluster
+ * up}. Values of 100 bytes and of 500 kB take turns, with 1, 16, 256 and 4,096 calls outstanding.
+ *
+ * <pre>
+ * java -Xmx256m -cp grader/target/lab/grader.jar THIS_FILE --groups 0
+ * </pre>
+ *
+ * <p>It prints {@code ok} if no call fails, the throughput with more outstanding calls is never lower than with one
+ * call, and the servers answer at most 1.1 requests for each call. Run it on an idle machine. On two cores, one caller
+ * with large writes already keeps three servers busy, so noise alone can make that comparison fail.
+ */
 public final class LibraryBenchmark {
     private static final int KEYS = 256;
     private static final Duration MIN_TIME = Duration.ofSeconds(3);
