@@ -28,8 +28,6 @@ import java.util.stream.Stream;
 
 /** The {@link Cases} of the optional steps 1E to 1G. */
 public final class OptionalStepsCases {
-    private static final int RUNS = 512;
-
     // In heartbeat intervals: a little more than one, two and three maximum election timeouts.
     static final int ONE_TIMEOUT = 10;
     private static final int TWO_TIMEOUTS = 18;
@@ -55,8 +53,13 @@ public final class OptionalStepsCases {
 
     /** The cases of {@code step} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> ofRun(String step, RaftFactory factory, long seed) {
-        return Cases.ofRun(CASES.getOrDefault(step, List.of()), RUNS, seed)
+        return Cases.ofRun(CASES.getOrDefault(step, List.of()), runsForAllCases(step), seed)
                 .map(script -> script.toSteps(step, factory, seed));
+    }
+
+    /** Half of the runs of the step's test, because a class gets fewer than all. */
+    static int runsForAllCases(String step) {
+        return step.equals("1G") ? 512 : 256;
     }
 
     private static List<Script> ofPreVote() {

@@ -3,12 +3,12 @@ package io.multiraft.grader.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.MoreCollectors;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.tests.Graded;
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -43,6 +43,13 @@ class FixedCasesTest {
         assertThat(runsOfClass(step, "aClient")).isGreaterThanOrEqualTo(ClientCases.RUNS);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1E, PreVote", "1F, Transfer", "1G, Membership"})
+    void aClassGetsAllCasesOfAnOptionalStep(String step, String topic) throws Exception {
+        assertThat(runsOfClass(step, topic, "aServer"))
+                .isGreaterThanOrEqualTo(OptionalStepsCases.runsForAllCases(step));
+    }
+
     private static void assertAllCases(String step, String prefix, LongFunction<Stream<?>> casesOfRun)
             throws Exception {
         int all = countCases(0, 1_024, casesOfRun);
@@ -61,27 +68,31 @@ class FixedCasesTest {
         return cases.size();
     }
 
-    /** The share of the model-based test of {@code step} whose name begins with {@code prefix}. */
     private static long runsOfClass(String step, String prefix) throws ClassNotFoundException {
+        return runsOfClass(step, "ModelBased", prefix);
+    }
+
+    /** The share of the random test of {@code step} whose name begins with {@code prefix}, in the class of this topic. */
+    private static long runsOfClass(String step, String topic, String prefix) throws ClassNotFoundException {
         char lab = step.charAt(0);
-        long total = 0;
-        long own = 0;
-        for (String kind : List.of("ModelBased", "Campaign")) {
-            String type = "io.multiraft.grader.tests.lab" + lab + ".Lab" + lab + kind + "Tests";
-            for (Method method : Class.forName(type).getDeclaredMethods()) {
-                Graded test = method.getAnnotation(Graded.class);
-                if (test != null
-                        && test.hasRandomRuns()
-                        && !LabStep.named(test.step()).optional()) {
-                    total += test.runs();
-                    if (kind.equals("ModelBased")
-                            && test.step().equals(step)
-                            && method.getName().startsWith(prefix)) {
-                        own = test.runs();
-                    }
-                }
-            }
-        }
+        long total = Stream.concat(randomTests(lab, "ModelBased"), randomTests(lab, "Campaign"))
+                .map(method -> method.getAnnotation(Graded.class))
+                .filter(test -> !LabStep.named(test.step()).optional())
+                .mapToLong(Graded::runs)
+                .sum();
+        long own = randomTests(lab, topic)
+                .filter(method -> method.getName().startsWith(prefix))
+                .map(method -> method.getAnnotation(Graded.class))
+                .filter(test -> test.step().equals(step))
+                .collect(MoreCollectors.onlyElement())
+                .runs();
         return LabDescription.named("lab" + lab).classSchedules() * own / total;
+    }
+
+    private static Stream<Method> randomTests(char lab, String topic) throws ClassNotFoundException {
+        String type = "io.multiraft.grader.tests.lab" + lab + ".Lab" + lab + topic + "Tests";
+        return Stream.of(Class.forName(type).getDeclaredMethods())
+                .filter(method -> method.isAnnotationPresent(Graded.class))
+                .filter(method -> method.getAnnotation(Graded.class).hasRandomRuns());
     }
 }
