@@ -412,7 +412,8 @@ final class ServiceJudge {
                         member.appliedIndex(),
                         key,
                         describeValue(correct),
-                        describeValue(actual));
+                        describeValue(actual),
+                        lastScopeChange(member));
                 Text duplicate =
                         new LogFacts(member.group(), specification).duplicateWrite(get.getKey(), member.appliedIndex());
                 return duplicate.isEmpty()
