@@ -25,6 +25,7 @@ import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.Operation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -92,7 +93,11 @@ final class Lab2ClientTests {
         client.require(
                 retry.request().equals(firstRequest),
                 EXACTLY_ONCE,
-                Text.of("kv-tests.retry-differs", when, contentOf(firstRequest), contentOf(retry.request())));
+                Text.of(
+                        "kv-tests.retry-differs",
+                        when,
+                        fieldsThatDiffer(firstRequest, retry.request()),
+                        fieldsThatDiffer(retry.request(), firstRequest)));
         return retry;
     }
 
@@ -100,9 +105,19 @@ final class Lab2ClientTests {
         return KvReply.newBuilder().setError(error).setLimitBytes(limitBytes).build();
     }
 
-    private static Text contentOf(KvRequest request) {
-        return Text.of(
-                "kv-tests.request", request.getClientId(), request.getSequence(), describe(request.getCommand()));
+    /** The fields of {@code request} in which {@code other} differs from it. */
+    private static Text fieldsThatDiffer(KvRequest request, KvRequest other) {
+        List<Text> fields = new ArrayList<>();
+        if (request.getClientId() != other.getClientId()) {
+            fields.add(Text.of("kv-tests.request-client", request.getClientId()));
+        }
+        if (request.getSequence() != other.getSequence()) {
+            fields.add(Text.of("kv-tests.request-sequence", request.getSequence()));
+        }
+        if (!request.getCommand().equals(other.getCommand())) {
+            fields.add(Text.of("kv-tests.request-command", describe(request.getCommand())));
+        }
+        return Text.list(fields);
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.12", runs = 2)
@@ -180,7 +195,7 @@ final class Lab2ClientTests {
         }
         Text why = withHint ? Text.of("kv-tests.named-leader-is-silent") : Text.of("kv-tests.all-are-silent");
         Text tried = Text.verbatim(asked.stream().map(RaftHarness::address).toList());
-        Text facts = Text.of("kv-tests.servers-not-tried", limit.toMillis(), why, tried);
+        Text facts = Text.of("kv-tests.servers-not-tried", limit.toSeconds(), why, tried);
         client.require(asked.size() == 5, LIVENESS, facts);
     }
 
