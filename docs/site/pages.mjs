@@ -19,14 +19,16 @@ export const read = (file) => fs.readFileSync(path.join(HOME, file), "utf8").rep
 export const escape = (raw) => raw.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
 
 /** @param {string} file */
-const isChinese = (file) => file === "README.zh-CN.md" || file.startsWith("docs/zh/");
+const isChinese = (file) => file.endsWith("README.zh-CN.md") || file.startsWith("docs/zh/");
 
 /**
  * The Chinese version of an English file, if there is one.
  * @param {string} file
  */
 export function translationOf(file) {
-  const translation = file === "README.md" ? "README.zh-CN.md" : file.replace(/^docs\//, "docs/zh/");
+  const translation = file.startsWith("docs/")
+    ? file.replace("docs/", "docs/zh/")
+    : file.replace(/README\.md$/, "README.zh-CN.md");
   return translation !== file && fs.existsSync(path.join(HOME, translation)) ? translation : undefined;
 }
 
@@ -135,7 +137,10 @@ export function writePages(stages) {
   const files = new Set(["README.md", "README.zh-CN.md"]);
   for (const file of files) {
     writePage(file, isChinese(file), stages).forEach((linked) => files.add(linked));
-    if (!isChinese(file) && !translationOf(file)) {
+    const translation = translationOf(file);
+    if (translation) {
+      files.add(translation);
+    } else if (!isChinese(file)) {
       writePage(file, true, stages);
     }
   }
