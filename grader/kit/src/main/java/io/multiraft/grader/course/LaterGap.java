@@ -2,6 +2,7 @@
 package io.multiraft.grader.course;
 
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.probe.LambdaNames;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.TodoException;
 import java.util.List;
@@ -65,7 +66,7 @@ public record LaterGap(String method, Text owner, List<StackTraceElement> caller
     /** A constructor has the name of its class, and a lambda that of the method around it. */
     private static String nameOf(StackTraceElement frame) {
         String type = frame.getClassName().replaceFirst(".*[.$]", "");
-        String method = CodeUnderTest.withoutLambda(frame.getMethodName());
+        String method = LambdaNames.withoutLambda(frame.getMethodName());
         return method.equals("<init>") ? type : type + "." + method;
     }
 

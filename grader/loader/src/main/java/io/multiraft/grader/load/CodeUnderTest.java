@@ -16,7 +16,6 @@ public final class CodeUnderTest {
     private static final String ISOLATED_CALLER = "io.multiraft.grader.isolation.Endpoint";
 
     private static final int MAX_CALLERS = 3;
-    private static final Pattern LAMBDA = Pattern.compile("lambda\\$(\\w+)\\$\\d+");
 
     private CodeUnderTest() {}
 
@@ -49,11 +48,6 @@ public final class CodeUnderTest {
                 || frames.stream()
                         .map(StackTraceElement::getClassName)
                         .anyMatch(name -> CLASSES.matcher(name).matches() || name.equals(ISOLATED_CALLER));
-    }
-
-    /** The name of a method, or a whole frame, in which a lambda has the name of the method that contains it. */
-    public static String withoutLambda(String name) {
-        return LAMBDA.matcher(name).replaceFirst("$1");
     }
 
     /** What was thrown, its place in the code under test, and the same for each cause. */

@@ -46,7 +46,7 @@ final class LineProbes {
 
     static boolean isWrittenInSource(MethodNode method) {
         boolean isSynthetic = (method.access & Opcodes.ACC_SYNTHETIC) != 0;
-        return (!isSynthetic || method.name.startsWith(ProbedMethod.LAMBDA_PREFIX))
+        return (!isSynthetic || LambdaNames.isLambda(method.name))
                 && Iterables.any(method.instructions, LineNumberNode.class::isInstance);
     }
 
@@ -171,7 +171,7 @@ final class LineProbes {
 
     private void noteLambda(InvokeDynamicInsnNode creation) {
         for (Object argument : creation.bsmArgs) {
-            if (argument instanceof Handle target && target.getName().startsWith(ProbedMethod.LAMBDA_PREFIX)) {
+            if (argument instanceof Handle target && LambdaNames.isLambda(target.getName())) {
                 lambdas.add(target.getName());
             }
         }

@@ -27,7 +27,6 @@ public record ProbedMethod(
         int endBlock,
         boolean hasBranches,
         boolean hasResult) {
-    static final String LAMBDA_PREFIX = "lambda$";
     static final String CONSTRUCTOR = "<init>";
 
     /** Instructions of one line without a branch between them. The other blocks of a line follow its first one. */
@@ -39,7 +38,7 @@ public record ProbedMethod(
     }
 
     public boolean isLambda() {
-        return name.startsWith(LAMBDA_PREFIX);
+        return LambdaNames.isLambda(name);
     }
 
     public boolean isConstructor() {
@@ -56,7 +55,7 @@ public record ProbedMethod(
 
     /** The name in the source: for a lambda that of the method around it, and for a constructor that of its class. */
     public String declaredName() {
-        String method = isLambda() ? name.replaceAll("^lambda\\$|\\$.*", "") : name;
+        String method = LambdaNames.withoutLambda(name);
         return Set.of(CONSTRUCTOR, "new", "static").contains(method) ? declaredClass() : method;
     }
 

@@ -2,7 +2,7 @@
 package io.multiraft.grader.report;
 
 import com.google.common.collect.Lists;
-import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.probe.LambdaNames;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -70,6 +70,6 @@ final class CrashText {
 
     /** A class or a frame without its package. A lambda gets the name of the method that contains it. */
     private static String shortName(Object name) {
-        return CodeUnderTest.withoutLambda(PACKAGE.matcher(name.toString()).replaceFirst(""));
+        return LambdaNames.withoutLambda(PACKAGE.matcher(name.toString()).replaceFirst(""));
     }
 }
