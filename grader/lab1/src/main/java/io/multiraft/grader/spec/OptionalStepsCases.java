@@ -57,7 +57,7 @@ public final class OptionalStepsCases {
                 .map(script -> script.toSteps(step, factory, seed));
     }
 
-    /** Half of the runs of the step's test, because a class gets fewer than all. */
+    /** Half of the runs of the step's test, because {@code class grade} executes fewer than all of them. */
     static int runsForAllCases(String step) {
         return step.equals("1G") ? 512 : 256;
     }

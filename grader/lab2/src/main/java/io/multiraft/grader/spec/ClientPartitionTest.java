@@ -106,7 +106,7 @@ public final class ClientPartitionTest extends ModelBasedTest<Void> {
 
     @Override
     public void execute(List<Void> none) {
-        ReplyingServers.addTo(simulation, partition.servers(), REPLY_DELAY_MICROS, this::replyTo);
+        ReplyingServers.addTo(simulation, partition.servers(), REPLY_DELAY_MICROS, this::recordAndReply);
         ClientNode<KvCommand, KvResult> client =
                 ClientNode.ofStore(simulation, CLIENT, () -> factory.create(partition.servers(), OPTIONS));
         Address oldLeader = partition.minority().get(0);
@@ -150,7 +150,7 @@ public final class ClientPartitionTest extends ModelBasedTest<Void> {
                         : Text.of("kv-spec.partition.no-result", CLIENT, leader, asked.size()));
     }
 
-    private Optional<KvReply> replyTo(Message request) {
+    private Optional<KvReply> recordAndReply(Message request) {
         asked.add(request.to());
         return replyOf(request.to());
     }

@@ -98,7 +98,7 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
 
     @Override
     public void execute(List<Void> none) {
-        ReplyingServers.addTo(simulation, SERVERS, REPLY_DELAY_MICROS, this::replyTo);
+        ReplyingServers.addTo(simulation, SERVERS, REPLY_DELAY_MICROS, this::recordAndReply);
         ClientNode<KvCommand, KvResult> client =
                 ClientNode.ofStore(simulation, CLIENT, () -> factory.create(OPTIONS, () -> hasFailed));
         requireResult(client);
@@ -123,7 +123,7 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
                 () -> Text.of("kv-spec.partition.no-result", CLIENT, leader(), attempts));
     }
 
-    private Optional<KvReply> replyTo(Message request) {
+    private Optional<KvReply> recordAndReply(Message request) {
         attempts++;
         return replyOf(request.to());
     }

@@ -52,7 +52,7 @@ public final class SlowReplyTest extends ModelBasedTest<Void> {
 
     @Override
     public void execute(List<Void> none) {
-        ReplyingServers.addTo(simulation, SERVERS, REPLY_DELAY_MICROS, this::replyTo);
+        ReplyingServers.addTo(simulation, SERVERS, REPLY_DELAY_MICROS, this::recordAndReply);
         ClientNode<KvCommand, KvResult> client =
                 ClientNode.ofStore(simulation, CLIENT, () -> factory.create(SERVERS, OPTIONS));
         List<KvResult> results = new ArrayList<>();
@@ -64,7 +64,7 @@ public final class SlowReplyTest extends ModelBasedTest<Void> {
                 () -> Text.of("kv-spec.client-retries-early", attempts, REPLY_DELAY_MICROS / 1_000));
     }
 
-    private Optional<KvReply> replyTo(Message request) {
+    private Optional<KvReply> recordAndReply(Message request) {
         attempts++;
         return Optional.of(KvReply.getDefaultInstance());
     }

@@ -100,7 +100,7 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
     @Override
     public void execute(List<Void> none) {
         List<Address> servers = GROUPS.values().stream().flatMap(List::stream).toList();
-        ReplyingServers.addTo(simulation, servers, MILLI, this::replyTo);
+        ReplyingServers.addTo(simulation, servers, MILLI, this::recordAndReply);
         client = ClientNode.ofStore(
                 simulation, CLIENT, () -> factory.create(configClient, KvClientOptions.DEFAULT.withDeadline(DEADLINE)));
         record(Text.of("routing-task.owner", latestVersion, BUCKET, FIRST_OWNER));
@@ -248,7 +248,7 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
                 KvReply.newBuilder().setError(error).setLeaderHint(leaderHint).build());
     }
 
-    private Optional<KvReply> replyTo(Message request) {
+    private Optional<KvReply> recordAndReply(Message request) {
         requests.add(request);
         return replyOf.apply(request.to());
     }

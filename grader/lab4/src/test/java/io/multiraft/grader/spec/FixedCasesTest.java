@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** With the number of runs that a class gets, the seed does not decide which fixed cases are executed. */
+/** With the number of runs that {@code class grade} uses, the seed does not decide which fixed cases are executed. */
 class FixedCasesTest {
     @ParameterizedTest
     @CsvSource({"ROUTING, 4A, aGroup", "MIGRATION, 4B, ''", "AVAILABILITY, 4C, ''", "GARBAGE, 4D, ''"})
@@ -40,20 +40,20 @@ class FixedCasesTest {
     @ParameterizedTest
     @CsvSource({"2B", "4A"})
     void aClassGetsAllCasesOfAClient(String step) throws Exception {
-        assertThat(runsOfClass(step, "aClient")).isGreaterThanOrEqualTo(ClientCases.RUNS);
+        assertThat(runsInClassGrading(step, "aClient")).isGreaterThanOrEqualTo(ClientCases.RUNS);
     }
 
     @ParameterizedTest
     @CsvSource({"1E, PreVote", "1F, Transfer", "1G, Membership"})
     void aClassGetsAllCasesOfAnOptionalStep(String step, String topic) throws Exception {
-        assertThat(runsOfClass(step, topic, "aServer"))
+        assertThat(runsInClassGrading(step, topic, "aServer"))
                 .isGreaterThanOrEqualTo(OptionalStepsCases.runsForAllCases(step));
     }
 
     private static void assertAllCases(String step, String prefix, LongFunction<Stream<?>> casesOfRun)
             throws Exception {
         int all = countCases(0, 1_024, casesOfRun);
-        long runs = runsOfClass(step, prefix);
+        long runs = runsInClassGrading(step, prefix);
         for (long firstSeed = 0; firstSeed < 1_024; firstSeed += 101) {
             assertThat(countCases(firstSeed, runs, casesOfRun))
                     .as("from seed %d", firstSeed)
@@ -68,12 +68,17 @@ class FixedCasesTest {
         return cases.size();
     }
 
-    private static long runsOfClass(String step, String prefix) throws ClassNotFoundException {
-        return runsOfClass(step, "ModelBased", prefix);
+    private static long runsInClassGrading(String step, String prefix) throws ClassNotFoundException {
+        return runsInClassGrading(step, "ModelBased", prefix);
     }
 
-    /** The share of the random test of {@code step} whose name begins with {@code prefix}, in the class of this topic. */
-    private static long runsOfClass(String step, String topic, String prefix) throws ClassNotFoundException {
+    /**
+     * The number of runs that {@code class grade} gives to the random test of {@code step} whose name begins with
+     * {@code prefix}.
+     *
+     * @param topic the middle of the name of its test class, for example "PreVote" for {@code Lab1PreVoteTests}
+     */
+    private static long runsInClassGrading(String step, String topic, String prefix) throws ClassNotFoundException {
         char lab = step.charAt(0);
         long total = Stream.concat(randomTests(lab, "ModelBased"), randomTests(lab, "Campaign"))
                 .map(method -> method.getAnnotation(Graded.class))

@@ -113,7 +113,7 @@ record RecordedRun(
                 .toList();
     }
 
-    /** Whether a client has got a result that the checker of the history objects to. */
+    /** Whether a client has got a result that violates linearizability or another checked property. */
     boolean hasWrongResult() {
         return timeline.operations().stream().anyMatch(operation -> operation.problem() != null);
     }
