@@ -57,7 +57,10 @@ public final class OptionalStepsCases {
                 .map(script -> script.toSteps(step, factory, seed));
     }
 
-    /** Half of the runs of the step's test, because {@code class grade} executes fewer than all of them. */
+    /**
+     * The number of consecutive runs that together execute every case of {@code step}. It is half of the test's runs,
+     * because {@code class grade} uses fewer runs than a full grading.
+     */
     static int runsForAllCases(String step) {
         return step.equals("1G") ? 512 : 256;
     }

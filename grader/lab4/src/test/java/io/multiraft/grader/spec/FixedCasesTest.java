@@ -20,32 +20,32 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FixedCasesTest {
     @ParameterizedTest
     @CsvSource({"ROUTING, 4A, aGroup", "MIGRATION, 4B, ''", "AVAILABILITY, 4C, ''", "GARBAGE, 4D, ''"})
-    void aClassGetsAllCasesOfAGroup(ShardTestProfile profile, String step, String prefix) throws Exception {
+    void classGradeRunsAllCasesOfAGroup(ShardTestProfile profile, String step, String prefix) throws Exception {
         assertAllCases(step, prefix, seed -> ShardCases.ofRun(profile, seed));
         assertAllCases(step, prefix, seed -> HandoverCases.ofRun(profile, seed));
     }
 
     @ParameterizedTest
     @CsvSource({"OPERATIONS, 2A", "SESSIONS, 2B", "SNAPSHOTS, 2C", "READS, 2D"})
-    void aClassGetsAllCasesOfAService(ServiceTestProfile profile, String step) throws Exception {
+    void classGradeRunsAllCasesOfAService(ServiceTestProfile profile, String step) throws Exception {
         assertAllCases(step, step.equals("2C") ? "aServer" : "each", seed -> ServiceCases.ofRun(profile, seed));
     }
 
     @ParameterizedTest
     @CsvSource({"ELECTION, 1A", "REPLICATION, 1B", "PERSISTENCE, 1C", "COMPACTION, 1D", "READS, 2D"})
-    void aClassGetsAllCasesOfRaft(RaftTestProfile profile, String step) throws Exception {
+    void classGradeRunsAllCasesOfRaft(RaftTestProfile profile, String step) throws Exception {
         assertAllCases(step, step.equals("2D") ? "aReadIndex" : "aServer", seed -> RaftCases.ofRun(profile, seed));
     }
 
     @ParameterizedTest
     @CsvSource({"2B", "4A"})
-    void aClassGetsAllCasesOfAClient(String step) throws Exception {
+    void classGradeRunsAllCasesOfAClient(String step) throws Exception {
         assertThat(runsInClassGrading(step, "aClient")).isGreaterThanOrEqualTo(ClientCases.RUNS);
     }
 
     @ParameterizedTest
     @CsvSource({"1E, PreVote", "1F, Transfer", "1G, Membership"})
-    void aClassGetsAllCasesOfAnOptionalStep(String step, String topic) throws Exception {
+    void classGradeRunsAllCasesOfAnOptionalStep(String step, String topic) throws Exception {
         assertThat(runsInClassGrading(step, topic, "aServer"))
                 .isGreaterThanOrEqualTo(OptionalStepsCases.runsForAllCases(step));
     }
