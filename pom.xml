@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.multiraft</groupId>
   <artifactId>multi-raft-labs</artifactId>
-  <version>1.8.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
   <name>Multi-Raft labs</name>
   <licenses>
