@@ -58,9 +58,6 @@
         <include>grader/puzzles/**</include>
         <include>grader/lab?/src/test/mutants/**</include>
         <include>grader/lab?/src/test/variants/**</include>
-        <!-- where an instructor may have added patches to an earlier release -->
-        <include>grader/src/test/mutants/**</include>
-        <include>grader/src/test/variants/**</include>
       </includes>
       <excludes>
         <exclude>docs/site/node_modules/**</exclude>

@@ -45,7 +45,7 @@ final class CourseNewCommand extends Subcommand {
             throw new IllegalArgumentException(existing + " already exists; choose another folder, or delete it first");
         });
         new CourseReview(LabHome.path()).requireFeasible().warnings().forEach(this::printLine);
-        StudentRepository content = new StudentRepository(LabHome.path(), labs, Language.current(), List.of());
+        StudentRepository content = new StudentRepository(LabHome.path(), labs, Language.current());
         content.write(repository);
         RepositoryUpdate.notePublished(content, repository);
         printLine("wrote the repository for your students to " + folder);

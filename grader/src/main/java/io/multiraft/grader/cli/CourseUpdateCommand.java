@@ -2,13 +2,10 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.Course;
-import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.plan.CourseReview;
-import io.multiraft.grader.publish.EarlierHandouts;
 import io.multiraft.grader.publish.ReferenceFiles;
 import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
@@ -57,10 +54,7 @@ final class CourseUpdateCommand extends Subcommand {
             throw new IllegalArgumentException(
                     "--labs cannot remove a lab, and " + folder + " has " + String.join(", ", present));
         }
-        List<EarlierHandouts> earlier = EarlierHandouts.neededIn(repository, present, home);
-        RepositoryUpdate.apply(
-                        new StudentRepository(home, labs, StudentRepository.languageOf(repository), earlier),
-                        repository)
+        RepositoryUpdate.apply(new StudentRepository(home, labs, StudentRepository.languageOf(repository)), repository)
                 .forEach(this::printLine);
         new ReferenceFiles(repository, this::printLine).write(home, labs);
         Course course = Course.of(home);
@@ -68,8 +62,6 @@ final class CourseUpdateCommand extends Subcommand {
             printLine("note: the course file has later labs than this repository; add them with --labs 1-"
                     + ofCourse.size());
         }
-        earlier.forEach(handouts -> printLine("note: " + handouts.note()));
-        warnOfOldSkeleton(course, repository, labs);
         printLine("next command: ./lab course check " + ShellWords.quoted(folder.toString()));
         return ExitCode.OK;
     }
@@ -80,22 +72,6 @@ final class CourseUpdateCommand extends Subcommand {
             return present.contains(CourseNewCommand.lastLabOfCourse(repository));
         } catch (IllegalArgumentException e) {
             return false; // somebody has changed this copy of the course file, which the update replaces
-        }
-    }
-
-    private void warnOfOldSkeleton(Course course, Path repository, List<String> labs) {
-        List<String> prepared = SourceMethods.unwrittenMethods(repository).stream()
-                .map(SourceMethods.UnwrittenMethod::step)
-                .toList();
-        for (LabStep step : LabStep.ALL) {
-            if (step.optional()
-                    && labs.contains(step.lab())
-                    && course.assignmentOf(step.name()).isPresent()
-                    && !prepared.contains(step.name())) {
-                printLine("warning: step " + step.name() + " counts, but the skeleton in " + folder
-                        + " has no methods for it;"
-                        + " students get them with ./lab skeleton . --lab " + step.lab() + " --replace-lab");
-            }
         }
     }
 }

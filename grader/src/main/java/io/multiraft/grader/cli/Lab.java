@@ -16,7 +16,6 @@ import io.multiraft.grader.console.LanguageChoice;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.hunt.cli.HuntCommand;
 import io.multiraft.grader.launcher.ExitCode;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -79,9 +78,6 @@ public final class Lab implements Callable<Integer> {
             GroupAdminCommand.class,
             BenchCommand.class,
             LiveCommand.class);
-
-    /** The commands that tell learners where they stand, even if their code does not compile. */
-    private static final List<String> STATUS_COMMANDS = List.of("", "grade", "todo", "progress", "hint", "submit");
 
     @Spec
     private CommandSpec spec;
@@ -153,24 +149,7 @@ public final class Lab implements Callable<Integer> {
         kv.ifPresent(arguments -> arguments.protect(commandLine));
         commandLine.setExecutionExceptionHandler((exception, command, result) -> reportFailure(exception, command));
         commandLine.setParameterExceptionHandler((exception, arguments) -> reportWrongUsage(exception, kv));
-        if (name.equals("watch")) { // it never ends by itself, and clears the screen
-            return reportDamagedMerge(commandLine) ? ExitCode.FAILURE : commandLine.execute(args);
-        }
-        int exitCode = commandLine.execute(args);
-        if (exitCode == ExitCode.FAILURE || STATUS_COMMANDS.contains(name)) {
-            reportDamagedMerge(commandLine); // last, so that the errors of the compiler do not hide it
-        }
-        return exitCode;
-    }
-
-    /** Returns whether there was anything to report. */
-    private static boolean reportDamagedMerge(CommandLine commandLine) {
-        List<String> advice = new DamagedMerge(LabHome.path()).advice();
-        if (!advice.isEmpty()) {
-            commandLine.getErr().println();
-            advice.forEach(commandLine.getErr()::println);
-        }
-        return !advice.isEmpty();
+        return commandLine.execute(args);
     }
 
     /** The parser of all commands. */

@@ -21,7 +21,6 @@ import io.multiraft.grader.mutants.VariantEvaluation;
 import io.multiraft.grader.mutants.VariantReport;
 import io.multiraft.grader.mutants.VariantReport.VariantResult;
 import io.multiraft.grader.mutants.WrittenPage;
-import io.multiraft.grader.mutants.generated.Classification;
 import io.multiraft.grader.mutants.generated.GeneratedMutants;
 import io.multiraft.grader.options.Part;
 import io.multiraft.grader.options.Subcommand;
@@ -135,10 +134,7 @@ final class MutantsCommand extends Subcommand {
         }
         long startNanos = System.nanoTime();
         GeneratedMutants mutants = new GeneratedMutants(
-                LabHome.path(),
-                folder != null ? folder : LabHome.path().resolve(Classification.EARLIER_FOLDER),
-                targets,
-                part == null ? new Part(1, 1) : Part.parse(part));
+                LabHome.path(), Optional.ofNullable(folder), targets, part == null ? new Part(1, 1) : Part.parse(part));
         if (list) {
             mutants.list(this::printLine);
             return ExitCode.OK;
@@ -193,7 +189,6 @@ final class MutantsCommand extends Subcommand {
     private int evaluateMutants(PatchRunner runner, List<PatchRepository.Entry> entries) {
         long startNanos = System.nanoTime();
         MutantReport report = MutantReport.of(runner.evaluateAll(entries, MutantEvaluation::evaluate, this::print));
-        printPatchesOfEarlierCode(runner, entries);
         finish(report, startNanos, "killed " + report.killed() + "/" + report.total());
         if (report.has(MutantReport.Status.BAD_PATCH)) {
             return ExitCode.INTERNAL_ERROR;
@@ -236,7 +231,6 @@ final class MutantsCommand extends Subcommand {
                 entries,
                 (same, entry) -> HintEvaluation.evaluate(same, entry, Optional.ofNullable(pages)),
                 this::print));
-        printPatchesOfEarlierCode(runner, entries);
         String summary = "killed " + report.count(HintEvaluation.Result::killed) + "/" + entries.size()
                 + "; hints: " + counts(report, HintEvaluation.Fit.values(), HintEvaluation.Result::fit)
                 + "; pages: " + counts(report, WrittenPage.Marks.values(), HintEvaluation.Result::page);
@@ -285,7 +279,6 @@ final class MutantsCommand extends Subcommand {
                 entries,
                 (same, entry) -> VariantEvaluation.evaluate(same, entry, inLaterLabs.get(entry)),
                 this::print));
-        printPatchesOfEarlierCode(runner, entries);
         finish(report, startNanos, "clean " + report.clean() + "/" + report.total());
         if (report.has(VariantReport.Status.BAD_PATCH)) {
             return ExitCode.INTERNAL_ERROR;
@@ -314,15 +307,6 @@ final class MutantsCommand extends Subcommand {
                 Locale.ROOT, "%-14s %-44s %5d runs %6.1f s  %s", status, lab + "/" + id, schedules, seconds, details));
     }
 
-    private void printPatchesOfEarlierCode(PatchRunner runner, List<PatchRepository.Entry> entries) {
-        for (PatchRepository.Entry entry : entries) {
-            if (runner.usedEarlierCode(entry)) {
-                printLine(pathOfPatch(entry.lab(), entry.id()) + " does not fit the current reference, so it was tested"
-                        + " against code of an earlier release; update it with ./lab rebase-patches");
-            }
-        }
-    }
-
     private void finish(Object report, long startNanos, String summary) {
         if (json != null) {
             Json.write(json, report);
@@ -332,7 +316,7 @@ final class MutantsCommand extends Subcommand {
     }
 
     private String pathOfPatch(String lab, String id) {
-        Path file = PatchRepository.locate(patchesIn(folder, variants).folder().resolve(lab + "/" + id + ".patch"));
+        Path file = patchesIn(folder, variants).fileOf(lab, id);
         return file.startsWith(LabHome.path()) ? LabHome.path().relativize(file).toString() : file.toString();
     }
 }

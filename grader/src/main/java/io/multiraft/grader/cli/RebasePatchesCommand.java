@@ -36,7 +36,6 @@ final class RebasePatchesCommand extends Subcommand {
         PatchFile.Kind kind = variants ? PatchFile.Kind.VARIANT : PatchFile.Kind.MUTANT;
         int rewritten = 0;
         int failed = 0;
-        int outdated = 0;
         try (PatchRebase rebase =
                 new PatchRebase(LabHome.path(), commit, renames == null ? Renames.none() : Renames.read(renames))) {
             for (PatchRepository.Entry entry : entries) {
@@ -48,16 +47,12 @@ final class RebasePatchesCommand extends Subcommand {
                         printLine(name + ": rewritten");
                         rewritten++;
                     }
-                } else if (rebase.worksOnEarlierCode(entry, kind)) {
-                    printLine(name + ": until you update it by hand, it is tested against code of an earlier release");
-                    outdated++;
                 } else {
                     failed++;
                 }
             }
         }
-        printLine(entries.size() + " patches: " + rewritten + " rewritten, " + failed + " with problems"
-                + (outdated == 0 ? "" : ", " + outdated + " left on earlier code"));
+        printLine(entries.size() + " patches: " + rewritten + " rewritten, " + failed + " with problems");
         return failed == 0 ? ExitCode.OK : ExitCode.FAILURE;
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
@@ -33,8 +32,7 @@ final class ShowCommand extends Subcommand {
                         .orElse("")
                 : test;
         FailurePages pages = new FailurePages(LabHome.path());
-        Path page = pages.latest(TestNames.current(prefix))
-                .or(() -> pages.latest(prefix))
+        Path page = pages.latest(prefix)
                 .orElseThrow(() -> new IllegalArgumentException(
                         test.isEmpty() ? Text.format("cli.no-diagram") : Text.format("cli.no-diagram-of-test", test)));
         CodeOfPage.noteOn(page, LabHome.path()).ifPresent(note -> err().println(Text.format("report.note", note)));

@@ -8,10 +8,8 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.run.TestCatalogue;
-import io.multiraft.grader.skeleton.EarlierSkeleton;
 import io.multiraft.grader.skeleton.LabPackage;
 import io.multiraft.grader.skeleton.Skeleton;
-import io.multiraft.grader.skeleton.SkeletonFolder;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.io.File;
@@ -86,11 +84,6 @@ final class SkeletonCommand extends Subcommand {
     }
 
     private void writeLabs(List<String> labs, Optional<LabStep> lastStep, boolean hasReference) {
-        for (String lab : labs) {
-            if (EarlierSkeleton.in(folder, lab).isPresent()) { // files of two skeletons do not compile together
-                throw new IllegalArgumentException(Text.format("skeleton.cannot-mix", lab));
-            }
-        }
         List<LabPackage> packages = labs.stream()
                 .map(lab -> new LabPackage(LabHome.path(), folder, lab))
                 .toList();
@@ -161,7 +154,6 @@ final class SkeletonCommand extends Subcommand {
     }
 
     private void replaceLab(String name, Optional<LabStep> lastStep) {
-        boolean hadEarlierSkeleton = EarlierSkeleton.in(folder, name).isPresent();
         LabPackage lab = new LabPackage(LabHome.path(), folder, name);
         Optional<Path> saved = lab.moveAside().map(path -> folder.resolve(path).normalize());
         saved.ifPresent(path -> printLine(Text.format("skeleton.saved", lab.lab(), path)));
@@ -171,7 +163,7 @@ final class SkeletonCommand extends Subcommand {
                 lastStep.map(LabStep::name).orElse(""),
                 lab.language().filter(old -> old != Language.ENGLISH).orElse(Language.current()));
         lastStep.ifPresentOrElse(this::printFilledSteps, () -> printLine(Text.format("skeleton.fresh", name)));
-        saved.ifPresent(path -> printWayBack(lab, path, hadEarlierSkeleton));
+        saved.ifPresent(path -> printWayBack(lab, path));
         if (lab.isInClone()) {
             lastStep.flatMap(step -> new TestCatalogue().stepAfter(step))
                     .ifPresent(next -> printLine(Text.format("skeleton.next-step", next.name())));
@@ -185,16 +177,12 @@ final class SkeletonCommand extends Subcommand {
                         printLine(Text.format("skeleton.also-in-lab", step.name(), layer.lab(), quoted(folder))));
     }
 
-    private void printWayBack(LabPackage lab, Path saved, boolean hadEarlierSkeleton) {
+    private void printWayBack(LabPackage lab, Path saved) {
         boolean isWindows = File.separatorChar == '\\';
         String mine = quoted(saved);
         String replaced = quoted(folder.resolve(lab.folder()).normalize());
         printLine(Text.format("skeleton.compare", mine, replaced));
         printLine(Text.format(isWindows ? "skeleton.go-back-on-windows" : "skeleton.go-back", mine, replaced));
-        if (hadEarlierSkeleton) { // without the hashes, the earlier handout applies again
-            printLine((isWindows ? "  del " : "  rm ")
-                    + quoted(SkeletonFolder.hashFile(folder, lab.lab()).normalize()));
-        }
     }
 
     private void write(LabPackage lab, String lastStep, Language language) {

@@ -79,10 +79,7 @@ final class TodoCommand extends Subcommand {
         } else if (open.isEmpty()) {
             printLine(Text.format("cli.run-tests", step.name()));
         } else {
-            step.earlierSkeleton()
-                    .ifPresent(earlier -> printLine(
-                            Text.format("skeleton.earlier", earlier.lab(), earlier.release(), earlier.freshStart())));
-            printLine(Text.format("cli.see-handout", Text.page(step.instructions())));
+            printLine(Text.format("cli.see-handout", Text.page(step.handout())));
         }
         return ExitCode.OK;
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A repository that an earlier release has published is updated, and a student hands in from it. */
+/** A published repository is updated, and a student hands in from it. */
 @Tag("release")
 class CourseUpdateTest {
     private static final String RAFT = "lab1-raft/src/main/java/io/multiraft/raft/Raft.java";
@@ -34,7 +34,11 @@ class CourseUpdateTest {
     @Test
     void theUpdateKeepsWhatPeopleHaveWrittenAndTheArchiveOfAStudentIsGraded() throws Exception {
         Path labs = folder.resolve("labs");
-        DownloadArchive.unpack(SampleFiles.fixture("15bfc1c8-published.zip"), labs);
+        LabCommand.run("course", "new", labs.toString(), "--labs=1-1");
+        Path published = labs.resolve("grader/published.txt");
+        FileAccess.write(published, FileAccess.read(published).replaceFirst("\\w+(?=  README.md)", "0"));
+        FileAccess.write(labs.resolve("grader/grader.jar"), "an older grader");
+        FileAccess.write(labs.resolve("grader/lib/lab1-raft-1.8.0.jar"), "an older library");
         new SkeletonFolder(labs).write(Skeleton.upTo("1A", SampleFiles.HOME, "lab1"));
         FileAccess.write(labs.resolve(LAB1 + "Mine.java"), "package io.multiraft.lab1; class Mine {}");
         FileAccess.write(labs.resolve(LAB1 + "._Mine.java"), "\0");
@@ -50,7 +54,7 @@ class CourseUpdateTest {
         assertThat(labs.resolve(RAFT)).hasSameTextualContentAs(SampleFiles.HOME.resolve(RAFT));
         assertThat(labs.resolve(".lab/before-update/" + RAFT)).hasContent("changed");
         assertThat(labs.resolve(".gitignore")).content().contains("submission.zip");
-        assertThat(labs.resolve("grader/lib/lab1-raft-1.0.0-SNAPSHOT-old.jar")).doesNotExist();
+        assertThat(labs.resolve("grader/lib/lab1-raft-1.8.0.jar")).doesNotExist();
         assertThat(labs.resolve("lab2-kv")).doesNotExist();
         assertThat(update().out()).contains("was up to date").hasLineCount(2);
 

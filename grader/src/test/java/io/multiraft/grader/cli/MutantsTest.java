@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.multiraft.grader.testing.Releases;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -98,16 +97,7 @@ class MutantsTest {
                 "ks-20-log-replayed-after-restart",
                 "kl-05-readindex-old-acks");
         assertThat(report.get("killed").asInt()).isEqualTo(7);
-        assertThat(printed).endsWith("killed 7/7").doesNotContain("earlier release");
-    }
-
-    @Test
-    void aPatchThatIsTestedAgainstEarlierCodeIsNamed() throws IOException {
-        Path patches = Releases.unpack("dc320376", "patches", folder).resolve("mutants");
-        runMutants(0, "re-29-one-heartbeat", "--dir", patches.toString());
-        assertThat(printed)
-                .contains("re-29-one-heartbeat.patch does not fit the current reference", "rebase-patches")
-                .endsWith("killed 1/1");
+        assertThat(printed).endsWith("killed 7/7");
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.testing.Releases;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,9 +33,8 @@ class PackageTest {
         assertThat(version).containsPattern("^Multi-Raft labs \\d+\\.\\d+\\.\\d+ \\(commit \\w+\\)");
         assertThat(run(home, 0, "grade", TEST, "--impl", "reference")).containsPattern("total +1/1");
 
-        Path patches = Releases.unpack("59b75270", "patches", temporary).resolve("mutants");
-        assertThat(run(home, 0, "mutants", "cs-05-leave-all-keeps-owner", "--dir", patches.toString(), "--jobs=1"))
-                .contains("code of an earlier release", "killed 1/1");
+        assertThat(run(home, 0, "mutants", "cs-05-leave-all-keeps-owner", "--jobs=1"))
+                .contains("killed 1/1");
 
         Path students = temporary.resolve("for students");
         run(home, 0, "course", "new", students.toString());

@@ -13,7 +13,6 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.mutants.TaskStages;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
-import io.multiraft.grader.testing.Releases;
 import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Language;
 import java.io.IOException;
@@ -136,11 +135,6 @@ final class Transcript {
                 assertThat(output.replaceAll(" +", " ")).contains(rest);
                 unexpectedWarnings.removeIf(warning ->
                         warning.number() == commandCount && warning.line().contains(rest));
-            }
-            case "skeleton" -> {
-                Path code = Releases.unpack(words.get(0), "code", Files.createTempDirectory(folder, "release"));
-                String sources = words.get(1) + "/src";
-                FileAccess.writeAll(home.resolve(sources), FileAccess.readAll(code.resolve("skeleton/" + sources)));
             }
             case "missing" -> assertThat(path.apply(0)).doesNotExist();
             case "-" -> assertThat(output.replaceAll(" +", " ")).doesNotContain(rest);

@@ -43,7 +43,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Commands, options, exit codes, JSON keys, gRPC services, test names and kinds of failures stay. {@code public-names.txt}
- * lists those of all releases and of today. With {@code -Dpublic=update}, new ones are added to it; none is ever removed.
+ * lists those of the latest release and of today. With {@code -Dpublic=update}, new ones are added to it. A name is only
+ * removed by hand, so that each break shows in a diff.
  *
  * <p>Each message that names a rule is added as a kind. The few other kinds, such as those of crashes, are added by hand.
  */

@@ -3,6 +3,7 @@ package io.multiraft.grader.explore;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.multiraft.grader.course.TestNames;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Text;
@@ -167,7 +168,7 @@ public final class RunFile {
             return Optional.empty();
         }
         String name = from.text().split(" ", -1)[2]; // as it was written, because arguments are in lower case
-        return Optional.of(new SeededTest(name, new BigInteger(from.argument(2)).longValue()));
+        return Optional.of(new SeededTest(TestNames.current(name), new BigInteger(from.argument(2)).longValue()));
     }
 
     public List<Line> actions() {

@@ -19,9 +19,9 @@ import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ public final class Puzzles {
         CourseFile.puzzleFiles(home).forEach(this::read);
     }
 
-    /** The keys that have no effect where they stand. Earlier releases accepted them, so they are no errors. */
+    /** The keys that have no effect where they stand. Stored tables may have them, so they are no errors. */
     public List<Text> warnings() {
         return List.copyOf(warnings);
     }
@@ -158,7 +158,7 @@ public final class Puzzles {
         return new Puzzle(
                 name,
                 oneOf(rule, step.rules().keySet()),
-                PatchRepository.locate(folder.resolve(required(table, "patch")).normalize()),
+                locate(folder.resolve(required(table, "patch")).normalize()),
                 setup,
                 Line.choose(0, required(table, "harm"), List.of(Harm.values()), Harm::word),
                 texts(table.path("controls")).stream()
@@ -172,6 +172,14 @@ public final class Puzzles {
                 table.has("zh")
                         ? Map.of(Language.ENGLISH, words(table), Language.CHINESE, words(table.get("zh")))
                         : Map.of(Language.ENGLISH, words(table)));
+    }
+
+    /** A stored table may name the patch {@code grader/LAB/src/test/KIND/ID} as {@code grader/src/test/KIND/LAB/ID}. */
+    private static Path locate(Path patch) {
+        Path inModule = Path.of(patch.toString()
+                .replace(File.separatorChar, '/')
+                .replaceFirst("grader/(src/test/\\w+)/(\\w+)(/[^/]+)$", "grader/$2/$1$3"));
+        return !Files.exists(patch) && Files.exists(inModule) ? inModule : patch;
     }
 
     private int pointsInCourse(String name, int usualPoints) {

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.mutants.PatchRepository;
-import io.multiraft.grader.mutants.PatchRepository.Entry;
 import io.multiraft.grader.text.Language;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,7 +76,7 @@ class PuzzlesTest {
     }
 
     @Test
-    void theEarlierFolderOfMutantsStillWorks() {
+    void aStoredTableFindsAPatchThatHasMoved() {
         Path moved = home.resolve("grader/lab1/src/test/mutants/moved.patch");
         Path own = home.resolve("grader/src/test/mutants/lab1/own.patch");
         for (Path patch : List.of(moved, own)) {
@@ -86,7 +84,6 @@ class PuzzlesTest {
             Puzzles puzzles = read(OWN.replace("own.patch", "../src/test/mutants/lab1/" + patch.getFileName()));
             assertThat(puzzles.named("own").patch()).isEqualTo(patch);
         }
-        assertThat(PatchRepository.mutants(home).all()).map(Entry::file).containsExactly(moved, own);
     }
 
     @Test

@@ -4,8 +4,8 @@ package io.multiraft.grader.hunt;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.TestNames;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.GraderVersion;
 import io.multiraft.grader.load.JavaTokens;
@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /**
  * The tests of a lab that the original code has passed. A repair must pass the same runs. So a hunt can always end,
- * even if the original has a bug of its own. In a hunt of release 1.4.0, all components but {@code runs} are null.
+ * even if the original has a bug of its own. A stored hunt may have only the {@code runs}; the other components are null then.
  *
  * @param runs by the name of the test, how many of its runs have passed with the seed that students use
  * @param referenceLayers see {@link io.multiraft.grader.run.HuntLayers}

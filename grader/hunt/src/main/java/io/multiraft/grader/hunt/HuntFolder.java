@@ -48,7 +48,7 @@ public record HuntFolder(Path path) {
         return LabStep.named(TextFile.read(path.resolve(LabHome.HUNT_FILE)).strip());
     }
 
-    /** Empty in a hunt of release 1.3.0. */
+    /** Empty if the hunt has none stored. */
     public Optional<Baseline> baseline() {
         Path file = path.resolve(HuntLayers.FILE);
         return Files.exists(file) ? Optional.of(Json.read(file, Baseline.class)) : Optional.empty();
@@ -71,7 +71,7 @@ public record HuntFolder(Path path) {
                 .isPresent();
     }
 
-    /** The tests that a repair must pass. In a hunt of release 1.3.0, these are the tests of the step that have points. */
+    /** The tests that a repair must pass. Without a stored baseline, these are the tests of the step that have points. */
     public List<TestCase> tests(TestCatalogue catalogue) {
         Optional<Baseline> baseline = baseline();
         if (baseline.isPresent()) {

@@ -23,9 +23,9 @@ import java.util.Set;
  * @param change the lines around the change, as in a unified diff
  * @param test the failure that explains the bug
  * @param firstFailure the failure that a report tells the student to fix first; null if this is {@code test}
- * @param rules the rule that the change breaks; release 1.3.0 has listed up to three
- * @param divergence where the failed run leaves that of the original; null in a key of release 1.3.0
- * @param baseline what a repair must pass; null in a key of release 1.3.0
+ * @param rules the rule that the change breaks; a stored key may list up to three
+ * @param divergence where the failed run leaves that of the original; null if the stored key lacks it
+ * @param baseline what a repair must pass; null if the stored key lacks it
  */
 public record PlantedBug(
         String step,

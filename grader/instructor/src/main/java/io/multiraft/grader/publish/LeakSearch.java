@@ -73,8 +73,7 @@ final class LeakSearch {
         }
         surplusInHistory.removeAll(published);
         if (!surplusInHistory.isEmpty()) {
-            notes.accept("the history of Git has a reference of an earlier release, with compiled code of "
-                    + names(surplusInHistory));
+            notes.accept("the history of Git has an older reference, with compiled code of " + names(surplusInHistory));
         }
         return leaks;
     }

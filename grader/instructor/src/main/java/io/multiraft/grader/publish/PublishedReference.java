@@ -90,7 +90,7 @@ public final class PublishedReference {
     }
 
     /**
-     * The steps that {@code file} was made to publish; none if it is not such a jar. A jar of an earlier release stands for the
+     * The steps that {@code file} was made to publish; none if it is not such a jar. A jar without a list of withheld steps stands for the
      * required steps of its lab, although it has all the code of this package.
      */
     static List<LabStep> stepsIn(byte[] file) {
@@ -115,7 +115,7 @@ public final class PublishedReference {
         return !new String(withheld, StandardCharsets.UTF_8).contains(step.name());
     }
 
-    /** The steps that a jar of an earlier release has besides its {@link #stepsIn}. */
+    /** The steps that a jar without a list of withheld steps has besides its {@link #stepsIn}. */
     static List<LabStep> surplusIn(byte[] file) {
         List<LabStep> steps = stepsIn(file);
         if (steps.isEmpty() || listsWithheldSteps(Jar.of(file))) {

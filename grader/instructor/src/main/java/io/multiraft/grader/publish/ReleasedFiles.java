@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Recognises the files that earlier releases gave to students, so that they are not taken for somebody's changes. */
+/** Recognises the files that the latest release gave to students, so that they are not taken for somebody's changes. */
 public final class ReleasedFiles {
     private static final Set<String> HASHES = hashesIn("released-files.txt");
     private static final Set<String> HASHES_OF_GIVEN_CODE = hashesIn("released-given-code.txt");
@@ -33,7 +33,7 @@ public final class ReleasedFiles {
         return hash(GivenFiles.codeOf(source).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether a release has published a text file with this content. */
+    /** Whether that release has published a text file with this content. */
     public static boolean contains(byte[] content) {
         return HASHES.contains(hash(content));
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Checks that a repository can be given to students: it contains no code of the reference and no hidden tests, its
- * given code is unchanged, and its handouts fit its skeletons.
+ * Checks that a repository can be given to students: it contains no code of the reference and no hidden tests, and
+ * its given code is unchanged.
  *
  * @param home the repository to compare with, which must contain the reference
  */
@@ -35,17 +35,8 @@ public record RepositoryCheck(Path home) {
                     + Layer.RAFT.module() + "; ./lab course new creates one");
         }
         List<String> problems = new ArrayList<>(new LeakSearch(home, folder, notes).leaks());
-        List<EarlierHandouts> earlier = EarlierHandouts.neededIn(folder, labs, home);
-        for (EarlierHandouts handouts : earlier) {
-            if (handouts.arePublishedIn(folder)) {
-                notes.accept(handouts.note());
-            } else {
-                problems.add(handouts.mismatch() + "; ./lab course update adds the handout of that release");
-            }
-        }
-        problems.addAll(
-                new GivenFiles(new StudentRepository(home, labs, StudentRepository.languageOf(folder), earlier).files())
-                        .problemsIn(folder));
+        problems.addAll(new GivenFiles(new StudentRepository(home, labs, StudentRepository.languageOf(folder)).files())
+                .problemsIn(folder));
         return problems;
     }
 }

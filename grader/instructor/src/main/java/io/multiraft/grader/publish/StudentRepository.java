@@ -15,7 +15,6 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.run.Scenarios;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
-import io.multiraft.grader.skeleton.EarlierSkeleton;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -86,7 +85,6 @@ public final class StudentRepository {
     private final Path home;
     private final List<String> labs;
     private final Language language;
-    private final List<EarlierHandouts> earlierHandouts;
     private final TestCatalogue catalogue;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
@@ -96,13 +94,11 @@ public final class StudentRepository {
      * @param home root of the instructor's repository, which must contain the reference
      * @param labs names of the labs that students do
      * @param language language of the READMEs and of the skeletons; the handouts come in all
-     * @param earlierHandouts those that an existing repository needs for its skeletons
      */
-    public StudentRepository(Path home, List<String> labs, Language language, List<EarlierHandouts> earlierHandouts) {
+    public StudentRepository(Path home, List<String> labs, Language language) {
         this.home = home;
         this.labs = labs;
         this.language = language;
-        this.earlierHandouts = earlierHandouts;
         catalogue = new TestCatalogue(home);
         if (language != Language.ENGLISH) {
             add(LANGUAGE, language.code() + "\n");
@@ -249,31 +245,14 @@ public final class StudentRepository {
             SCALING.forEach(file -> addPage(file, read(file)));
         }
         addTranslations();
-        earlierHandouts.forEach(this::addEarlierHandouts);
         for (String page :
                 files.keySet().stream().filter(name -> name.endsWith(".md")).toList()) {
             String text = textOf(page);
             StudentText.linkedFiles(page, text)
                     .filter(file -> file.startsWith(HANDOUT_PICTURES) && file.endsWith(".svg"))
-                    .filter(picture -> Files.exists(home.resolve(picture))) // an earlier handout may have had others
                     .forEach(picture -> copy(picture, svg -> svg));
             add(page, StudentText.withoutDeadLinks(page, text, this::exists));
         }
-    }
-
-    private void addEarlierHandouts(EarlierHandouts handouts) {
-        EarlierSkeleton skeleton = handouts.skeleton();
-        add(EarlierSkeleton.fileOf(skeleton.lab()), skeleton.release() + "\n");
-        for (String page : handouts.pages()) {
-            for (Language each : Language.values()) {
-                String name = Text.page(page).in(each);
-                addPage(skeleton.versionOf(name), handouts.earlierText(page, each));
-                add(name, handouts.textOfToday(page, textOf(name), each));
-            }
-        }
-        List.copyOf(files.keySet()).stream()
-                .filter(name -> name.contains("README"))
-                .forEach(name -> add(name, handouts.redirectLinks(textOf(name))));
     }
 
     private String textOf(String name) {

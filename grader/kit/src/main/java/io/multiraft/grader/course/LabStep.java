@@ -2,11 +2,8 @@
 package io.multiraft.grader.course;
 
 import com.google.common.collect.Lists;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.skeleton.EarlierSkeleton;
 import io.multiraft.grader.text.Text;
-import java.nio.file.Files;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -74,20 +71,6 @@ public record LabStep(
     /** Whether this is the warm-up: an optional step that comes before all required ones. */
     public boolean isWarmUp() {
         return ALL.indexOf(this) < ALL.indexOf(REQUIRED.get(0));
-    }
-
-    /** The skeleton of this step's lab in the student's repository, unless it is today's. */
-    public Optional<EarlierSkeleton> earlierSkeleton() {
-        return isWarmUp() ? Optional.empty() : EarlierSkeleton.in(LabHome.path(), lab);
-    }
-
-    /** The section that describes the student's skeleton. The rules in {@link #handout} count for all skeletons. */
-    public String instructions() {
-        return earlierSkeleton()
-                .filter(earlier ->
-                        Files.exists(LabHome.repositoryOf(LabHome.path()).resolve(earlier.versionOf(page()))))
-                .map(earlier -> earlier.versionOf(handout))
-                .orElse(handout);
     }
 
     /** Path of the page that contains the section {@link #handout}. */

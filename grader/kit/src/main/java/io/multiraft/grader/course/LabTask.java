@@ -69,9 +69,6 @@ public record LabTask(
 
     /** The tasks of the step with this name, in their order; an optional step has none. */
     public static List<LabTask> of(String step) {
-        if (LabStep.find(step).flatMap(LabStep::earlierSkeleton).isPresent()) {
-            return List.of(); // the tasks describe today's skeleton
-        }
         return ALL.stream().filter(task -> task.step.name().equals(step)).toList();
     }
 
@@ -82,10 +79,7 @@ public record LabTask(
 
     /** The task whose check has the test with this name. */
     public static Optional<LabTask> checkedBy(String test) {
-        return ALL.stream()
-                .filter(task ->
-                        task.tests.contains(test) && task.step.earlierSkeleton().isEmpty())
-                .findFirst();
+        return ALL.stream().filter(task -> task.tests.contains(test)).findFirst();
     }
 
     /**

@@ -3,7 +3,6 @@ package io.multiraft.grader.course;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;

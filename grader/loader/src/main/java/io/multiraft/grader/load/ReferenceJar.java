@@ -34,7 +34,7 @@ public record ReferenceJar(Path file, String packageName) {
     /** Name of the folder for these jars in a student's repository. */
     public static final String FOLDER = "reference";
 
-    /** The file in the folder of a package that lists the steps which it lacks. Jars of earlier releases lack no step. */
+    /** The file in the folder of a package that lists the steps which it lacks. A jar without it lacks no step. */
     public static final String WITHHELD = "withheld.txt";
 
     /** Name of the jar for {@code assignment}, for example {@code lab1-reference.jar}. */

@@ -29,7 +29,7 @@ public record SourceTree(Path root, String packageName) {
     /** Maximum total size of the source files of one lab. */
     public static final long MAX_BYTES = 4 << 20;
 
-    /** Name of the file with the warm-up in the package of lab 1. Students may delete it, and earlier releases lack it. */
+    /** Name of the file with the warm-up in the package of lab 1. Students may delete it. */
     public static final String WARM_UP_FILE = "WarmUpNode.java";
 
     static final String REFERENCE_PACKAGES = "io.multiraft.solutions.";

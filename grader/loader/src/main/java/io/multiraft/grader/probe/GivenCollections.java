@@ -72,7 +72,7 @@ public final class GivenCollections {
             return GivenClasses.includes(name)
                     && includes(Class.forName(name, /* initialize= */ false, GivenCollections.class.getClassLoader()));
         } catch (ClassNotFoundException e) {
-            return false; // a class of an earlier release
+            return false;
         }
     }
 

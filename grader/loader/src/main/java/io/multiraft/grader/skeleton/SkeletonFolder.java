@@ -5,7 +5,6 @@ import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.Layer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,11 +34,6 @@ public final class SkeletonFolder {
         Skeleton.labs(LabHome.path()).stream()
                 .map(lab -> Skeleton.without(step -> !steps.contains(step), LabHome.path(), lab))
                 .forEach(new SkeletonFolder(Path.of(args[0]))::write);
-    }
-
-    /** The hashes of {@code lab}. A students' repository has them only after {@code ./lab skeleton} has written the lab. */
-    public static Path hashFile(Path root, String lab) {
-        return root.resolve(Layer.firstOf(lab).module()).resolve(HASHES);
     }
 
     /** Paths, relative to the folder, of the edited files that {@code skeleton} would overwrite. */
@@ -83,7 +77,7 @@ public final class SkeletonFolder {
         FileAccess.write(hashFile, hashes.toString());
     }
 
-    /** Deletes the files that belong only to an older skeleton, unless they have been edited. */
+    /** Deletes the files that belong only to the skeleton that was written before, unless they have been edited. */
     private static void deleteObsoleteFiles(Path module, Skeleton skeleton, Map<String, String> writtenHashes) {
         writtenHashes.forEach((name, hash) -> {
             Path file = module.resolve(name);

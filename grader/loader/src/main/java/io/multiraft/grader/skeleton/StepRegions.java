@@ -23,13 +23,13 @@ import java.util.regex.Pattern;
  *
  * <p>A region with such a title is the body of a method, and a {@code TodoException} with the title takes its place.
  * A body whose marker ends with {@code (in the skeleton: CODE)} or {@code (empty in the skeleton)} is replaced by a TODO
- * comment and that code; up to release 1.2.0, this was written {@code | CODE}. A region whose marker names only the step
+ * comment and that code. A region whose marker names only the step
  * consists of whole fields or methods, and is removed without replacement. Regions must not be nested. Within a region,
  * {@link LaterLines} handles what later steps add.
  */
 final class StepRegions {
     private static final Pattern BEGIN = Pattern.compile("( *)// region (\\d[A-Z])(?<body>: (?<title>[^\"\\\\]+)"
-            + "| \\(in the skeleton: (?<code>.+)\\)| \\(empty in the skeleton\\)| \\|(?<oldCode>.*))?");
+            + "| \\(in the skeleton: (?<code>.+)\\)| \\(empty in the skeleton\\))?");
     private static final Pattern END = Pattern.compile(" *// endregion");
 
     private final String fileName;
@@ -133,9 +133,7 @@ final class StepRegions {
         if (isOmitted.test(step) && isMethodBody) {
             String replacement = marker.group("title") != null
                     ? "throw new TodoException(\"" + step + "\", \"" + marker.group("title") + "\");"
-                    : Objects.toString(
-                            marker.group("code"),
-                            Objects.toString(marker.group("oldCode"), "").strip());
+                    : Objects.toString(marker.group("code"), "");
             if (!replacement.contains("TodoException")) {
                 outputLines.add(marker.group(1) + "// TODO " + step);
             }

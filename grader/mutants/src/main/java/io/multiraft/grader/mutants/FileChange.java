@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -22,9 +21,6 @@ import java.util.stream.Collectors;
 record FileChange(String name, boolean isNewFile, boolean deletesFile, List<Hunk> hunks) {
     private static final String NO_FILE = "/dev/null";
     private static final int MIN_CONTEXT_LINES = 3;
-    private static final Pattern EARLIER_MARKER = Pattern.compile("// region .. \\|");
-    private static final String EARLIER_FIELD = "(?<=OptionalSteps )optional\\b|\\boptional(?= = new OptionalSteps"
-            + "|\\.(preVote|checkQuorum|transfer|membership|becameLeader|followerReplied))";
 
     static FileChange of(UnifiedDiffFile diff) throws BadPatchException {
         String from = diff.getFromFile();
@@ -56,28 +52,6 @@ record FileChange(String name, boolean isNewFile, boolean deletesFile, List<Hunk
                 return diff;
             }
         }
-    }
-
-    /** This change with the markers and the name of a field that are new since release 1.2.0, where {@code source} has them. */
-    FileChange inNotationOf(String source) {
-        List<Hunk> updated = hunks.stream()
-                .map(hunk -> new Hunk(hunk.line(), update(hunk.before(), source), update(hunk.after(), source)))
-                .toList();
-        return new FileChange(name, isNewFile, deletesFile, updated);
-    }
-
-    private static SourceText update(SourceText excerpt, String source) {
-        String text = excerpt.text();
-        if (source.contains("optionalSteps")) {
-            text = text.replaceAll(EARLIER_FIELD, "optionalSteps");
-        }
-        if (!EARLIER_MARKER.matcher(source).find()) {
-            text = text.replaceAll("(// region ..) \\| throw new TodoException\\(\"..\", \"([^\"]+)\"\\);", "$1: $2")
-                    .replaceAll("(// region ..) \\| (.+)", "$1 (in the skeleton: $2)")
-                    .replaceAll("(// region ..) \\|", "$1 (empty in the skeleton)")
-                    .replaceAll("(?m)^\n( *// endregion\n)\n?", "$1\n");
-        }
-        return SourceText.excerpt(text.lines().toList());
     }
 
     /** Whether the code alone determines the place of every hunk. */

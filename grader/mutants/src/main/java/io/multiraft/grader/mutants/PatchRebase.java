@@ -97,11 +97,7 @@ public final class PatchRebase implements AutoCloseable {
             }
             if (problems.isEmpty()) {
                 Path draft = Files.write(newFolder().resolve("rebased.patch"), rebased);
-                if (reference
-                        .build(PatchFile.read(draft, kind), entry.lab(), newFolder())
-                        .usesEarlierCode()) {
-                    throw new BadPatchException("does not compile with the current code");
-                }
+                reference.compile(PatchFile.read(draft, kind), entry.lab(), newFolder());
                 Files.copy(draft, entry.file(), StandardCopyOption.REPLACE_EXISTING);
             }
             return new Result(true, problems);
@@ -117,25 +113,10 @@ public final class PatchRebase implements AutoCloseable {
         folder.close();
     }
 
-    /** Whether a patch that could not be rewritten can still be tested, against code of an earlier release. */
-    public boolean worksOnEarlierCode(PatchRepository.Entry entry, PatchFile.Kind kind) {
-        try {
-            return reference
-                    .build(PatchFile.read(entry.file(), kind), entry.lab(), newFolder())
-                    .usesEarlierCode();
-        } catch (BadPatchException e) {
-            return false;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /** Compiling is slow, so a patch is compiled only if the code of its files or a name that it uses has changed. */
     private boolean stillWorks(PatchFile patch, String lab) throws IOException {
         try {
-            if (!reference.matchesCurrentCode(patch, lab)) {
-                return false;
-            }
+            reference.changedFiles(patch, lab); // throws if a hunk does not match
             boolean isAffected = false;
             for (UnifiedDiffFile diff : patch.changes()) {
                 FileChange change = FileChange.of(diff);
@@ -147,7 +128,10 @@ public final class PatchRebase implements AutoCloseable {
                         .flatMap(hunk -> hunk.after().code().stream())
                         .anyMatch(name -> declarations.isRemoved(name) || renames.hasOldName(name));
             }
-            return !isAffected || !reference.build(patch, lab, newFolder()).usesEarlierCode();
+            if (isAffected) {
+                reference.compile(patch, lab, newFolder());
+            }
+            return true;
         } catch (BadPatchException e) {
             return false;
         }

@@ -3,7 +3,6 @@ package io.multiraft.grader.mutants;
 
 import com.google.common.io.MoreFiles;
 import io.multiraft.grader.files.FileAccess;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,32 +10,34 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A folder that contains patches in files {@code LAB/ID.patch}. The folders {@code grader/src/test/mutants} and
- * {@code variants}, where all patches were up to release 1.2.0, also stand for the patches in the labs' modules.
+ * A folder with a folder for each lab, which has its patches in files {@code ID.patch}.
+ *
+ * @param place where the patches are, relative to the folder of their lab
  */
-public record PatchRepository(Path folder) {
+public record PatchRepository(Path folder, String place) {
     private static final String SUFFIX = ".patch";
-    private static final String TESTS = "src/test/";
+
+    /** The patches {@code LAB/ID.patch} in {@code folder}. */
+    public PatchRepository(Path folder) {
+        this(folder, "");
+    }
 
     /** A patch file that has not been read yet. */
     public record Entry(String lab, String id, Path file) {}
 
     /** All mutants of the repository {@code home}. */
     public static PatchRepository mutants(Path home) {
-        return new PatchRepository(home.resolve("grader/" + TESTS + "mutants"));
+        return new PatchRepository(home.resolve("grader"), "src/test/mutants");
     }
 
     /** All variants of the repository {@code home}. */
     public static PatchRepository variants(Path home) {
-        return new PatchRepository(home.resolve("grader/" + TESTS + "variants"));
+        return new PatchRepository(home.resolve("grader"), "src/test/variants");
     }
 
-    /** Returns {@code file}, or its new path if the patch has moved to the module of its lab. */
-    public static Path locate(Path file) {
-        Path moved = Path.of(file.toString()
-                .replace(File.separatorChar, '/')
-                .replaceFirst("grader/(" + TESTS + "\\w+)/(\\w+)(/[^/]+)$", "grader/$2/$1$3"));
-        return !Files.exists(file) && Files.exists(moved) ? moved : file;
+    /** The file of the patch {@code id}. */
+    public Path fileOf(String lab, String id) {
+        return folder.resolve(lab).resolve(place).resolve(id + SUFFIX);
     }
 
     /**
@@ -63,13 +64,7 @@ public record PatchRepository(Path folder) {
     /** All patches, sorted by name. */
     public List<Entry> all() {
         Map<String, Entry> entries = new TreeMap<>();
-        Path absolute = folder.toAbsolutePath().normalize();
-        String inModule = TESTS + absolute.getFileName();
-        if (absolute.endsWith("grader/" + inModule)) {
-            contentOf(absolute.resolve("../../..").normalize())
-                    .forEach(lab -> add(lab, lab.resolve(inModule), entries));
-        }
-        contentOf(folder).forEach(lab -> add(lab, lab, entries));
+        contentOf(folder).forEach(lab -> add(lab, lab.resolve(place), entries));
         return List.copyOf(entries.values());
     }
 

@@ -18,8 +18,6 @@ import io.multiraft.grader.run.Workers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -41,7 +39,6 @@ public final class PatchRunner implements AutoCloseable {
     private final CompiledLayers original;
     private final TestCatalogue catalogue = new TestCatalogue();
     private final TemporaryFolder folder = new TemporaryFolder("lab-mutants");
-    private final Set<PatchRepository.Entry> onEarlierCode = ConcurrentHashMap.newKeySet();
     private final PartialCompiler partialCompiler = new PartialCompiler();
     private final int jobs;
     private final ReadWriteLock workersInUse = new ReentrantReadWriteLock();
@@ -114,21 +111,13 @@ public final class PatchRunner implements AutoCloseable {
         if (catalogue.ofLab(entry.lab(), "").isEmpty()) {
             throw new BadPatchException("is in the folder " + entry.lab() + ", which is not the name of a lab");
         }
-        PatchedReference.Build build = reference.build(
+        List<CompiledPackage> packages = reference.compile(
                 patch, entry.lab(), folder.path().resolve(entry.lab()).resolve(entry.id()));
-        if (build.usesEarlierCode()) {
-            onEarlierCode.add(entry);
-        }
         CompiledLayers patched = original;
-        for (CompiledPackage each : build.packages()) {
+        for (CompiledPackage each : packages) {
             patched = patched.with(each);
         }
         return patched;
-    }
-
-    /** Whether the patch was compiled with code of an earlier release, because it does not fit the current code. */
-    public boolean usedEarlierCode(PatchRepository.Entry entry) {
-        return onEarlierCode.contains(entry);
     }
 
     /** Executes runs {@code firstRun} to {@code endRunExclusive} of {@code test} on these classes. */

@@ -2,8 +2,6 @@
 package io.multiraft.grader.mutants;
 
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
-import com.google.common.base.Suppliers;
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
@@ -19,15 +17,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -39,16 +33,8 @@ public final class PatchedReference {
     private static final String JAVA_FOLDER = "src/main/java";
     private static final String SOURCES = "solutions/" + JAVA_FOLDER;
 
-    /**
-     * A compiled patch.
-     *
-     * @param usesEarlierCode whether the patch fits only an {@link ArchivedReference}
-     */
-    record Build(List<CompiledPackage> packages, boolean usesEarlierCode) {}
-
     private final Path home;
     private final LayerCompiler compiler;
-    private final Supplier<List<ArchivedReference>> releases;
 
     /** By their content; many patches change the same file. */
     private final Map<String, SourceText> originals = new ConcurrentHashMap<>();
@@ -57,7 +43,6 @@ public final class PatchedReference {
     public PatchedReference(Path home) {
         this.home = home;
         this.compiler = new LayerCompiler(home);
-        this.releases = Suppliers.memoize(() -> ArchivedReference.allIn(home));
     }
 
     /**
@@ -69,67 +54,13 @@ public final class PatchedReference {
      */
     public synchronized List<CompiledPackage> compile(PatchFile patch, String lab, Path folder)
             throws BadPatchException {
-        return build(patch, lab, folder).packages();
+        return compile(patch, lab, folder, (name, source) -> source);
     }
 
     /** The same, where {@code edit} gets the name and the patched text of each file of the reference, and changes the text. */
     public synchronized List<CompiledPackage> compile(
             PatchFile patch, String lab, Path folder, BinaryOperator<String> edit) throws BadPatchException {
-        return build(patch, lab, folder, edit).packages();
-    }
-
-    /** Like {@link #compile(PatchFile, String, Path)}, but also tells to which code the patch was applied. */
-    synchronized Build build(PatchFile patch, String lab, Path folder) throws BadPatchException {
-        return build(patch, lab, folder, (name, source) -> source);
-    }
-
-    private Build build(PatchFile patch, String lab, Path folder, BinaryOperator<String> edit)
-            throws BadPatchException {
-        // an earlier patch may not match, or may match but call a method that has changed
-        return withNewestCodeThatFits(
-                patch, lab, (changed, isEarlier) -> new Build(compile(changed, lab, folder, edit), isEarlier));
-    }
-
-    /** Something that is tried with the new content of the files that differ from today's reference. */
-    private interface Attempt<T> {
-        T run(Map<Path, String> changed, boolean usesEarlierCode) throws BadPatchException;
-    }
-
-    /** If no code fits, throws the problem with the current code. */
-    private <T> T withNewestCodeThatFits(PatchFile patch, String lab, Attempt<T> attempt) throws BadPatchException {
-        try {
-            return attempt.run(apply(patch, lab, Map.of()), /* usesEarlierCode= */ false);
-        } catch (BadPatchException problem) {
-            Set<Map<Path, String>> tried = new HashSet<>();
-            for (Map<Path, String> changed : Iterables.transform(applyToReleases(patch, lab), Supplier::get)) {
-                if (!tried.add(changed)) {
-                    continue; // the code is the same in several releases
-                }
-                try {
-                    return attempt.run(changed, /* usesEarlierCode= */ true);
-                } catch (BadPatchException earlierProblem) {
-                    problem.addSuppressed(earlierProblem);
-                }
-            }
-            throw problem;
-        }
-    }
-
-    /** The ways to apply {@code patch} to archived code. Whole packages are the last resort. */
-    private Iterable<Supplier<Map<Path, String>>> applyToReleases(PatchFile patch, String lab) {
-        List<Supplier<Map<Path, String>>> withClasses = new ArrayList<>();
-        List<Supplier<Map<Path, String>>> withPackages = new ArrayList<>();
-        for (ArchivedReference release : releases.get()) {
-            tryToApply(patch, lab, release.sources()).ifPresent(patched -> {
-                withClasses.add(() -> release.withNeededClasses(patched));
-                withPackages.add(() -> release.withWholePackages(patched));
-            });
-        }
-        return Iterables.concat(withClasses, withPackages);
-    }
-
-    private List<CompiledPackage> compile(
-            Map<Path, String> changed, String lab, Path folder, BinaryOperator<String> edit) throws BadPatchException {
+        Map<Path, String> changed = changedFiles(patch, lab);
         Map<String, String> givenCode = givenCode(changed);
         List<CompiledPackage> classes = new ArrayList<>();
         for (SourceTree original : originals(lab)) {
@@ -151,7 +82,7 @@ public final class PatchedReference {
     /** Compiles {@code sources}; returns the folder with the classes. */
     private String compile(Map<String, String> sources, Path folder) throws BadPatchException {
         Path root = folder.resolve(SOURCES);
-        FileAccess.deleteFolder(root); // an attempt with another release may have left other files
+        FileAccess.deleteFolder(root); // another patch may have left files there
         try {
             sources.forEach((file, text) -> FileAccess.write(root.resolve(file), text));
             return compiler.compile(new SourceTree(root, "io.multiraft")).folder();
@@ -234,36 +165,18 @@ public final class PatchedReference {
 
     /** The new content of each file that {@code patch} changes; empty if the file is deleted. */
     public Map<Path, String> changedFiles(PatchFile patch, String lab) throws BadPatchException {
-        return withNewestCodeThatFits(patch, lab, (changed, isEarlier) -> changed);
-    }
-
-    boolean matchesCurrentCode(PatchFile patch, String lab) {
-        return tryToApply(patch, lab, Map.of()).isPresent();
-    }
-
-    private Optional<Map<Path, String>> tryToApply(PatchFile patch, String lab, Map<Path, String> earlier) {
-        try {
-            return Optional.of(apply(patch, lab, earlier));
-        } catch (BadPatchException mismatch) {
-            return Optional.empty();
-        }
-    }
-
-    /** The patched files. The {@code earlier} text of a file takes the place of today's. */
-    private Map<Path, String> apply(PatchFile patch, String lab, Map<Path, String> earlier) throws BadPatchException {
         Map<Path, String> changed = new HashMap<>();
         for (UnifiedDiffFile diff : patch.changes()) {
             FileChange change = FileChange.of(diff);
             Path file = fileOf(change.name(), lab);
             boolean isNewFile = change.isNewFile();
-            if (isNewFile == (earlier.containsKey(file) || Files.exists(file))) {
+            if (isNewFile == Files.exists(file)) {
                 throw new BadPatchException(
                         "changes " + change.name() + ", which " + (isNewFile ? "exists already" : "does not exist"));
             }
-            String before =
-                    isNewFile ? "" : Objects.requireNonNullElseGet(earlier.get(file), () -> TextFile.read(file));
+            String before = isNewFile ? "" : TextFile.read(file);
             SourceText original = originals.computeIfAbsent(before, SourceText::of);
-            String after = change.inNotationOf(before).applyTo(original).text();
+            String after = change.applyTo(original).text();
             if (after.equals(before)) {
                 throw new BadPatchException("changes nothing in " + change.name());
             }

@@ -13,7 +13,6 @@ import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.testing.PatchFixture;
-import io.multiraft.grader.testing.Releases;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.group.PeerRequests;
 import java.io.IOException;
@@ -64,58 +63,6 @@ class PatchTest {
         assertThat(patch.expected()).containsExactly(Property.VOTE_ONCE, Property.ELECTION_SAFETY);
         assertThat(patch.source()).isEqualTo("Raft §5.2");
         assertThat(patch.step()).isEqualTo("1A");
-    }
-
-    @Test
-    void aPatchOfAnEarlierReleaseStillCompiles() throws Exception {
-        Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/release-1.2.0.patch");
-        PatchFile patch = PatchFile.read(file, PatchFile.Kind.MUTANT);
-        assertThat(reference.compile(patch, "lab4", folder)).hasSize(2);
-        String oldCall = diffOfPath(
-                QUORUM.replace("lab1/Quorum", "lab4/TransactionCoordinator"),
-                "int primary = record.getBuckets(0);",
-                "int primary = 0; finish(List.of(0), 1, false, done -> {});");
-        assertThat(reference.compile(read(HEADER + oldCall), "lab4", folder.resolve("call")))
-                .hasSize(1);
-    }
-
-    @Test
-    void aPatchOfTheEarlierClientsStillCompiles() throws Exception {
-        Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/clients-1.3.0.patch");
-        assertThat(reference.compile(PatchFile.read(file, PatchFile.Kind.MUTANT), "lab4", folder))
-                .hasSize(2);
-    }
-
-    @Test
-    void aPatchOfTheClientOfRelease140IsAppliedToThatClient() throws Exception {
-        Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/client-1.4.0.patch");
-        assertThat(reference
-                        .changedFiles(PatchFile.read(file, PatchFile.Kind.MUTANT), "lab4")
-                        .values())
-                .singleElement()
-                .asString()
-                .contains("ServerRotation rotation)", "return server;");
-    }
-
-    @Test
-    void aPatchOfTheDeferredCompactionOfRelease140GetsAllClassesThatTookPartInIt() throws Exception {
-        Path file = PatchFixture.home().resolve("grader/mutants/src/test/resources/progress-1.4.0.patch");
-        PatchFile patch = PatchFile.read(file, PatchFile.Kind.VARIANT);
-
-        assertThat(reference.changedFiles(patch, "lab1").values())
-                .anyMatch(text -> text.contains("runDeferredCompactions"));
-        assertThat(reference.compile(patch, "lab1", folder)).hasSize(1);
-    }
-
-    @Test
-    void aPatchOfRelease150GetsOnlyItsOwnClassFromTheArchive() throws Exception {
-        Path patches = Releases.unpack("59b75270", "patches", folder).resolve("mutants/lab4");
-        PatchFile patch = PatchFile.read(patches.resolve("sm-45-outdated-copy-served.patch"), PatchFile.Kind.MUTANT);
-
-        assertThat(reference.changedFiles(patch, "lab4").values())
-                .singleElement()
-                .asString()
-                .contains("if (frozenCopyInfo.isPresent())", ".orElseGet(() -> serving(");
     }
 
     @Test

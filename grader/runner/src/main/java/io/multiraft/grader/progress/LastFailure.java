@@ -3,6 +3,7 @@ package io.multiraft.grader.progress;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.TestNames;
 import io.multiraft.grader.load.ImplementationChoice;
 
 /**
@@ -10,7 +11,7 @@ import io.multiraft.grader.load.ImplementationChoice;
  *
  * @param property violated property; null if none was
  * @param message what the report says about the failure
- * @param hint id of the hint for the failure; null if there is none, or if an earlier release has stored the failure
+ * @param hint id of the hint for the failure; null if there is none, or if the stored failure lacks it
  * @param book id of the note on what the book does differently; null if there is none
  * @param seed seed of the failed run; the seed of the whole grading if the failure does not belong to one run
  * @param schedule file with the fault schedule of this run; null if it had none
@@ -29,4 +30,9 @@ public record LastFailure(
         long seed,
         String schedule,
         boolean replayable,
-        ImplementationChoice implementation) {}
+        ImplementationChoice implementation) {
+    /** Gives a stored failure today's name of its test. */
+    public LastFailure {
+        test = test == null ? null : TestNames.current(test);
+    }
+}

@@ -49,7 +49,7 @@ public final class ProgressFile {
      *
      * @param hint the id of its hint
      * @param sources a hash of the code that was tested
-     * @param grader the {@link GraderVersion}; null if a release up to 1.4.0 has stored the result
+     * @param grader the {@link GraderVersion}; null if the stored result lacks it
      * @param passedWithOtherGrader whether this code does not pass now, but has passed with another version of the grader
      */
     @JsonIgnoreProperties(ignoreUnknown = true)

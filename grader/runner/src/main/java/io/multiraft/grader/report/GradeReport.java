@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * @param seed base from which the seed of each run was derived; 0 if it is secret
  * @param layers implementation of each layer, by its label
  * @param notes remarks about the choice of layers, one sentence each
- * @param noteTexts the notes as texts; empty in the report of an earlier release
+ * @param noteTexts the notes as texts; empty if a stored report lacks them
  */
 public record GradeReport(
         long score,
@@ -44,7 +44,7 @@ public record GradeReport(
         List<Lab> labs,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<StoredText> noteTexts) {
 
-    /** Adds what the report of an earlier release does not have. */
+    /** Adds what a stored report may lack. */
     public GradeReport {
         noteTexts = Objects.requireNonNullElse(noteTexts, List.of());
     }
@@ -167,7 +167,7 @@ public record GradeReport(
      * @param traceHash hash of all events of all runs
      * @param failure why the test did not pass; null if it passed
      * @param step step that the test belongs to
-     * @param kind how the test exercises the code; null in the report of an earlier release
+     * @param kind how the test exercises the code; null if a stored report lacks it
      * @param bonus what the test is worth if it is not required; its {@code points} are then 0
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -291,7 +291,7 @@ public record GradeReport(
 
         private static final Text SKIPPING = Text.of("run.skipped");
 
-        /** Adds what the report of an earlier release does not have. */
+        /** Adds what a stored report may lack. */
         public Failure {
             kind = kind == null ? EarlierReports.kindOf(message) : kind;
             rules = Objects.requireNonNullElse(rules, List.of());

@@ -53,7 +53,7 @@ public record CodeOfPage(String implementation, Map<Layer, String> classes) {
                             .contains(SourceTree.ofStudent(home, layer.getKey()).hash()));
             return isCurrent ? Optional.empty() : Optional.of(Text.of("run.page-of-older-code"));
         } catch (UncheckedIOException | ImplementationException e) {
-            return Optional.empty(); // an earlier release has written the page, or the sources cannot be read
+            return Optional.empty(); // the page does not record its code, or the sources cannot be read
         }
     }
 }

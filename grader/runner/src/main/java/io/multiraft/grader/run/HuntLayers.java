@@ -24,7 +24,7 @@ public record HuntLayers(Map<String, List<Layer>> referenceLayers) {
 
     static final HuntLayers NONE = new HuntLayers(Map.of());
 
-    /** Adds what a hunt of a release up to 1.4.0 does not have. */
+    /** Adds what a stored hunt may lack. */
     public HuntLayers {
         referenceLayers = Objects.requireNonNullElse(referenceLayers, Map.of());
     }

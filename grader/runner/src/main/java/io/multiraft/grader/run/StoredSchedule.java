@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.compat.SavedSchedules;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.sim.Schedule;
@@ -23,7 +22,7 @@ public record StoredSchedule(int format, String test, Property property, String 
     static final int FORMAT = 1;
 
     /**
-     * Reads a file of this or an earlier release.
+     * Reads a file in any of the stored forms.
      *
      * @throws IllegalArgumentException if it is no such file; the message is a line for the user
      */

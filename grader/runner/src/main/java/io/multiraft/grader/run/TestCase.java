@@ -173,7 +173,7 @@ public record TestCase(
 
     /** Section of the handout about the test's step. */
     public String handoutSection() {
-        return LabStep.named(step).instructions();
+        return LabStep.named(step).handout();
     }
 
     /** The kind of the test, which follows from the name of its class and {@link #hasRandomRuns}. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import io.multiraft.grader.compat.TestNames;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
@@ -169,7 +168,7 @@ public final class TestCatalogue {
     /**
      * The tests that {@code targets} select. A target is {@code all}, an assignment, a lab, a step, a task, or the name or
      * title of a test.
-     * The name may be that of an earlier release, or of one of the {@link Scenarios}.
+     * The name may be that of one of the {@link Scenarios}.
      * Neither {@code all} nor a lab selects a step that does not count.
      * The words of a single title may also be separate targets, so that users need no quotation marks.
      *
@@ -217,9 +216,8 @@ public final class TestCatalogue {
         if (task.isPresent()) {
             return checkOf(task.get());
         }
-        String target = tests.stream().anyMatch(test -> test.name().equals(name)) ? name : TestNames.current(name);
         List<TestCase> graded = withChecks.stream()
-                .filter(test -> namesOf(test, withOptional).anyMatch(target::equalsIgnoreCase))
+                .filter(test -> namesOf(test, withOptional).anyMatch(name::equalsIgnoreCase))
                 .toList();
         // several targets such as "1A 1B" are also tried as one title, which must not make a grading read the scenarios
         boolean beginsWithTarget =

@@ -389,7 +389,7 @@ final class WatchScreen {
                         Text.format("report.label-source"), home.relativize(method.file()) + ":" + method.line()));
         paragraphs.print(
                 Text.format("report.label-handout"),
-                Text.page(tasks().firstUnfinished().map(LabTask::handout).orElse(step.instructions()))
+                Text.page(tasks().firstUnfinished().map(LabTask::handout).orElse(step.handout()))
                         .shown());
         printHint(paragraphs, HintText.forStep(home, step.name()));
     }

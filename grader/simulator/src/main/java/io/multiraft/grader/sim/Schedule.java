@@ -68,7 +68,7 @@ public record Schedule(
         return value;
     }
 
-    /** Returns a parameter of the workload that schedules of earlier releases do not have. */
+    /** Returns a parameter of the workload that a stored schedule may lack. */
     public long workload(String name, long ifAbsent) {
         return workload.getOrDefault(name, ifAbsent);
     }

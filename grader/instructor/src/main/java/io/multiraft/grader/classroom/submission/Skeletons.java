@@ -5,9 +5,7 @@ import com.google.common.collect.Maps;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.JavaTokens;
-import io.multiraft.grader.publish.ReleasedFiles;
 import io.multiraft.grader.skeleton.Skeleton;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,8 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Compares a student's code with the skeletons: that in the repository {@code home} and those of all releases, in any
- * language.
+ * Compares a student's code with the skeleton in the repository {@code home}, in any language.
  */
 public record Skeletons(Path home) {
     private static final Pattern DECLARED = Pattern.compile("\\b(?:class|record|enum|interface) (\\w+)");
@@ -37,10 +34,7 @@ public record Skeletons(Path home) {
     boolean isUnchanged(String lab, Collection<byte[]> files) {
         Set<String> current =
                 filesOf(lab).values().stream().map(Skeletons::code).collect(Collectors.toSet());
-        return files.stream()
-                .map(file -> code(TextFile.decode(file).text()))
-                .allMatch(code ->
-                        current.contains(code) || ReleasedFiles.contains(code.getBytes(StandardCharsets.UTF_8)));
+        return files.stream().map(file -> code(TextFile.decode(file).text())).allMatch(current::contains);
     }
 
     /** Whether {@code paths} in a repository include each class of today's skeleton of {@code lab}, if that is known. */
@@ -71,7 +65,7 @@ public record Skeletons(Path home) {
 
     /**
      * The files of the skeleton of {@code lab} whose absence explains the compiler's {@code errors}. Students may delete
-     * others, and older skeletons never had some.
+     * others.
      */
     public List<String> missingFiles(String lab, SortedMap<String, byte[]> files, String errors) {
         String tokens = Maps.filterKeys(files, path -> path.startsWith(StudentCode.folderOf(lab))).values().stream()

@@ -12,8 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Bytes;
-import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -110,15 +108,5 @@ class PackingTest {
                 Map.of("A.java", bytes("package io.multiraft.lab1;"), "B.java", bytes("package io.multiraft.lab2;"));
         assertThat(read(files, "lab2").files())
                 .containsOnlyKeys(LAB1 + "A.java", StudentCode.folderOf("lab2") + "B.java");
-    }
-
-    @Test
-    void theGivenCodeOfAnEarlierReleaseDoesNotCountAsChanged() throws Exception {
-        String given = "lab1-raft/src/main/java/io/multiraft/raft/Raft.java";
-        DownloadArchive.unpack(SampleFiles.fixture("15bfc1c8-published.zip"), folder.resolve("student"));
-        FileAccess.write(folder.resolve("home").resolve(given), "a later version");
-        assertThat(StudentCode.in(folder.resolve("student"), Scope.of(folder.resolve("home"), "lab1"))
-                        .changedGivenCode())
-                .isEmpty();
     }
 }

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,9 +17,6 @@ import java.util.regex.Pattern;
  * that begin with {@code #} are comments.
  */
 public record Classification(Map<String, Status> classes) {
-    /** Where the files were up to release 1.2.0. This folder also stands for the files in the labs' modules. */
-    public static final String EARLIER_FOLDER = "grader/src/test/generated";
-
     private static final Pattern LINE = Pattern.compile("(\\S+)\\s+(equivalent|allowed|hole)\\s+\\S.*");
 
     /** A result in the light of the classification. */
@@ -47,15 +45,10 @@ public record Classification(Map<String, Status> classes) {
         }
     }
 
-    /** Reads the classes of {@code lab} from {@code folder}, which has a file {@code LAB.txt} for each lab. */
-    public static Classification read(Path folder, String lab) {
-        Map<String, Status> classes = new LinkedHashMap<>();
-        if (folder.toAbsolutePath().normalize().endsWith(EARLIER_FOLDER)) {
-            Path module = folder.resolve("../../../" + lab).normalize();
-            classes.putAll(read(module.resolve("src/test/survivors.txt")).classes());
-        }
-        classes.putAll(read(folder.resolve(lab + ".txt")).classes());
-        return new Classification(classes);
+    /** Reads the classes of {@code lab}: from {@code LAB.txt} in a {@code folder}, or else from the module of the lab. */
+    public static Classification read(Path home, Optional<Path> folder, String lab) {
+        return read(folder.map(own -> own.resolve(lab + ".txt"))
+                .orElse(home.resolve("grader/" + lab + "/src/test/survivors.txt")));
     }
 
     /** Reads {@code file}. If it does not exist, nothing is classified. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,16 +26,16 @@ public final class GeneratedMutants {
     public record Report(List<Entry> mutants, long killed, long total, boolean needsAttention) {}
 
     private final Path home;
-    private final Path classifications;
+    private final Optional<Path> classifications;
     private final Map<String, List<Mutation>> selected = new LinkedHashMap<>();
 
     /**
      * Selects mutants of the repository {@code home}.
      *
-     * @param classifications folder with a file {@code LAB.txt} for each lab
+     * @param classifications folder with a file {@code LAB.txt} for each lab; empty for the files of the labs
      * @param targets each is {@code all}, a lab, a class, a member or the id of a mutant
      */
-    public GeneratedMutants(Path home, Path classifications, List<String> targets, Part part) {
+    public GeneratedMutants(Path home, Optional<Path> classifications, List<String> targets, Part part) {
         this.home = home;
         this.classifications = classifications;
         List<String> unknown = new ArrayList<>(targets);
@@ -74,7 +75,7 @@ public final class GeneratedMutants {
     public Report evaluate(PatchRunner runner, String options, Consumer<String> output) {
         String version = ResultLog.hashOfSources(home) + "-" + options;
         Map<String, Classification> classes = new LinkedHashMap<>();
-        selected.keySet().forEach(lab -> classes.put(lab, Classification.read(classifications, lab)));
+        selected.keySet().forEach(lab -> classes.put(lab, Classification.read(home, classifications, lab)));
         List<Entry> entries = new ArrayList<>();
         List<Status> statuses = new ArrayList<>();
         selected.forEach((lab, mutations) -> {

@@ -11,6 +11,7 @@ import io.multiraft.grader.skeleton.Skeleton.ReferenceFile;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -89,7 +90,7 @@ class MutationsTest {
                 .map(each -> each.lab() + " " + each.id())
                 .collect(Collectors.toSet());
         for (String lab : List.of("lab1", "lab2", "lab3", "lab4")) {
-            Classification survivors = Classification.read(HOME.resolve(Classification.EARLIER_FOLDER), lab);
+            Classification survivors = Classification.read(HOME, Optional.empty(), lab);
             assertThat(survivors.classes().keySet())
                     .isNotEmpty()
                     .filteredOn(id -> !ids.contains(lab + " " + id))

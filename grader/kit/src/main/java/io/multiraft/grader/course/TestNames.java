@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.compat;
+package io.multiraft.grader.course;
 
 import io.multiraft.grader.files.FileAccess;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The names that graded tests had in earlier releases. */
+/** The former names of renamed tests, which saved failures, progress, run files, hunts and tables of points may contain. */
 public final class TestNames {
     private static final Map<String, String> RENAMED = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 

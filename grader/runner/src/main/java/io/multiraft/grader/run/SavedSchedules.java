@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.compat;
+package io.multiraft.grader.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.multiraft.grader.course.TestNames;
 
-/** Reads the fault schedules that earlier releases have saved in {@code .lab/failures}. */
-public final class SavedSchedules {
+/** Converts the stored forms of the fault schedules in {@code .lab/failures}. */
+final class SavedSchedules {
     private SavedSchedules() {}
 
     /**
-     * Changes the content of such a file to today's form, and leaves all other JSON as it is. Both releases have
-     * written {@code "format": 1}, so only the content tells them apart.
+     * Changes the content of such a file to today's form, and leaves all other JSON as it is. All forms have
+     * {@code "format": 1}, so only the content tells them apart.
      */
-    public static void migrate(JsonNode file) {
+    static void migrate(JsonNode file) {
+        if (file instanceof ObjectNode root && root.hasNonNull("test")) {
+            root.put("test", TestNames.current(root.get("test").asText()));
+        }
         JsonNode schedule = file.path("schedule");
         schedule.path("faults").forEach(SavedSchedules::migrateFault);
         if (schedule.path("workload") instanceof ObjectNode workload && workload.has("insistent")) {
@@ -20,7 +24,7 @@ public final class SavedSchedules {
         }
     }
 
-    /** In ebe42e8, the fields of the effect stood directly in the fault, and three types had other names. */
+    /** In the flat form, the fields of the effect stand directly in the fault, and three types have other names. */
     private static void migrateFault(JsonNode node) {
         if (!(node instanceof ObjectNode fault) || !fault.has("type")) {
             return;
