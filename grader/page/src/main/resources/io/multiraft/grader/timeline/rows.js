@@ -18,7 +18,7 @@ export const LEVELS = ['causes', 'changes', 'everything'];
 function firstAdoptions(run) {
   const first = new Map();
   run.events.forEach(({ lane, marks = [] }, index) => {
-    const mark = marks.find(({ kind }) => kind === 'config');
+    const mark = lane !== undefined && marks.find(({ kind }) => kind === 'config');
     const key = mark && `${run.lanes[lane].group} ${mark.text}`;
     if (mark && !first.has(key)) first.set(key, index);
   });
