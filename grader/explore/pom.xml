@@ -39,10 +39,6 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-toml</artifactId>
-    </dependency>
     <!-- Tests use this, but with the scope test it would be missing in the program. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

@@ -13,6 +13,7 @@ import io.multiraft.grader.cluster.cli.ServerCommand;
 import io.multiraft.grader.console.Arguments;
 import io.multiraft.grader.console.Console;
 import io.multiraft.grader.console.LanguageChoice;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.hunt.cli.HuntCommand;
 import io.multiraft.grader.launcher.ExitCode;
@@ -121,6 +122,7 @@ public final class Lab implements Callable<Integer> {
                     && Stream.of(typed).anyMatch(word -> word.startsWith(LanguageChoice.OPTION));
             throw mayBeValue ? new IllegalArgumentException(Text.format("cli.end-of-options", e.getMessage()), e) : e;
         }
+        TextFile.namedEncoding(); // a wrong name is refused before it can look like a fault of some file
         return run(args, List.of(typed));
     }
 

@@ -45,6 +45,9 @@ public record Line(int number, String text, Verb verb, List<String> arguments) {
             throw new InvalidRunException(number, verb.advice());
         }
         String text = words.stream().map(LineWords.Word::written).collect(Collectors.joining(" "));
+        if (text.indexOf('\uFFFD') >= 0) { // different keys or values would become the same
+            throw new InvalidRunException(number, Text.of("explore.not-utf-8"));
+        }
         return Optional.of(new Line(number, UntrustedText.printable(text), verb, arguments));
     }
 

@@ -56,7 +56,7 @@ public final class RunFile {
     }
 
     /**
-     * Reads a file in any encoding; that of its comments does not matter.
+     * Reads a file. The encoding of its comments does not matter.
      *
      * @throws InvalidRunException if it is no valid run
      */

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.puzzle;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
@@ -17,7 +15,6 @@ import io.multiraft.grader.explore.Line;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -104,13 +101,7 @@ public final class Puzzles {
 
     private void read(Path file) {
         String path = FileAccess.relativePath(home, file);
-        JsonNode tables;
-        try {
-            tables = new TomlMapper().readTree(TextFile.read(file));
-        } catch (JsonProcessingException e) {
-            int line = e.getLocation() == null ? 1 : e.getLocation().getLineNr();
-            throw new IllegalArgumentException(Text.format("explore.invalid-toml", path, line, e.getOriginalMessage()));
-        }
+        JsonNode tables = TomlValue.read(file, path).node();
         for (var table : tables.properties()) {
             String name = table.getKey();
             try {

@@ -55,7 +55,7 @@ class PuzzlesTest {
             lesson      | leson                         | did you mean lesson?
             fault       | hints                         | Add the line fault
             [own]       | ["../own"]                    | Begin each puzzle with [NAME]
-            [own]       | [own                          | line 1: this is not valid TOML
+            [own]       | [own                          | own.toml:1:
             [own]       | [own];points = -1             | whole number
             [own]       | [own];graded-with = "lab9"    | Use one of: lab1
             [own]       | [own];setup = "timout n1"     | did you mean timeout?

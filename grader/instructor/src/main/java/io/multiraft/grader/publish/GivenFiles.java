@@ -91,7 +91,7 @@ public final class GivenFiles {
                     && labs.contains(name.substring(0, name.indexOf('-')))
                     && Files.isRegularFile(original)
                     && !hasSameCode(name, FileAccess.readBytes(original), content)
-                    && !ReleasedFiles.containsGivenCode(content)) {
+                    && !ReleasedFiles.contains(content)) {
                 changed.add(name);
             }
         });

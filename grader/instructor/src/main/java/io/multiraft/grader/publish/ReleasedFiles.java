@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 /** Recognises the files that the latest release gave to students, so that they are not taken for somebody's changes. */
 public final class ReleasedFiles {
     private static final Set<String> HASHES = hashesIn("released-files.txt");
-    private static final Set<String> HASHES_OF_GIVEN_CODE = hashesIn("released-given-code.txt");
 
     private ReleasedFiles() {}
 
@@ -22,15 +21,6 @@ public final class ReleasedFiles {
                 .filter(line -> !line.startsWith("#"))
                 .flatMap(line -> Stream.of(line.split(" ")))
                 .collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** Whether a release had this source file in its given code, perhaps with other comments or another layout. */
-    static boolean containsGivenCode(byte[] source) {
-        return HASHES_OF_GIVEN_CODE.contains(hashOfCode(source));
-    }
-
-    static String hashOfCode(byte[] source) {
-        return hash(GivenFiles.codeOf(source).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Whether that release has published a text file with this content. */

@@ -15,6 +15,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.tomlj.Toml;
+import org.tomlj.TomlArray;
+import org.tomlj.TomlTable;
 
 /**
  * A value in a TOML file that an instructor has written. It knows its place, so that a mistake is reported with its line.
@@ -114,33 +117,23 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
         return new IllegalArgumentException(file + ":" + line() + ": " + UntrustedText.printable(message));
     }
 
-    /** The parser keeps no positions. This finds the first line whose section and key have most of {@code path}. */
+    /** The line of this value or, if it is missing, of the table that lacks it. Only a mistake loads this slower parser. */
     private int line() {
-        List<String> lines = text.lines().toList();
-        String wanted = String.join(".", path) + ".";
-        String section = "";
-        int tables = 0;
-        int bestLine = 1;
-        int bestLength = 0;
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).strip();
-            String name = line.replaceFirst("[=\\]#].*", "")
-                            .replaceAll("[\\[\"']", "")
-                            .strip() + ".";
-            if (line.startsWith("[[")) {
-                section = name + tables + ".";
-                tables++;
-            } else if (line.startsWith("[")) {
-                section = name;
-            }
-            String found = line.startsWith("[") ? section : section + name;
-            if (found.startsWith(wanted)) {
-                return i + 1;
-            } else if (wanted.startsWith(found) && found.length() > bestLength) {
-                bestLine = i + 1;
-                bestLength = found.length();
+        Object container = Toml.parse(text);
+        int line = 1;
+        for (String key : path) {
+            if (container instanceof TomlTable table && table.contains(List.of(key))) {
+                line = table.inputPositionOf(List.of(key)).line();
+                container = table.get(List.of(key));
+            } else if (container instanceof TomlArray list
+                    && key.matches("\\d{1,9}")
+                    && Integer.parseInt(key) < list.size()) {
+                line = list.inputPositionOf(Integer.parseInt(key)).line();
+                container = list.get(Integer.parseInt(key));
+            } else {
+                break;
             }
         }
-        return bestLine;
+        return line;
     }
 }

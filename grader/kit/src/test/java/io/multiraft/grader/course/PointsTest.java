@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PointsTest {
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "GB18030"})
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
     void theFileMayBeSavedWithAnyEditor(String encoding, @TempDir Path home) {
         String text = "\uFEFFfirst = 7 \r\n# 第二个测试的分数\r\nsecond\u00A0=\u30000\r\n";
         FileAccess.writeAll(home, Map.of(Points.PROPERTIES, text.getBytes(Charset.forName(encoding))));

@@ -73,12 +73,13 @@ final class CompilerErrors {
         return Text.of("load.note", remark);
     }
 
+    /** An unknown encoding does no harm in comments, but may do so in names and literals. */
     private static Optional<Text> encodingRemark(SourceTree tree) {
         return tree.files().stream()
-                .flatMap(file ->
-                        TextFile.decode(FileAccess.readBytes(file))
-                                .remark(tree.folder().relativize(file).toString())
-                                .stream())
+                .filter(file ->
+                        TextFile.decode(FileAccess.readBytes(file)).encoding().isEmpty())
+                .map(file -> Text.of(
+                        "load.unknown-encoding", tree.folder().relativize(file).toString()))
                 .findFirst();
     }
 

@@ -125,7 +125,7 @@ public record SourceTree(Path root, String packageName) {
     }
 
     /**
-     * The text of each of the {@link #files}, in whichever encoding it was saved.
+     * The text of each of the {@link #files}. Comments may be in any encoding.
      *
      * @throws ImplementationException if a file is not text
      */

@@ -1,17 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.console;
 
-import com.google.common.base.Splitter;
-import com.google.common.base.Utf8;
 import io.multiraft.grader.text.Text;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The arguments of this process as the user has typed them. Java silently replaces characters that the encoding of the
@@ -35,7 +27,7 @@ public final class Arguments {
      * Returns the undamaged arguments, and repairs the system property {@code lab.home}.
      *
      * @param given what Java has passed to the method {@code main} of {@code mainClass}
-     * @throws IllegalArgumentException if an argument is not text in the encoding of the system or in UTF-8
+     * @throws IllegalArgumentException if an argument is not text in the encoding of the system
      */
     public static String[] restore(String[] given, Class<?> mainClass) {
         if (Console.IS_WINDOWS) {
@@ -43,9 +35,7 @@ public final class Arguments {
         }
         for (String argument : given) {
             if (argument.indexOf('\uFFFD') >= 0) {
-                return inUtf8(given.length)
-                        .orElseThrow(
-                                () -> new IllegalArgumentException(Text.format("files.invalid-argument", argument)));
+                throw new IllegalArgumentException(Text.format("files.invalid-argument", argument));
             }
         }
         return given;
@@ -68,23 +58,5 @@ public final class Arguments {
             }
         }
         return given;
-    }
-
-    /** The last {@code count} words of the command line, if the system shows its bytes and they are UTF-8. */
-    private static Optional<String[]> inUtf8(int count) {
-        try {
-            String line = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1);
-            List<String> words = Splitter.on('\0').splitToList(line.substring(0, line.length() - 1));
-            List<byte[]> arguments = words.stream()
-                    .skip(Math.max(0, words.size() - count))
-                    .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
-                    .toList();
-            Stream<String> decoded = arguments.stream().map(bytes -> new String(bytes, StandardCharsets.UTF_8));
-            return arguments.size() == count && arguments.stream().allMatch(Utf8::isWellFormed)
-                    ? Optional.of(decoded.toArray(String[]::new))
-                    : Optional.empty();
-        } catch (IOException e) {
-            return Optional.empty();
-        }
     }
 }

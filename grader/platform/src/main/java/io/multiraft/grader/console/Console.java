@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.console;
 
+import io.multiraft.grader.files.FileAccess;
 import java.io.BufferedOutputStream;
 import java.io.BufferedWriter;
 import java.io.File;
@@ -10,8 +11,10 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.apache.commons.io.output.WriterOutputStream;
 
 /**
  * The standard streams. Commands write UTF-8 to them, and files and pipes receive exactly these bytes. A terminal
@@ -42,13 +45,19 @@ public final class Console {
         OutputStream target = new FileOutputStream(file);
         if (IS_WINDOWS && Kernel32.LIBRARY.isPresent()) {
             target = WindowsConsole.of(windowsStream)
-                    .<OutputStream>map(console -> new DecodingStream(console::write))
+                    .map(console -> inUtf8(console.writer()))
                     .orElse(target);
         } else if (!UTF_8_OR_UNKNOWN.contains(System.getProperty("native.encoding")) && isTerminal()) {
-            target = new DecodingStream(
-                    new PrintStream(target, true, System.console().charset())::print);
+            target = inUtf8(new OutputStreamWriter(target, System.console().charset()));
         }
         return new PrintStream(new BufferedOutputStream(target), true, StandardCharsets.UTF_8);
+    }
+
+    private static OutputStream inUtf8(Writer terminal) {
+        return FileAccess.unchecked(() -> WriterOutputStream.builder()
+                .setWriter(terminal)
+                .setCharset(StandardCharsets.UTF_8)
+                .get());
     }
 
     /** Whether a person sees standard output while it is written. */

@@ -4,6 +4,8 @@ package io.multiraft.grader.console;
 import com.sun.jna.Pointer;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +53,17 @@ public final class WindowsConsole {
         return of(OUTPUT);
     }
 
-    void write(String text) {
+    Writer writer() {
+        return new StringWriter() {
+            @Override
+            public void flush() {
+                WindowsConsole.this.write(toString());
+                getBuffer().setLength(0);
+            }
+        };
+    }
+
+    private void write(String text) {
         for (int start = 0; start < text.length(); start += MAX_CHARACTERS) {
             char[] part = text.substring(start, Math.min(text.length(), start + MAX_CHARACTERS))
                     .toCharArray();

@@ -43,6 +43,6 @@ public final class Json {
      * @throws UncheckedIOException if the file cannot be read or its content is not a {@code type} in JSON
      */
     public static <T> T read(Path file, Class<T> type) {
-        return parse(TextFile.decode(FileAccess.readBytes(file)).text(), type);
+        return FileAccess.unchecked(() -> LINE.readValue(FileAccess.readBytes(file), type));
     }
 }

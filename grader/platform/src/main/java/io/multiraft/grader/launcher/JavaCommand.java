@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.launcher;
 
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Language;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -56,6 +57,7 @@ public final class JavaCommand {
         List<String> options = new ArrayList<>(List.of("-Xlog:disable"));
         options.addAll(JavaOptions.portable());
         options.add("-XX:-OmitStackTraceInFastThrow"); // the stack trace decides whose fault an exception is
+        TextFile.namedEncoding().ifPresent(named -> options.add("-D" + TextFile.PROPERTY + "=" + named.name()));
         archive().ifPresent(file -> options.add(ARCHIVE_OPTION + file));
         if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(HUGE_PAGES_OPTION)) {
             options.add(HUGE_PAGES_OPTION);

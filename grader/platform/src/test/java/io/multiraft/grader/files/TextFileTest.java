@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Bytes;
+import io.multiraft.grader.testing.NamedEncoding;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,56 +24,52 @@ class TextFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE", "GB18030"})
-    void byteOrderMarksAndLineEndsDoNotChangeTheText(String encoding) {
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void aByteOrderMarkDecidesAndLineEndsDoNotChangeTheText(String encoding) throws Exception {
         String text = "id,name\n1,王小明\n2,李华\n";
-        for (String mark : encoding.startsWith("UTF-32") ? List.of("\uFEFF") : List.of("", "\uFEFF")) {
-            for (String end : List.of("\n", "\r\n", "\r")) {
-                assertThat(TextFile.read("f", bytes(mark + text.replace("\n", end), encoding)))
-                        .isEqualTo(text);
-            }
+        for (String end : List.of("\n", "\r\n", "\r")) {
+            byte[] content = bytes("\uFEFF" + text.replace("\n", end), encoding);
+            assertThat(TextFile.read("f", content)).isEqualTo(text);
+            assertThat(NamedEncoding.with("GBK", () -> TextFile.read("f", content)))
+                    .isEqualTo(text);
         }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "GBK, 李喆",
-        "GBK, // 向leader发送RPC",
-        "GBK, 张三（重修）",
-        "GBK, 學號 姓名 陳大文",
-        "windows-1252, José",
-        "windows-1252, Jürgen Müller",
-        "windows-1252, Conceição",
-        "windows-1252, Émile Muñoz",
-        "windows-1252, Größe",
-        "windows-1252, it’s “late” – 5 €",
-        "UTF-8, José Müller",
-        "UTF-8, Иван",
-        "UTF-8, §5.2 µs",
-        "UTF-8, Ελένη",
-        "UTF-8, Nguyễn"
-    })
-    void shortTextsAreReadCorrectly(String encoding, String text) {
-        assertThat(TextFile.read("f", bytes(text + "\n", encoding))).isEqualTo(text + "\n");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "Big5, 學號 姓名 王小明 李大同",
+        "GBK, 学号 姓名 李喆",
+        "Big5, 學號 姓名 王小明 許功蓋",
         "Shift_JIS, 学籍番号と氏名の一覧",
-        "windows-1251, Иван Петров сдал работу",
-        "EUC-KR, 이 파일은 학생들의 이름과 학번을 담고 있습니다",
-        "windows-1250, Łukasz Wąs"
+        "windows-1250, Łukasz Wąs",
+        "windows-1251, Иван Петров",
+        "windows-1252, Jürgen Müller",
+        "windows-1254, Ayşe Doğan C:\\ş\\users"
     })
-    void anotherEncodingIsRefusedRatherThanMisread(String encoding, String text) {
-        assertThatThrownBy(() -> TextFile.read("class.toml", bytes(text, encoding)))
-                .hasMessage("the encoding of class.toml cannot be recognised; save the file as UTF-8");
+    void anotherEncodingIsRefusedUnlessItIsNamed(String encoding, String text) throws Exception {
+        assertThatThrownBy(() -> TextFile.read("roster.csv", bytes(text, encoding)))
+                .hasMessageContainingAll("roster.csv is not in UTF-8", "xlsx", "LAB_ENCODING=GBK");
+        for (String saved : List.of(encoding, "UTF-8")) {
+            assertThat(NamedEncoding.with(encoding, () -> TextFile.read("f", bytes(text, saved))))
+                    .isEqualTo(text);
+        }
     }
 
     @Test
-    void linesInDifferentEncodingsAreDecodedOneByOne() {
-        TextFile file = TextFile.decode(Bytes.concat(bytes("// 选举超时\n", "GBK"), bytes("// § 5 … 任期\nint x;", "UTF-8")));
-        assertThat(file.text()).isEqualTo("// 选举超时\n// § 5 … 任期\nint x;");
+    void aNamedEncodingMustExistAndFit() {
+        byte[] content = bytes("José\n", "windows-1252");
+        assertThatThrownBy(() -> NamedEncoding.with("GBK", () -> TextFile.read("f", content)))
+                .hasMessageContaining("neither in UTF-8 nor in GBK");
+        assertThatThrownBy(() -> NamedEncoding.with("ANSI ?", () -> TextFile.read("f", content)))
+                .hasMessageContaining("\"ANSI ?\", which is no encoding");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "GBK", "windows-1254"})
+    void aCommentNeverGetsAnEscapeFromItsEncoding(String named) throws Exception {
+        byte[] source = bytes("// 成功update\nint x;", "Big5");
+        assertThat(NamedEncoding.with(named, () -> TextFile.decode(source).text()))
+                .doesNotContain("\\u")
+                .endsWith("\nint x;");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.multiraft.grader.export;
 
 import com.google.common.base.CharMatcher;
 import io.multiraft.grader.export.JsonLine.InvalidLineException;
+import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -12,12 +13,13 @@ import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 
-/** Reads the lines of a text of any size, in UTF-8 or, after a byte order mark, in UTF-16. */
+/** Reads the lines of a text of any size, in UTF-8 unless a byte order mark says otherwise. */
 final class LineInput {
     /** Enough for the longest key and value, even if each byte is escaped with six characters. */
     private static final int MAX_LINE_CHARACTERS = 4 << 20;
+
+    private static final int MAX_MARK_BYTES = 4;
 
     /** Stands for invalid bytes. Unlike U+FFFD, half a surrogate pair cannot occur in valid text. */
     private static final String INVALID = String.valueOf(Character.MIN_LOW_SURROGATE);
@@ -33,11 +35,10 @@ final class LineInput {
 
     LineInput(InputStream in) throws IOException {
         InputStream bytes = new BufferedInputStream(in);
-        bytes.mark(2);
-        String start = HexFormat.of().formatHex(bytes.readNBytes(2));
-        bytes.reset();
+        bytes.mark(MAX_MARK_BYTES);
         Charset encoding =
-                start.equals("fffe") || start.equals("feff") ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+                TextFile.byteOrderMark(bytes.readNBytes(MAX_MARK_BYTES)).orElse(StandardCharsets.UTF_8);
+        bytes.reset();
         reader = new InputStreamReader(
                 bytes,
                 encoding.newDecoder()

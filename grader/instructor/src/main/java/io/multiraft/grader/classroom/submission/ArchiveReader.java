@@ -164,12 +164,14 @@ final class ArchiveReader {
         }
     }
 
-    /** Windows writes names in its local encoding, and macOS writes UTF-8 without saying so. */
+    /** macOS writes UTF-8 without saying so. A name in an unknown encoding stays as it is, and so differs from all others. */
     private static String decodedName(ZipEntry entry) {
         String name = entry.getName();
-        return name.chars().allMatch(c -> c < 0x80) || name.chars().anyMatch(c -> c > 0xff || c == 0)
-                ? name
-                : TextFile.decode(name.getBytes(StandardCharsets.ISO_8859_1)).text();
+        if (name.chars().anyMatch(c -> c > 0xff)) {
+            return name;
+        }
+        TextFile decoded = TextFile.decode(name.getBytes(StandardCharsets.ISO_8859_1));
+        return decoded.encoding().isPresent() ? decoded.text() : name;
     }
 
     /** Adds the source files in the tar archive {@code stream}, which may be compressed, to {@code sources}. */

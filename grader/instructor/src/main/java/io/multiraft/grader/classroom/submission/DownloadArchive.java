@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -71,7 +72,7 @@ public final class DownloadArchive {
     public static List<String> pathsInZip(Path archive) {
         try (ZipFile zip = ZipFile.builder().setPath(archive).get()) {
             List<ZipArchiveEntry> all = Collections.list(zip.getEntries());
-            Charset encoding = encodingOfNames(all);
+            Charset encoding = encodingOfNames(all).orElse(StandardCharsets.ISO_8859_1);
             return all.stream().map(entry -> name(entry, encoding)).toList();
         } catch (IOException | RuntimeException e) {
             return List.of();
@@ -86,7 +87,10 @@ public final class DownloadArchive {
                             .mapToLong(entry -> Math.min(entry.getSize(), maxBytes + 1))
                             .sum(),
                     all.size());
-            Charset encoding = encodingOfNames(all);
+            Charset encoding = encodingOfNames(all)
+                    .orElseThrow(() -> new IllegalArgumentException("the names in the archive " + archive
+                            + " are not in UTF-8; name their encoding in the environment variable " + TextFile.VARIABLE
+                            + ", for example " + TextFile.VARIABLE + "=GBK, or unpack it and name the folder"));
             for (ZipArchiveEntry entry : all) {
                 try (InputStream content = zip.getInputStream(entry)) {
                     write(name(entry, encoding), content, entry.getTime());
@@ -95,8 +99,8 @@ public final class DownloadArchive {
         }
     }
 
-    /** Windows writes names in its local encoding. All names together show more reliably which one it is. */
-    private static Charset encodingOfNames(List<ZipArchiveEntry> entries) {
+    /** Windows writes names in its local encoding. A single name could also be valid UTF-8 by chance. */
+    private static Optional<Charset> encodingOfNames(List<ZipArchiveEntry> entries) {
         ByteArrayOutputStream names = new ByteArrayOutputStream();
         for (ZipArchiveEntry entry : entries) {
             if (entry.getNameSource() == ZipArchiveEntry.NameSource.NAME) {
@@ -104,7 +108,7 @@ public final class DownloadArchive {
                 names.write('\n');
             }
         }
-        return TextFile.decode(names.toByteArray()).encoding().orElse(StandardCharsets.ISO_8859_1);
+        return TextFile.decode(names.toByteArray()).encoding();
     }
 
     private static String name(ZipArchiveEntry entry, Charset encoding) {

@@ -13,6 +13,7 @@ import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.testing.NamedEncoding;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -240,12 +241,13 @@ class DownloadContentsTest {
     }
 
     @Test
-    void archivesOfSectionsWithNamesInGbkAreOpened() throws IOException {
+    void archivesOfSectionsWithNamesInGbkAreOpenedIfThatIsNamed() throws Exception {
         Charset gbk = Charset.forName("GBK");
         byte[] student = zip(Map.of("作业.doc", bytes(""), "附件/lab1.zip", archive("deep")), gbk);
         byte[] section = zip(Map.of("计算机学院-王小明.zip", student, "计算机学院-李华.zip", archive("")), gbk);
-        DownloadContents contents =
-                read(Files.write(folder.resolve("all.zip"), zip(Map.of("第一次作业/软件工程.zip", section), gbk)));
+        Path all = Files.write(folder.resolve("all.zip"), zip(Map.of("第一次作业/软件工程.zip", section), gbk));
+        assertThatThrownBy(() -> read(all)).hasMessageContainingAll("are not in UTF-8", "LAB_ENCODING=GBK");
+        DownloadContents contents = NamedEncoding.with("GBK", () -> read(all));
         assertThat(contents.groups())
                 .extracting(DownloadContents.Group::names)
                 .containsExactly(List.of("0020270001"), List.of("0020270002"));

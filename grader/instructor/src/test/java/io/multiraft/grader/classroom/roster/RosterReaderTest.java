@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.roster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.multiraft.grader.testing.NamedEncoding;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
@@ -45,7 +46,16 @@ class RosterReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"GBK", "UTF-8", "UTF-16"})
+    @CsvSource({"GBK, 王小明", "Big5, 許功蓋", "windows-1254, Ayşe Doğan"})
+    void anotherEncodingIsReadOnlyIfItIsNamed(String encoding, String name) throws Exception {
+        String text = "ID,Name\r\n1001," + name + "\r\n";
+        assertThatThrownBy(() -> read(text, encoding)).hasMessageContainingAll("is not in UTF-8", "LAB_ENCODING");
+        assertThat(students(NamedEncoding.with(encoding, () -> read(text, encoding))))
+                .containsExactly("1001 " + name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16"})
     void aTitleEmptyRowsAndLeadingZerosDoNoHarm(String encoding) throws IOException {
         for (String separator : List.of(",", ";", "\t", "，", " ")) {
             String text = "分布式系统 2027 春 名单\r\n学号,姓名,班级\r\n0020270001,王小明,1班\r\n0020270002,李华,1班\r\n,,\r\n";

@@ -9,6 +9,7 @@ import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.testing.NamedEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -73,10 +74,10 @@ class RulesFileTest {
     }
 
     @Test
-    void aByteOrderMarkGbkAndNoBreakSpacesAreAccepted() throws IOException {
+    void aByteOrderMarkANamedEncodingAndNoBreakSpacesAreAccepted() throws Exception {
         for (GradeTable table : List.of(
                 table("\uFEFF[days-late.lab1]\r\n1003\u00a0= 2\r\n" + LATE),
-                table("# 第一次实验\n[days-late.lab1]\n1003 = 2\n" + LATE, "GBK"))) {
+                NamedEncoding.with("GBK", () -> table("# 第一次实验\n[days-late.lab1]\n1003 = 2\n" + LATE, "GBK")))) {
             assertThat(table.rows().get(2).total()).isEqualTo(80);
         }
     }
