@@ -120,7 +120,7 @@ function writePage(file, chinese, stages) {
       // The site allows no HTML, so the folded parts and the labels of rules take the syntax of VitePress.
       .replace(/^<details><summary>(.*)<\/summary>$/gm, (_, title) => `::: details ${title.replace(/<\/?code>/g, "`")}`)
       .replace(/^<\/details>$/gm, ":::")
-      .replace(/(?<!`)<sub>([\w.-]+)<\/sub>/g, "`$1`{.rule}")
+      .replace(/(?<!`)<sub>([^<]+)<\/sub>/g, "`$1`{.rule}")
       .replace(LINK, convertLink);
   const parts = read(file)
     .split(FENCED)

@@ -243,7 +243,7 @@ class CatalogueTest {
                 .flatMap(step -> step.rules().keySet().stream())
                 .toList();
         String page = TextFile.read(GraderSources.HOME.resolve(Finding.GENERAL_RULES_SECTION.replaceAll("#.*", "")));
-        List<String> generalRules = Pattern.compile("<sub>(.*?)</sub>")
+        List<String> generalRules = Pattern.compile("<sub>([\\w.-]+)")
                 .matcher(page)
                 .results()
                 .map(label -> label.group(1))

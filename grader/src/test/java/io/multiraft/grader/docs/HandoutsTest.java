@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each step of a handout has its picture, its rules, a folded recipe and questions, in both languages. */
 class HandoutsTest {
     private static final Pattern FOLDED = Pattern.compile("(?s)</summary>.*?</details>");
-    private static final Pattern LABEL = Pattern.compile("<sub>(.*?)</sub>");
+    private static final Pattern LABEL = Pattern.compile("<sub>([\\w.-]+)");
+    private static final Pattern NEXT_BLOCK = Pattern.compile("\n(?=- )|\n\n");
     private static final Pattern LIMIT = Pattern.compile("(?m)^\\| (\\d[A-Z]\\.[^|]*) \\|.*\n");
     private static final Pattern QUESTION = Pattern.compile("([?？])</summary>\n\n\\S");
     private static final Pattern TASK_OR_CHECK =
@@ -55,6 +56,22 @@ class HandoutsTest {
         assertThat(Stream.concat(labels.stream(), limits))
                 .as("each rule needs a label in the handout, and a summary in %s.properties", step.lab())
                 .hasSameElementsAs(step.rules().keySet());
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void eachLabelShowsTheKindOfItsRuleAndNoBulletMixesKinds(LabStep step, Language language) throws IOException {
+        String text = textOf(step, language);
+        String comma = language == Language.CHINESE ? "，" : ", ";
+        step.kinds()
+                .forEach((rule, kind) -> assertThat(text)
+                        .as("the label of %s must have the kind that lab.toml gives it", rule)
+                        .contains("<sub>" + rule + comma + kind.word().in(language) + "</sub>"));
+        for (String block : Splitter.on(NEXT_BLOCK).split(text)) {
+            assertThat(all(LABEL, block).stream().map(step.kinds()::get).distinct())
+                    .as("split this by the kinds of its rules: %s", block)
+                    .hasSizeLessThan(2);
+        }
     }
 
     @ParameterizedTest

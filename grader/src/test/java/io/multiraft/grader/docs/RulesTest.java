@@ -61,6 +61,17 @@ class RulesTest {
     }
 
     @Test
+    void eachRuleHasOneKind() {
+        for (LabStep step : LabStep.ALL) {
+            if (!step.kinds().isEmpty()) {
+                assertThat(step.kinds().keySet())
+                        .as("list each rule of %s in lab.toml, under rules.safety or another kind", step.name())
+                        .hasSameElementsAs(step.rules().keySet());
+            }
+        }
+    }
+
+    @Test
     void aBugHuntCanQuoteTheRules() {
         assertThat(new Rule("1A.9").wording(HOME))
                 .contains("at most one candidate", "[1A.9]")
@@ -76,8 +87,8 @@ class RulesTest {
                     .replaceAll("(?s)<details>.*?</details>", "")
                     .replaceAll("(?m)^\\|.*", "");
             assertThat(step.rules().keySet())
-                    .as("end a sentence of %s with <sub>RULE</sub>, outside tables and folded text", step.page())
-                    .allMatch(id -> sentences.contains("<sub>" + id + "</sub>"));
+                    .as("end a sentence of %s with <sub>RULE, KIND</sub>, outside tables and folded text", step.page())
+                    .allMatch(id -> sentences.matches("(?s).*<sub>" + id + "[,<].*"));
         }
     }
 
@@ -123,7 +134,9 @@ class RulesTest {
         StringBuilder table = new StringBuilder(
                 "\n## [%s %s](%s)\n\n| rule | graded tests | kinds of findings | mutants |\n|---|---|---|---|\n"
                         .formatted(step.name(), step.title(), step.handout().replace("docs/", "")));
-        step.rules().forEach((rule, words) -> table.append(row(rule, rule + ": " + words, "none yet")));
+        step.rules()
+                .keySet()
+                .forEach(rule -> table.append(row(rule, step.describe(rule).toString(), "none yet")));
         return table.toString();
     }
 
@@ -135,7 +148,7 @@ class RulesTest {
                         Section.allOf(table(step)).get(0).anchor()));
         table.append("| 规则 | 评分测试 | 问题的种类 | 变异体 |\n|---|---|---|---|\n");
         for (String rule : step.rules().keySet()) {
-            table.append(row(rule, rule + "：" + step.summaryOf(rule).in(Language.CHINESE), "暂无"));
+            table.append(row(rule, step.describe(rule).in(Language.CHINESE), "暂无"));
         }
         return table.toString();
     }

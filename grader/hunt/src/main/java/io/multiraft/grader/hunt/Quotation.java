@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 public record Quotation(String text, List<List<String>> table, List<String> limits) {
     private static final Pattern NEXT_BLOCK = Pattern.compile("\\n(?=- )|\\n{2,}");
     private static final Pattern LABEL = Pattern.compile("<sub>(.*?)</sub>");
+    private static final Pattern LABEL_WITH_KIND = Pattern.compile("<sub>([\\w.-]+)[^<]*</sub>");
     private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)]\\([^)]*\\)");
     private static final Pattern CODE_OR_EMPHASIS = Pattern.compile("`([^`]*)`|\\*");
     private static final Pattern RULE_ID = Pattern.compile("\\d[A-Z]\\.[a-z\\d-]+");
@@ -28,7 +29,8 @@ public record Quotation(String text, List<List<String>> table, List<String> limi
 
     /** Cuts the rule {@code id} out of the Markdown of a handout. */
     public static Quotation of(String id, String handout) {
-        List<String> blocks = Splitter.on(NEXT_BLOCK).trimResults().splitToList(handout.replace("\r", ""));
+        String withoutKinds = LABEL_WITH_KIND.matcher(handout.replace("\r", "")).replaceAll("<sub>$1</sub>");
+        List<String> blocks = Splitter.on(NEXT_BLOCK).trimResults().splitToList(withoutKinds);
         String label = "<sub>" + id + "</sub>";
         List<String> texts = new ArrayList<>();
         List<List<String>> table = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.multiraft.grader.course;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.common.io.Resources;
@@ -101,7 +102,17 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
                 buildsOn,
                 strings(step.path("needs")).toList(),
                 Optional.ofNullable(step.get("extendsLayer")).map(layer -> Layer.valueOf(layer.asText())),
-                rulesOf(lab.get("name").asText(), name));
+                rulesOf(lab.get("name").asText(), name),
+                kindsOf(step));
+    }
+
+    /** Fails if a rule is listed twice. */
+    private static Map<String, RuleKind> kindsOf(JsonNode step) {
+        ImmutableMap.Builder<String, RuleKind> kinds = ImmutableMap.builder();
+        for (RuleKind kind : RuleKind.values()) {
+            strings(step.path("rules").path(kind.key())).forEach(rule -> kinds.put(rule, kind));
+        }
+        return kinds.buildOrThrow();
     }
 
     /** A rule exists if the catalogue has its summary, such as {@code lab1.rule.1A.9.summary}. Numbered rules come first. */

@@ -24,6 +24,7 @@ import java.util.Set;
  *     replace it
  * @param rules a few words for each rule, by a name like {@code 1A.9}. A demand that the handout does not number has a
  *     word in place of the number
+ * @param kinds the kind of each rule; the keys {@code rules.safety} and so on list the rules of a kind
  */
 public record LabStep(
         String name,
@@ -33,7 +34,8 @@ public record LabStep(
         List<String> buildsOn,
         List<String> needs,
         Optional<Layer> extendsLayer,
-        Map<String, String> rules) {
+        Map<String, String> rules,
+        Map<String, RuleKind> kinds) {
 
     /** All steps, in the order in which students do them. */
     public static final List<LabStep> ALL =
@@ -91,6 +93,13 @@ public record LabStep(
     /** A few words for one of its {@link #rules}. */
     public Text summaryOf(String rule) {
         return Text.of(lab + ".rule." + rule + ".summary");
+    }
+
+    /** The id, the summary and the kind of one of its {@link #rules}. */
+    public Text describe(String rule) {
+        return kinds.containsKey(rule)
+                ? Text.of("course.rule", rule, summaryOf(rule), kinds.get(rule).word())
+                : Text.concat(rule + ": ", summaryOf(rule));
     }
 
     /** All steps that this one builds on, directly or not, in their usual order. */

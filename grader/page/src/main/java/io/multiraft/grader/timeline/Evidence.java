@@ -39,7 +39,7 @@ public record Evidence(List<Argument> arguments, List<Value> values, List<String
                 LabStep.ALL.stream()
                         .flatMap(step -> step.rules().keySet().stream()
                                 .filter(finding.rules()::contains)
-                                .map(rule -> rule + ": " + step.summaryOf(rule).shown()))
+                                .map(rule -> step.describe(rule).shown()))
                         .toList());
     }
 

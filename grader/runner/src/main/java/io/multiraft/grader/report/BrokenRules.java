@@ -66,7 +66,7 @@ final class BrokenRules {
     static List<String> lines(List<String> rules) {
         List<String> lines = new ArrayList<>();
         for (String rule : rules) {
-            Text words = Text.of("report.rule", rule, stepOf(rule).orElseThrow().summaryOf(rule));
+            Text words = stepOf(rule).orElseThrow().describe(rule);
             lines.add(lines.isEmpty() ? words.shown() : Text.format("report.or-rule", words));
         }
         return lines;

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.course.RuleKind;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.sim.UntrustedText;
@@ -286,6 +287,12 @@ public record GradeReport(
 
         /** A longer message is cut off. */
         public static final int MAX_MESSAGE_LENGTH = 1_000;
+
+        /** Whether the code has broken a {@linkplain RuleKind#COST rule of cost}, and nothing worse was observed. */
+        @JsonIgnore
+        public boolean isOnlyCost() {
+            return rules != null && RuleKind.isOnlyCost(property, rules);
+        }
 
         private static final int MAX_ARGUMENTS = 100;
 

@@ -314,6 +314,9 @@ public final class TextReport {
                         Text.format("report.label-violated"), failure.property().name());
             }
             paragraphs.printAll(Text.format("report.label-rule"), BrokenRules.lines(rules));
+            if (!rules.isEmpty() && failure.isOnlyCost()) {
+                paragraphs.print("", Text.format("report.only-cost"));
+            }
             failure.faultyLayer()
                     .filter(faulty ->
                             ownLayers(test).noneMatch(layer -> layer.label().equals(faulty)))

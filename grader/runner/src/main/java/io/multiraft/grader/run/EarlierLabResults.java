@@ -59,7 +59,8 @@ final class EarlierLabResults {
      * Two views of one grading.
      *
      * @param all decides whether the reference replaces the code, which costs no points
-     * @param counting has only the required tests with points, because nothing else may block a later step
+     * @param counting has only the required tests with points, and none that has failed only because of wasted work.
+     *     Nothing else may block a later step
      */
     record Results(LabResult all, LabResult counting) {}
 
@@ -130,7 +131,7 @@ final class EarlierLabResults {
                         .map(compiler::withheldSteps)
                         .toList());
         Path file = Path.of(classes.folder())
-                .resolve("problems-" + layer.label() + "-" + Integer.toHexString(course) + fileSuffix);
+                .resolve("results-" + layer.label() + "-" + Integer.toHexString(course) + fileSuffix);
         try {
             return Json.read(file, Results.class);
         } catch (UncheckedIOException e) { // there is no such file yet, or another release has written it
@@ -138,10 +139,14 @@ final class EarlierLabResults {
             Set<String> hidden = catalogue.get().hiddenNames();
             Results result = new Results(
                     summarize(report, hidden),
-                    summarize(report.filterTests(test -> counting.contains(test.name())), hidden));
+                    summarize(report.filterTests(test -> counting.contains(test.name()) && !onlyWastes(test)), hidden));
             Json.writeDurably(file, result);
             return result;
         }
+    }
+
+    private static boolean onlyWastes(GradeReport.Test test) {
+        return test.status() == Status.FAILED && test.failure().isOnlyCost();
     }
 
     /** The problems and the next task in {@code report}; {@code hiddenTests} contains the names of hidden tests. */
