@@ -40,7 +40,7 @@ final class ClusterWatch implements Node {
     ClusterWatch(Optional<ServerProbe.Group> group, Optional<SharedConfig> config) {
         this.group = group;
         this.config = config;
-        group.flatMap(ServerProbe.Group::view).ifPresent(this::recognize);
+        group.map(ServerProbe.Group::view).ifPresent(this::recognize);
     }
 
     Availability availability() {
@@ -52,9 +52,9 @@ final class ClusterWatch implements Node {
         return problem;
     }
 
-    /** Whether a server must describe itself before it gets commands. Those of the first releases cannot. */
+    /** Whether a server must describe itself before it gets commands. */
     boolean checksServers() {
-        return group.flatMap(ServerProbe.Group::view).isPresent();
+        return group.isPresent();
     }
 
     @Override

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,8 +33,8 @@ final class ServerProbe implements Node {
     private final Map<Address, GroupView> views = new HashMap<>();
     private final CompletableFuture<Group> firstReply = new CompletableFuture<>();
 
-    /** The kind of a group's servers, its present members, and how one of them describes it, if its release can. */
-    record Group(String kind, List<Address> members, Optional<GroupView> view) {}
+    /** The kind of a group's servers, its present members, and how one of them describes it. */
+    record Group(String kind, List<Address> members, GroupView view) {}
 
     private ServerProbe(List<Address> servers) {
         this.servers = servers;
@@ -94,9 +93,10 @@ final class ServerProbe implements Node {
     }
 
     private void handleStatus(Address server, StatusReply reply) {
-        List<Address> members =
-                reply.getMembersList().stream().map(Address::new).toList();
-        firstReply.complete(new Group(
-                reply.getKind(), members.isEmpty() ? servers : members, Optional.ofNullable(views.get(server))));
+        if (views.containsKey(server)) {
+            List<Address> members =
+                    reply.getMembersList().stream().map(Address::new).toList();
+            firstReply.complete(new Group(reply.getKind(), members, views.get(server)));
+        }
     }
 }

@@ -61,8 +61,8 @@ class FlowControlTest {
             }
         }
     };
-    private final ClusterWatch cluster = new ClusterWatch(
-            Optional.of(new ServerProbe.Group("kv", List.of(A, B), Optional.of(view("own", A)))), Optional.empty());
+    private final ClusterWatch cluster =
+            new ClusterWatch(Optional.of(new ServerProbe.Group("kv", List.of(A, B), view("own", A))), Optional.empty());
     private final FlowControl flow = new FlowControl(network, cluster);
 
     @BeforeEach

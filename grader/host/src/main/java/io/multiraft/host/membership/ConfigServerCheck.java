@@ -5,7 +5,6 @@ import static io.multiraft.host.membership.Identities.CONFIG_GROUP;
 
 import com.google.common.collect.Comparators;
 import io.multiraft.host.membership.Network.Answer;
-import io.multiraft.host.membership.Network.NoReply;
 import io.multiraft.host.membership.Network.Replied;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownGroup;
@@ -146,7 +145,6 @@ final class ConfigServerCheck {
         List<Identity> foreign = new ArrayList<>();
         List<Identity> others = new ArrayList<>();
         answers.forEach((address, answer) -> {
-            hasHeardFromOne |= answer == NoReply.NOT_UNDERSTOOD;
             Optional<Identity> replier = answer instanceof Replied replied
                     ? Optional.of(replied.greeting().getIdentity())
                     : Optional.empty();
@@ -181,17 +179,12 @@ final class ConfigServerCheck {
         }
     }
 
-    /**
-     * A group may be able to reach only some config servers, which then tell the others. Those of the 1.0.0 preview store
-     * nothing about groups.
-     */
+    /** A group may be able to reach only some config servers, which then tell the others. */
     private boolean isRegistered(List<Identity> matching, Map<String, Answer> answers) {
-        if (matching.isEmpty()) {
-            return answers.containsValue(NoReply.NOT_UNDERSTOOD);
-        }
         KnownGroup own = Identities.asKnownGroup(member.identity());
         String name = member.identity().getGroup();
-        return (wereAllGreeted(answers) || ofMajority(matching).isPresent())
+        return !matching.isEmpty()
+                && (wereAllGreeted(answers) || ofMajority(matching).isPresent())
                 && matching.stream()
                         .allMatch(server -> KnownGroups.isSameGroup(own, Identities.otherGroup(server, name)));
     }

@@ -90,7 +90,7 @@ record Conflict(String message, Optional<String> culprit) {
             return peer.getMigrated() && !isAdmitted(server) && !greeting.getFirstStart() && !server.getJoined()
                     ? causedBy(
                             server,
-                            subject + " is empty, but its group has data of an earlier release, which this server may"
+                            subject + " is empty, but its group has data from before format 6, which this server may"
                                     + " have stored." + RESTORE_OR_REPLACE
                                     + " If it has never run before, add --first-start.")
                     : Optional.empty();

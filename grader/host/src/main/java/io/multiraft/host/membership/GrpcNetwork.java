@@ -2,7 +2,6 @@
 package io.multiraft.host.membership;
 
 import com.google.common.collect.Comparators;
-import io.grpc.Status;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.MembershipServiceGrpc;
 import io.multiraft.host.transport.Channels;
@@ -60,9 +59,6 @@ final class GrpcNetwork implements Network {
     }
 
     private static NoReply classify(Throwable error) {
-        if (Status.fromThrowable(error).getCode() == Status.Code.UNIMPLEMENTED) {
-            return NoReply.NOT_UNDERSTOOD;
-        }
         return Channels.isNotListening(error) ? NoReply.NOT_LISTENING : NoReply.UNREACHABLE;
     }
 

@@ -218,11 +218,6 @@ final class Member {
                         || (identity.getListedAddressesList().contains(to) && !isPeer(to)));
     }
 
-    /** Whether to accept a stream without a header. Among migrated members, one may still run an earlier release. */
-    boolean acceptsAnonymous(String from) {
-        return !isPeer(from) || (isAdmitted(identity) && identity.getMigrated() && !identity.containsPeers(from));
-    }
-
     /** Whether the sender takes this server for a member of its own group. */
     private boolean isFromMember(Greeting request) {
         Identity sender = request.getIdentity();

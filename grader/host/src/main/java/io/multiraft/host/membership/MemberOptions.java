@@ -21,12 +21,6 @@ public record MemberOptions(
         Optional<ConfigLink> configLink,
         boolean firstStart,
         boolean joins) {
-    /** The options of one of the first servers of a group. */
-    public MemberOptions(
-            String kind, Address address, Set<Address> peers, Optional<ConfigLink> configLink, boolean firstStart) {
-        this(kind, address, peers, configLink, firstStart, false);
-    }
-
     /** The name of the server's group, which is unique within a cluster. */
     String group() {
         return kind + configLink.map(link -> " " + link.gid()).orElse("");

@@ -271,8 +271,7 @@ public final class Membership implements ConnectionGuard {
 
     @Override
     public boolean accepts(Address from, Optional<Greeting> greeting) {
-        return getUnlessClosed(
-                        () -> greeting.map(member::accepts).orElseGet(() -> member.acceptsAnonymous(from.text())))
+        return getUnlessClosed(() -> greeting.map(member::accepts).orElseGet(() -> !member.isPeer(from.text())))
                 .orElse(false);
     }
 
@@ -284,7 +283,7 @@ public final class Membership implements ConnectionGuard {
     @Override
     public Caller identify(Address from, Optional<Greeting> greeting) {
         if (greeting.isEmpty()) {
-            return member.isPeer(from.text()) ? Caller.MEMBER : Caller.CLIENT;
+            return Caller.CLIENT;
         }
         return greeting.get().getIdentity().getGroup().equals(options.group()) ? Caller.MEMBER : Caller.OTHER_GROUP;
     }

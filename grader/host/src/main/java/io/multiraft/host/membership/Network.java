@@ -22,8 +22,6 @@ interface Network {
     enum NoReply implements Answer {
         /** The other machine has refused the connection: nothing listens at the address. */
         NOT_LISTENING,
-        /** A server of an earlier release, or another program, listens at the address. */
-        NOT_UNDERSTOOD,
         /** A server may be running at the address. */
         UNREACHABLE
     }

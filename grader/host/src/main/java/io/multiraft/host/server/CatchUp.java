@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.server;
 
-import io.multiraft.host.rpc.GroupView;
-
 /**
  * Decides from repeated observations whether a server has caught up, that is, has applied the committed entries. Having
  * them in its log is not enough: as a leader, it would serve no client until it has applied them.
@@ -24,10 +22,5 @@ public final class CatchUp {
             roundEndMicros = nowMicros + ROUND_MICROS;
         }
         return hasCaughtUp;
-    }
-
-    /** The applied index of a server. The releases that do not report it apply each entry when it is committed. */
-    public static long appliedIndexOf(GroupView view) {
-        return view.hasCommitIndex() || view.getLastApplied() > 0 ? view.getLastApplied() : view.getLastIndex();
     }
 }

@@ -215,8 +215,7 @@ final class GroupRouter extends ForwardingNodeContext {
         view.getOtherGroupsMap().values().forEach(this::learn);
         Group group = merge(view.getGroup(), false);
         assign(asked, group); // the node may know the server by another name
-        String ownName = view.getAddress().isEmpty() ? asked.text() : view.getAddress();
-        if (view.getLeader().equals(ownName)) {
+        if (view.getLeader().equals(view.getAddress())) {
             handleLeaderView(group, view);
         }
         if (view.getTerm() >= group.term && !view.getLeader().isEmpty()) {

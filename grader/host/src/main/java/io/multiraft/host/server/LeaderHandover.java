@@ -99,9 +99,9 @@ final class LeaderHandover {
                 CallOptions.DEFAULT,
                 view -> {
                     if (view.getLastIndex() >= commitIndex) {
-                        appliedIndices.put(voter, CatchUp.appliedIndexOf(view));
+                        appliedIndices.put(voter, view.getLastApplied());
                     }
-                    if (CatchUp.appliedIndexOf(view) >= commitIndex) {
+                    if (view.getLastApplied() >= commitIndex) {
                         transferTo(voter);
                     }
                 });

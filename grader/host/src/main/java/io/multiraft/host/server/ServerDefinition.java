@@ -49,56 +49,6 @@ public record ServerDefinition(
         peers = Set.copyOf(peers);
     }
 
-    /** Defines a server without rules of its own. */
-    public ServerDefinition(
-            NodeIdentity identity,
-            Address address,
-            Set<Address> peers,
-            List<ServiceDescriptor> services,
-            Node node,
-            Supplier<RaftStatus> status,
-            Optional<ConfigLink> configLink,
-            boolean firstStart,
-            long diskBytesPerSecond,
-            Optional<RaftAccess> raft) {
-        this(
-                identity,
-                address,
-                peers,
-                services,
-                node,
-                status,
-                configLink,
-                firstStart,
-                diskBytesPerSecond,
-                raft,
-                RequestRules.NONE);
-    }
-
-    /** Defines a server whose disk has no limit, and whose Raft the host cannot reach. */
-    public ServerDefinition(
-            NodeIdentity identity,
-            Address address,
-            Set<Address> peers,
-            List<ServiceDescriptor> services,
-            Node node,
-            Supplier<RaftStatus> status,
-            Optional<ConfigLink> configLink,
-            boolean firstStart) {
-        this(identity, address, peers, services, node, status, configLink, firstStart, 0, Optional.empty());
-    }
-
-    /** Defines a server that has no config servers. */
-    public ServerDefinition(
-            NodeIdentity identity,
-            Address address,
-            Set<Address> peers,
-            List<ServiceDescriptor> services,
-            Node node,
-            Supplier<RaftStatus> status) {
-        this(identity, address, peers, services, node, status, Optional.empty(), false);
-    }
-
     /** A copy for a server of a group that owns buckets. */
     public ServerDefinition withConfigLink(ConfigLink link) {
         return new ServerDefinition(
@@ -194,24 +144,7 @@ public record ServerDefinition(
                 Optional.empty(),
                 false,
                 0,
-                Optional.of(raft));
-    }
-
-    /**
-     * Defines a member of a group.
-     *
-     * @param position position of the server in {@code members}, from 1
-     */
-    public static ServerDefinition groupMember(
-            NodeIdentity identity,
-            int position,
-            List<Address> members,
-            List<ServiceDescriptor> services,
-            Node node,
-            Supplier<RaftStatus> status) {
-        Set<Address> peers = new HashSet<>(members);
-        Address self = members.get(position - 1);
-        peers.remove(self);
-        return new ServerDefinition(identity, self, peers, services, node, status);
+                Optional.of(raft),
+                RequestRules.NONE);
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
  * The step from format 3 to format 5. The files of both formats have the same layout, so today's storage can read those
  * of format 3. What differs is how ranges are deleted, and two keys of the labs.
  *
- * <p>The keys are copied, not renamed: they belong to the code of the labs, and a student's code of that release still
+ * <p>The keys are copied, not renamed: they belong to the code of the labs, and a student's code that has written format 3 still
  * reads the old ones.
  */
 final class Format3Migration {

@@ -178,7 +178,7 @@ public final class LevelDbStorage implements DurableStorage {
     /**
      * Opens the storage of {@code identity} in the directory {@code path}, and creates the directory if it does not
      * exist. Verifies the checksums of all files. A commit or batch that was being written when the machine or the
-     * process stopped is discarded. The directory of an earlier release is migrated.
+     * process stopped is discarded. A directory of an earlier format is migrated.
      *
      * @param warnings receives warnings for the user, each a single line, for example that an incomplete write was
      *     discarded

@@ -38,7 +38,7 @@ final class MergedTables implements Closeable {
         this.folder = folder;
         this.onExhausted = onExhausted;
         for (Manifest.Table table : tables) {
-            // The ranges in the manifest are of no use if a migration by release 1.4.0 was interrupted.
+            // The ranges in the manifest are of no use if an earlier migration to format 8 was interrupted.
             try (TableFile file = new TableFile(folder.table(table.number()))) {
                 file.next()
                         .ifPresentOrElse(

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Brings a data directory of an earlier release up to date, one format at a time.
+ * Brings a data directory of an earlier format up to date, one format at a time.
  *
  * <p>A kill at any moment loses nothing. The writes of a step are a single commit, which is atomic. Only then does
  * the {@link FormatFile} record that the step is complete, so a step may run twice, and must be idempotent. The node

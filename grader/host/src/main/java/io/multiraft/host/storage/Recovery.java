@@ -15,7 +15,7 @@ import org.iq80.leveldb.impl.Iq80DBFactory;
  * <ol>
  *   <li>All files are checked, so that a damaged directory stays as it is.
  *   <li>Leftovers are removed, which also works on a full disk.
- *   <li>A directory of an earlier release is marked, and then its tables are merged.
+ *   <li>A directory of an earlier format is marked, and then its tables are merged.
  *   <li>LevelDB is opened, and the write-ahead log is replayed.
  * </ol>
  */

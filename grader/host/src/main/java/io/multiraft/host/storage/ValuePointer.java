@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 /** What LevelDB stores in place of a value that is in a {@link ValueFile}. */
 record ValuePointer(long fileNumber, int offset, int length, int checksum) {
     /**
-     * Begins an encoded pointer. It is random, so that no value of an earlier release looks like a pointer. A new value
+     * Begins an encoded pointer. It is random, so that no value from before format 8 looks like a pointer. A new value
      * that does is always stored in a value file.
      */
     private static final ByteString MARKER = ByteString.fromHex("f7c1589e02ab6d34e98b17d04c65a3be");

@@ -31,7 +31,7 @@ public interface ConnectionGuard {
     /**
      * Whether to accept a stream. No request of a refused stream reaches the node.
      *
-     * @param greeting empty if the stream comes from a client, or from a server of an earlier release
+     * @param greeting empty if the stream comes from a client
      */
     default boolean accepts(Address from, Optional<Greeting> greeting) {
         return true;

@@ -63,17 +63,12 @@ public final class Transport {
     private boolean closed;
 
     /**
-     * Creates a transport that does not listen.
+     * Creates a transport that does not listen, and has only those streams that {@code guard} allows.
      *
      * @param self address that peers see as the sender. If the node listens at this address and its port is 0,
      *     {@link #serve} replaces the port by the one that the system chose
      * @param routes where to listen and connect, if that differs from the nodes' addresses
      */
-    public Transport(Address self, Routes routes, EventLoop loop, TransportLimits limits, TransportListener listener) {
-        this(self, routes, loop, limits, listener, ConnectionGuard.OPEN);
-    }
-
-    /** Creates a transport that has only those streams that {@code guard} allows. */
     public Transport(
             Address self,
             Routes routes,

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test plays the network and the clock. */
@@ -78,11 +79,11 @@ class ConfigServerCheckTest implements Network {
     }
 
     @ParameterizedTest
-    @CsvSource({"UNREACHABLE, true", "NOT_LISTENING, true", "NOT_UNDERSTOOD, false"})
-    void onlyConfigServersOfTheFirstReleaseNeedNotReply(NoReply answer, boolean waits) {
+    @EnumSource
+    void aGroupWaitsWhileNoConfigServerReplies(NoReply answer) {
         start();
         finishRound(0, answer);
-        assertThat(link.awaitsRegistration()).isEqualTo(waits);
+        assertThat(link.awaitsRegistration()).isTrue();
     }
 
     private void start() {

@@ -86,7 +86,7 @@ final class SimulatedGroup {
                 .build();
     }
 
-    /** Gives the servers directories with data of an earlier release. */
+    /** Gives the servers directories with data from before format 6. */
     void migrate(int... servers) {
         for (int server : servers) {
             Identity created = newDirectory();

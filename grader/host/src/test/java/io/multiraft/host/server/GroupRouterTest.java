@@ -41,7 +41,9 @@ class GroupRouterTest {
     }
 
     private void reply(String servers, GroupView.Builder view) {
-        letters(servers).forEach(server -> context.views.put(server, view.build()));
+        letters(servers)
+                .forEach(server -> context.views.put(
+                        server, view.clone().setAddress(server).build()));
     }
 
     private String receiverOfCallTo(String address) {

@@ -39,9 +39,10 @@ class LeaderHandoverTest {
     @BeforeEach
     void startFollowers() {
         context.views.put(
-                "lagging", GroupView.newBuilder().setLastIndex(COMMIT_INDEX - 1).build());
+                "lagging",
+                GroupView.newBuilder().setLastApplied(COMMIT_INDEX - 1).build());
         context.views.put(
-                "current", GroupView.newBuilder().setLastIndex(COMMIT_INDEX).build());
+                "current", GroupView.newBuilder().setLastApplied(COMMIT_INDEX).build());
     }
 
     @Test

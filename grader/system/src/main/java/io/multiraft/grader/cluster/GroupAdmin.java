@@ -154,11 +154,9 @@ public final class GroupAdmin implements AutoCloseable {
 
     /** Whether {@code server}, which has replied, has applied what the leader has committed. */
     private boolean hasCaughtUp(Leader leader, Address server) {
-        long appliedIndex = CatchUp.appliedIndexOf(leader.survey().views().get(server));
-        long commitIndex =
-                Math.max(leader.view().getCommitIndex(), leader.view().getLastApplied());
+        long appliedIndex = leader.survey().views().get(server).getLastApplied();
         return catchUps.computeIfAbsent(server, any -> new CatchUp())
-                .observe(appliedIndex, commitIndex, calls.nanoTime() / 1_000);
+                .observe(appliedIndex, leader.view().getCommitIndex(), calls.nanoTime() / 1_000);
     }
 
     // ---- members ----------------------------------------------------------------------------------------------------
@@ -214,7 +212,7 @@ public final class GroupAdmin implements AutoCloseable {
                     Addresses.format(leader.members().voters())));
         }
         requireJoining(leader, server, view.get());
-        if (!view.get().hasGroupToJoin() && !view.get().getAddress().isEmpty()) { // release 1.1.0 reports neither
+        if (!view.get().hasGroupToJoin()) {
             return Optional.of(Text.of(
                     "group.contact", server, Addresses.format(leader.members().voters())));
         }
@@ -237,7 +235,7 @@ public final class GroupAdmin implements AutoCloseable {
     /** Refuses a server that would stay a learner for ever. */
     private static void requireJoining(Leader leader, Address server, GroupView view) {
         String name = leader.view().getName();
-        if (!view.getAddress().isEmpty() && !view.getAddress().equals(server.text())) {
+        if (!view.getAddress().equals(server.text())) {
             throw refused(Text.of("group.other-name", server, view.getAddress()));
         } else if (!view.getJoined()
                 || !view.getName().equals(name)

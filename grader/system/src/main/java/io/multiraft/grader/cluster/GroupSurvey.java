@@ -5,7 +5,6 @@ import com.google.common.collect.Maps;
 import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.GroupView;
 import io.multiraft.host.rpc.KnownGroup;
-import io.multiraft.host.server.CatchUp;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import io.multiraft.shard.ShardLayers;
@@ -46,7 +45,8 @@ record GroupSurvey(Map<Address, GroupView> views) {
                 .filter(views::containsKey)
                 .max(Comparator.comparing(
                         views::get,
-                        Comparator.comparingLong(CatchUp::appliedIndexOf).thenComparingLong(GroupView::getLastIndex)));
+                        Comparator.comparingLong(GroupView::getLastApplied)
+                                .thenComparingLong(GroupView::getLastIndex)));
     }
 
     /** Whether the surveyed servers have the directories of {@code known}. */

@@ -2,7 +2,6 @@
 package io.multiraft.grader.cluster;
 
 import io.multiraft.grader.cluster.BucketHolders.Holder;
-import io.multiraft.host.server.CatchUp;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import io.multiraft.shard.rpc.BucketState;
@@ -83,7 +82,7 @@ final class HolderReports {
     private boolean awaitApplied(GroupClient client, Address server, long index) {
         return calls.repeatUntil(
                 () -> client.describe(server)
-                        .filter(view -> CatchUp.appliedIndexOf(view) >= index)
+                        .filter(view -> view.getLastApplied() >= index)
                         .isPresent(),
                 UnaryCalls.TIMEOUT);
     }

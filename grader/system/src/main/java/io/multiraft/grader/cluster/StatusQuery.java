@@ -48,7 +48,7 @@ public final class StatusQuery {
      * @param leader the leader that the server knows of; empty if it knows none
      * @param firstIndex index of the first log entry that is not compacted; {@code lastIndex + 1} if there is none
      * @param cluster id of the cluster; null until the server is admitted to its group
-     * @param members addresses of all servers of its group; empty if the server runs an earlier release
+     * @param members addresses of all servers of its group
      * @param problems what the server refuses or waits for, or what has kept the query from reaching it
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -73,7 +73,7 @@ public final class StatusQuery {
         /** Whether the server has an empty directory, and does not vote yet. */
         @JsonIgnore
         public boolean isWaitingForAdmission() {
-            return reachable && cluster == null && !members.isEmpty();
+            return reachable && cluster == null;
         }
 
         private static ServerStatus unreachable(Address address, List<String> problems) {

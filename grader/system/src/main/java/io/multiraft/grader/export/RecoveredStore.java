@@ -343,7 +343,7 @@ final class RecoveredStore {
                 : Optional.of(Text.format("export.unread-records", unread, Text.of("export.choose-code")));
     }
 
-    /** A group may store an earlier configuration and never read it, as the reference of the first release did. */
+    /** A group may store an earlier configuration and never read it, as in a directory of format 3. */
     private boolean isConfiguration(ByteString value) {
         try {
             return gid.isPresent() && ConfigRecord.parseFrom(value).getBucketsCount() == bucketCount;

@@ -36,12 +36,6 @@ public record LiveSchedule(long seed, int seconds, long compactAfterBytes, List<
             faults = List.copyOf(faults);
         }
 
-        /** The key that the gap had in the first release; scripts may still read it. */
-        @JsonProperty(value = "pauseMillis", access = JsonProperty.Access.READ_ONLY)
-        long pauseMillis() {
-            return gapMillis;
-        }
-
         private long totalMillis() {
             return gapMillis
                     + faults.stream().mapToLong(LiveFault::endMillis).max().orElse(0);

@@ -120,7 +120,7 @@ class LostGroupTest {
         assertThat(obstacleTo(move())).isEmpty();
     }
 
-    /** Earlier releases and other clients make these changes without a check. */
+    /** Other clients make these changes without a check. */
     @ParameterizedTest
     @ValueSource(strings = {"join", "join leave", "join move", "join leave join leave"})
     void bucketsThatWaitForALostGroupBecomeAvailableAgain(String changes) {

@@ -44,7 +44,7 @@ final class SimulatedServer {
         return empty;
     }
 
-    /** Gives the server the identity that the directory of an earlier release gets. */
+    /** Gives the server the identity that a directory from before format 6 gets. */
     void migrate() {
         IdentityRecord.write(
                 disk,
