@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What was handed in at one time. If it has neither a rejection nor code, an earlier release has only noted its name.
+ * What was handed in at one time. If it has neither a rejection nor code, the {@link OldLayout} had only its name.
  *
  * @param rejection the result of an attempt that the tests are not run on; null for the others
  * @param revisions the code that was handed in, and then each regrade; empty if no code was found

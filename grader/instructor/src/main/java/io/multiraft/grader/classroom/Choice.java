@@ -152,7 +152,7 @@ public final class Choice {
         return UploadDetails.of(chosen.arrival().file(), first.time(), first.markedLate(), lab.teamOf(chosen), remarks);
     }
 
-    /** A platform may give each member of a team a copy. What an earlier release has stored has its own remarks. */
+    /** A platform may give each member of a team a copy. An attempt of the {@link OldLayout} has its own remarks. */
     private List<Attempt> rivals() {
         return candidates.subList(0, candidates.lastIndexOf(chosen)).stream()
                 .filter(other -> chosen.origin().ownership() != Ownership.NAME)

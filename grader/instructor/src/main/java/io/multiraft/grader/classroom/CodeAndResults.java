@@ -25,14 +25,14 @@ public final class CodeAndResults {
 
     private static final String SCORINGS = "scorings";
 
-    /** Releases have files of their own, because an earlier grader refuses a result with an unknown JSON key. */
+    /** Has one file for each version of the grader, with the release that it was built from. */
     private static final String RELEASES = "releases";
 
     private final Path folder;
     private final Map<String, SubmissionResult> results = new ConcurrentHashMap<>();
     private final Map<String, Scoring> scorings = new ConcurrentHashMap<>();
 
-    /** Where an earlier release has put code, by its hash. */
+    /** Where the {@link OldLayout} has code, by its hash. */
     private final Map<String, List<Path>> oldCode = new HashMap<>();
 
     CodeAndResults(Path folder) {
@@ -71,7 +71,7 @@ public final class CodeAndResults {
         }
     }
 
-    /** The release that has made {@code result}; empty for those up to 1.7.0, which did not store it. */
+    /** The release that has made {@code result}; empty if the folder has no file for its grader. */
     public Optional<Release> releaseOf(SubmissionResult result) {
         return Optional.ofNullable(result.settings())
                 .flatMap(settings -> JsonFiles.read(fileOfGrader(RELEASES, settings.grader()), Release.class));
@@ -110,7 +110,7 @@ public final class CodeAndResults {
         return folder.resolve("graded").resolve(revision.result() + ".json");
     }
 
-    /** The code with this hash; no files if an earlier release has not kept it. */
+    /** The code with this hash; no files if it is lost, as it can be in the {@link OldLayout}. */
     public SortedMap<String, byte[]> code(String hash) {
         return Stream.concat(Stream.of(codeFolder(hash)), oldCode.getOrDefault(hash, List.of()).stream())
                 .map(CodeAndResults::codeIn)
@@ -145,7 +145,7 @@ public final class CodeAndResults {
         return folder.resolve("code").resolve(hash.substring(0, Math.min(hash.length(), NAME_LENGTH)));
     }
 
-    /** Makes a result of an earlier release and its code readable, without writing anything. */
+    /** Makes a result of the {@link OldLayout} and its code readable, without writing anything. */
     void addOld(Revision revision, SubmissionResult result, Path sources) {
         results.put(revision.result(), result);
         oldCode.computeIfAbsent(revision.code(), any -> new ArrayList<>()).add(sources);

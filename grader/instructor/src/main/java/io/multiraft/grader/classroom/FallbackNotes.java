@@ -31,7 +31,7 @@ public final class FallbackNotes {
                 : Optional.of(Text.of("feedback.on-reference", layers.size(), Text.list(new LinkedHashSet<>(layers))));
     }
 
-    /** Whether release 1.4.0 has replaced the lower layers. It did so after any failure, even after a lost write. */
+    /** Whether the report has the note which says that the lower layers were replaced after any failure, even a lost write. */
     public static boolean mayHideViolation(SubmissionResult result) {
         return notesOf(result.report()).stream().anyMatch(note -> note.has("run.passes-on-reference"));
     }

@@ -32,7 +32,7 @@ public final class MeetingKeys {
      * The result of a search.
      *
      * @param code hash of the submission
-     * @param seed hash of the seed; null if release 1.3.0 has written the key
+     * @param seed hash of the seed; null in a key of the format without seeds
      * @param minutes the time limit for each step; 0 if the grader has failed, so that the next command tries again
      * @param bug null if there is a {@code problem}
      */
@@ -103,20 +103,12 @@ public final class MeetingKeys {
                 .or(() -> key);
     }
 
-    /**
-     * The whole baseline has a file of its own. Release 1.4.0 refuses a key with more than the runs, and an instructor may
-     * still need that release to grade a late student.
-     */
     void write(String student, Try attempt, Key key) {
-        Key stored = key;
-        if (key.bug() != null && key.bug().baseline() != null) {
-            Baseline baseline = key.bug().baseline();
-            JsonFiles.write(baselineFile(student, attempt), baseline);
-            stored = key.with(key.bug().with(new Baseline(baseline.runs(), null, null, null)));
-        }
-        JsonFiles.write(file(student, attempt + ".json"), stored);
+        JsonFiles.write(file(student, attempt + ".json"), key);
+        FileAccess.runUnchecked(() -> Files.deleteIfExists(baselineFile(student, attempt)));
     }
 
+    /** In the format with two files, the key has only the runs of its baseline, and this file has all of it. */
     private Path baselineFile(String student, Try attempt) {
         return file(student, attempt + "-tests.json");
     }

@@ -31,11 +31,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Recovers the facts of a lab from the folder of a release up to 1.1.0. These stored one result for each student, in
+ * Recovers the facts of a lab from a folder without {@code facts.json}. This format has one result for each student, in
  * the files that are now the {@link WorkingCopies}, and one roster for all labs.
  */
 final class OldLayout {
-    /** The file {@code state.json} of 1.1.0, with owners by the name of a file, and strays by that of a download. */
+    /** The file {@code state.json}, with owners by the name of a file, and strays by that of a download. */
     record State(
             LabOptions options,
             Map<String, String> assigned,
@@ -109,7 +109,7 @@ final class OldLayout {
         return results.values().stream().flatMap(Optional::stream);
     }
 
-    /** The first releases stored no options. */
+    /** Without {@code state.json}, only the results tell the options. */
     private LabOptions mostFrequentOptions() {
         return allResults()
                 .map(result -> Iterables.getLast(result.earlier(), result))

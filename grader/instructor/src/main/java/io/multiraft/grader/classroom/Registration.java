@@ -139,7 +139,7 @@ public final class Registration {
     }
 
     /**
-     * The place of an attempt once its stored {@code copies} are removed. Releases up to 1.1.0 stored one copy for each
+     * The place of an attempt once its stored {@code copies} are removed. The {@link OldLayout} has one copy for each
      * member of a team, and the attempt must stay after the earlier attempts of each member.
      */
     private int placeOf(List<Attempt> copies) {

@@ -104,7 +104,7 @@ public record ResultFolder(Path root) {
         return ShellWords.quoted(path.toString());
     }
 
-    /** Reads the facts, also those of an earlier release, without changing the folder. */
+    /** Reads the facts, also from the {@link OldLayout}, without changing the folder. */
     public Semester read() {
         SortedMap<String, GradedAssignment> labs = new TreeMap<>();
         labs().forEach(lab -> labs.put(lab, read(lab)));
@@ -144,7 +144,7 @@ public record ResultFolder(Path root) {
                 lab, AssignmentFacts.of(options), new CodeAndResults(root.resolve(lab)), name -> false);
     }
 
-    /** Runs {@code update} while no other process changes the folder. The folder of an earlier release is migrated. */
+    /** Runs {@code update} while no other process changes the folder. The {@link OldLayout} is migrated. */
     public <T> T update(Supplier<T> update) {
         hideFromGit();
         synchronized (ResultFolder.class) { // a file lock belongs to the whole process
@@ -192,7 +192,7 @@ public record ResultFolder(Path root) {
         if (LabDescription.find(lab.name()).isEmpty()) {
             FileAccess.write(root.resolve(lab.name()).resolve(".gitignore"), "*\n");
         }
-        if (!Files.exists(classFile(lab.name()))) { // names without facts would be the folder of an earlier release
+        if (!Files.exists(classFile(lab.name()))) { // names without facts would look like the OldLayout
             JsonFiles.write(factsFile(lab.name()), lab.facts());
         }
         JsonFiles.write(classFile(lab.name()), new ClassList(List.copyOf(lab.submissions()), lab.files()));

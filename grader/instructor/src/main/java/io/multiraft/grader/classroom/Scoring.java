@@ -27,7 +27,7 @@ public record Scoring(SortedMap<String, Part> parts) {
     /**
      * What a step or a puzzle is worth.
      *
-     * @param details a hash of the tests and their points, or of the puzzle; null for a result of release 1.3.0 or earlier
+     * @param details a hash of the tests and their points, or of the puzzle; null if the scoring was read from a report
      */
     public record Part(long points, long bonus, String details) {
         private static Part of(long points, boolean isBonus, String details) {
@@ -80,7 +80,7 @@ public record Scoring(SortedMap<String, Part> parts) {
         return parts.values().stream().mapToLong(Part::bonus).sum();
     }
 
-    /** Whether it was stored at the grading, and not read from the report of an earlier release. */
+    /** Whether it was stored at the grading, and not read from a report. */
     public boolean hasDetails() {
         return parts.values().stream().anyMatch(part -> part.details() != null);
     }

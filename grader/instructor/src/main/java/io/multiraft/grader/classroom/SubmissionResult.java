@@ -27,7 +27,7 @@ import java.util.Optional;
  *     result
  * @param earlier the results that {@code ./lab class regrade} has replaced, newest first; their own {@code earlier}
  *     lists are empty
- * @param arrival how the submission has arrived; null in the results of the first releases
+ * @param arrival how the submission has arrived; may be null in the {@link OldLayout}
  * @param timeLimitMinutes the limit that was reached; null unless the status is {@link Status#TIMED_OUT}
  * @param reasonText the reason as a text; null if only its words are known
  */

@@ -3,7 +3,6 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,12 +77,6 @@ class UpdatedGraderTest {
                         "80/100 (), by release 2.0.0 (commit c0ffee0)");
         you.run("merge results --results all");
         assertThat(you.run("explain 1001 --results all")).contains("graded by release 2.10.0");
-    }
-
-    @Test
-    void theCommandForAReleaseThatNeedsADownloadHasAPlaceholder() {
-        FileAccess.deleteFolder(you.path("results/lab3/releases"));
-        assertThat(you.run("grade lab3 in")).contains("grade lab3 DOWNLOAD --change-settings", "Replace DOWNLOAD");
     }
 
     @Test

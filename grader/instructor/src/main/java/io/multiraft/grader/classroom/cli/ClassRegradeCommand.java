@@ -103,7 +103,7 @@ final class ClassRegradeCommand extends Subcommand {
         return changes;
     }
 
-    /** The lab whose code was corrected. Without a correction, it is the last one, as in earlier releases. */
+    /** The lab whose code was corrected. Without a correction, it is the last one. */
     private String onlyLab() {
         List<String> labs =
                 table.labs().stream().filter(each -> choice(each).isPresent()).toList();

@@ -128,7 +128,7 @@ final class FeedbackArchive {
                 });
     }
 
-    /** Earlier releases did not store which member of a team has uploaded a file. */
+    /** The old layout does not say which member of a team has uploaded a file. */
     private boolean isOwn(Attempt attempt, Row row) {
         return attempt.origin().owners().contains(row.choices().get(lab.name()).submission())
                 && (attempt.arrival().team() == null

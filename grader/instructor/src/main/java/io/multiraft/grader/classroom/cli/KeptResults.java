@@ -6,12 +6,9 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.table.GradeTable;
-import io.multiraft.grader.load.Release;
 import io.multiraft.grader.publish.Quantity;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Tells the instructor the choices if some results that count were not made with {@code today}'s settings. */
 record KeptResults(ResultFolder results, GradeTable table, String lab, Settings today) {
@@ -47,19 +44,12 @@ record KeptResults(ResultFolder results, GradeTable table, String lab, Settings 
                 "      " + results.commandToGradeAgain(lab),
                 "  - grade late students as the others were graded, in a clone that has the version of that time:"));
         CodeAndResults store = table.semester().lab(lab).store();
-        List<Optional<Release>> releases =
-                ofOtherGrader.stream().map(store::releaseOf).distinct().toList();
-        ResultFolder fromAnywhere = new ResultFolder(results.root().toAbsolutePath());
-        if (releases.contains(Optional.empty())) {
-            lines.add("      " + fromAnywhere.commandToGradeDownloadAgain(lab));
-            lines.add("    Replace DOWNLOAD by the download of " + lab + ", because releases up to 1.7.0 need one.");
-        } else {
-            lines.add("      " + fromAnywhere.commandToGradeAgain(lab));
-            lines.add(releases.stream()
-                    .map(release -> release.orElseThrow().describe())
-                    .collect(Collectors.joining(
-                            " or ", "    That was release ", ", with the course file of that time.")));
-        }
+        lines.add("      " + new ResultFolder(results.root().toAbsolutePath()).commandToGradeAgain(lab));
+        ofOtherGrader.stream()
+                .flatMap(result -> store.releaseOf(result).stream())
+                .distinct()
+                .forEach(release -> lines.add(
+                        "    That was release " + release.describe() + ", with the course file of that time."));
         return lines;
     }
 }

@@ -5,7 +5,7 @@ package io.multiraft.grader.classroom.download;
  * The instructor's decision whose a file is. It does not apply to another file with the same name.
  *
  * @param file the path in the download
- * @param fingerprint of the content; null if an earlier release has not stored it, so that the download must do
+ * @param fingerprint of the content; null in the old layout, where the download identifies the file
  * @param who a student, a team, or {@link DownloadContents#NOBODY}
  */
 public record AssignedFile(String download, String file, String fingerprint, String who) {

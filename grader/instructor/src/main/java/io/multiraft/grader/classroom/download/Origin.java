@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * Where an attempt comes from, and whose it is.
  *
- * @param download the download in which it was first seen; empty if an earlier release has stored the attempt
+ * @param download the download in which it was first seen; empty for an attempt of the old layout
  * @param files the fingerprint of each upload that is part of it, by its name, the newest last
  * @param owners the keys of those whom the upload names, without their teams; empty if it is left out
  * @param team the team that the upload is named after; null if it names students

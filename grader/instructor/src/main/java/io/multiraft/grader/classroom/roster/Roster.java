@@ -42,7 +42,7 @@ public record Roster(
             "Root Account",
             "Section");
 
-    /** Earlier releases stored no named columns, and could take the scores of an assignment for teams. */
+    /** In the format without named columns, the column of the teams may be one with the scores of an assignment. */
     public Roster {
         if (namedColumns == null && Column.isAssignmentOfCanvas(teamColumn, header)) {
             teamColumn = "";

@@ -15,7 +15,7 @@ import java.util.Objects;
  * @param markedLate whether the platform has marked it as late
  * @param team the team or the students who have handed it in together; null for a single student
  * @param remarks what the grade table says about it
- * @param remarkTexts the remarks as texts; empty in a result of an earlier release
+ * @param remarkTexts the remarks as texts; empty in the format that has only their words
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UploadDetails(
@@ -26,7 +26,7 @@ public record UploadDetails(
         List<String> remarks,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<StoredText> remarkTexts) {
 
-    /** Adds what the result of an earlier release does not have. */
+    /** Also accepts the format without {@code remarkTexts}. */
     public UploadDetails {
         remarkTexts = Objects.requireNonNullElse(remarkTexts, List.of());
     }

@@ -99,7 +99,7 @@ public final class OutdatedWork {
         }
         used.remove(Scoring.UNKNOWN);
         if (course.goesLabByLab() && used.stream().noneMatch(Scoring::hasDetails)) {
-            return; // an earlier release may have divided a lab differently, which makes no result wrong
+            return; // a report may divide its lab into other steps, which makes no result wrong
         }
         GradedWork work = GradedWork.of(home, catalogue.get(), List.of(lab.name()));
         Set<String> changes = new LinkedHashSet<>();
