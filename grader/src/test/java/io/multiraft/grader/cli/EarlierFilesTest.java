@@ -4,6 +4,7 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
@@ -12,6 +13,7 @@ import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
 import io.multiraft.grader.testing.Releases;
+import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +33,7 @@ class EarlierFilesTest {
     Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"ebe42e8", "a3c0665c"})
+    @ValueSource(strings = {"ebe42e8", "80ccaa6e"})
     @Tag("ci")
     void theSavedFailuresOfTheFirstAndTheLatestReleaseAreReplayed(String release) throws IOException {
         savedFailuresAreReplayed(release);
@@ -59,10 +61,10 @@ class EarlierFilesTest {
                         .hasSize(1));
     }
 
-    /** The file with the code of a failure stays next to them. */
+    /** The files that describe the code of a failure stay next to them. */
     private List<Path> schedulesOf(String release) throws IOException {
         return FileAccess.filesIn(Releases.unpack(release, "saved", folder).resolve(".lab/failures")).stream()
-                .filter(file -> !file.toString().endsWith(".code.json"))
+                .filter(file -> !file.toString().matches(".*\\.(code|tested)\\.json"))
                 .toList();
     }
 
@@ -78,6 +80,21 @@ class EarlierFilesTest {
         Fault duplicate = new Fault(4, 5, new Effect.Delay(List.of("n1"), List.of("n2"), "m", true, 6, 7, true));
         assertThat(stored.schedule().faults()).containsExactly(new Fault(1, 2, new Effect.When("voted", 3, duplicate)));
         assertThat(stored.schedule().workload("retryCommands")).isEqualTo(1);
+    }
+
+    /** Student 1004 has used {@code Config.NOBODY}, which 1.8.0 still translated, and has a failed test. */
+    @Test
+    @Tag("ci")
+    void storedCodeThatNoLongerCompilesKeepsItsGradeAndGetsFeedback() {
+        DownloadArchive.unpack(SampleFiles.fixture("80ccaa6e.zip"), folder);
+        String results = folder.resolve("results").toString();
+
+        LabCommand feedback = LabCommand.run("class", "feedback", "--results", results, "--jobs=1");
+
+        assertThat(feedback.exitCode()).as(feedback.err()).isZero();
+        assertThat(FileAccess.filesIn(folder.resolve("results/feedback")))
+                .filteredOn(page -> page.toString().contains("1004"))
+                .anySatisfy(page -> assertThat(page).content().contains("16", "CONFIG_MINIMAL_MOVES"));
     }
 
     @Test
@@ -99,7 +116,17 @@ class EarlierFilesTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"15bfc1c8", "2123a002", "3f004ec4", "a337116f", "dc320376", "59b75270", "21ccc952", "a3c0665c"})
+            strings = {
+                "15bfc1c8",
+                "2123a002",
+                "3f004ec4",
+                "a337116f",
+                "dc320376",
+                "59b75270",
+                "21ccc952",
+                "a3c0665c",
+                "80ccaa6e"
+            })
     void progressIsKept(String release) throws IOException {
         ProgressFile progress = new ProgressFile(Releases.unpack(release, "saved", folder));
         LastFailure failure = progress.lastFailure().orElseThrow();

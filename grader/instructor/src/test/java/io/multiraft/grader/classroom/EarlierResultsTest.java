@@ -122,7 +122,7 @@ class EarlierResultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a337116f, 3", "dc320376, 3", "59b75270, 3", "21ccc952, 3", "a3c0665c, 3"})
+    @CsvSource({"a337116f, 3", "dc320376, 3", "59b75270, 3", "21ccc952, 3", "a3c0665c, 3", "80ccaa6e, 4"})
     void theBonusAndTheMarksGiveTheSameTables(String release, int exports) {
         openWithCourse(release);
         Map<String, String> untouched = you.files("results");
