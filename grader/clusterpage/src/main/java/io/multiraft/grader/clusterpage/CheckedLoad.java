@@ -3,34 +3,44 @@ package io.multiraft.grader.clusterpage;
 
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Longs;
+import io.multiraft.grader.cluster.LoadKeys;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * A light load that checks the store. Each client has keys of its own, and writes increasing numbers to them. It reads
- * a key before it writes it again, and counts a write as lost if it finds an older value. Thread-safe.
+ * a key before it writes it again, and counts a write as lost if it finds an older value. When the load stops, each
+ * client deletes its keys. Thread-safe.
  */
 final class CheckedLoad {
-    static final String KEY_PREFIX = "page-load-";
-
     private static final int CLIENTS = 8;
     private static final int KEYS_PER_CLIENT = 8;
     private static final long PAUSE_MILLIS = 50;
 
-    private final Clients clients;
+    private static final Executor AFTER_PAUSE =
+            CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final IntFunction<ClientHost<KvClient>> openClients;
     private final AtomicLong lastValue = new AtomicLong(System.currentTimeMillis() * 1_000);
     private volatile Optional<Run> run = Optional.empty();
+
+    /** Completed when all runs so far have ended. */
+    private CompletableFuture<?> ended = CompletableFuture.completedFuture(null);
 
     /**
      * The results of the last run.
@@ -40,21 +50,25 @@ final class CheckedLoad {
      */
     record Counts(boolean running, long acknowledged, long checked, long lost, String failure) {}
 
-    CheckedLoad(Clients clients) {
-        this.clients = clients;
+    /** {@code openClients} starts the given number of clients. */
+    CheckedLoad(IntFunction<ClientHost<KvClient>> openClients) {
+        this.openClients = openClients;
     }
 
-    /** Starts the clients, unless they run. */
-    synchronized void start() {
+    /** Starts the clients, unless they run. Returns the prefix of their keys. */
+    synchronized String start() {
         if (!counts().running()) {
-            Run started = new Run(clients.openKvClients(CLIENTS));
+            Run started = new Run(openClients.apply(CLIENTS));
             run = Optional.of(started);
-            IntStream.range(0, CLIENTS).forEach(client -> started.visit(client, 0));
+            ended = CompletableFuture.allOf(ended, started.start());
         }
+        return run.orElseThrow().keyPrefix;
     }
 
-    synchronized void stop() {
+    /** Stops the writes. The result is completed when the keys are deleted, which needs a working cluster. */
+    synchronized CompletableFuture<?> stop() {
         run.ifPresent(Run::stop);
+        return ended.copy();
     }
 
     Counts counts() {
@@ -72,6 +86,7 @@ final class CheckedLoad {
 
     private final class Run {
         private final ClientHost<KvClient> host;
+        private final String keyPrefix = LoadKeys.newPrefix("page-load");
         private final Map<String, Long> unchecked = new ConcurrentHashMap<>();
         private final AtomicLong acknowledged = new AtomicLong();
         private final AtomicLong checked = new AtomicLong();
@@ -83,28 +98,62 @@ final class CheckedLoad {
             this.host = host;
         }
 
+        /** The result is completed when all clients have ended. */
+        CompletableFuture<?> start() {
+            List<CompletableFuture<Void>> ends = new ArrayList<>();
+            for (int client = 0; client < CLIENTS; client++) {
+                ends.add(new CompletableFuture<>());
+                visit(client, 0, ends.get(client));
+            }
+            return CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
+                    .thenRunAsync(host::close);
+        }
+
         /**
          * Writes one key of a client, checks another one, and goes on after a pause. If each write followed a read of
          * its key, none would reach a leader that is cut off, because the read would get no result.
          */
-        void visit(int client, int keyNumber) {
-            int next = (keyNumber + 1) % KEYS_PER_CLIENT;
-            CompletableFuture<?> unused = write(client, keyOf(client, keyNumber))
-                    .thenCompose(done -> check(client, keyOf(client, keyNumber + KEYS_PER_CLIENT / 2)))
-                    .whenCompleteAsync(
-                            (done, error) -> {
-                                if (running && error == null) {
-                                    visit(client, next);
-                                } else if (running) {
-                                    failure = Throwables.getRootCause(error).toString();
-                                    stop();
-                                }
-                            },
-                            CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run));
+        private void visit(int client, int keyNumber, CompletableFuture<Void> end) {
+            CompletableFuture<Void> step = write(client, keyOf(client, keyNumber))
+                    .thenCompose(done -> check(client, keyOf(client, keyNumber + KEYS_PER_CLIENT / 2)));
+            continueAfter(step, end, done -> {
+                if (running) {
+                    visit(client, (keyNumber + 1) % KEYS_PER_CLIENT, end);
+                } else {
+                    deleteFrom(client, 0, end);
+                }
+            });
         }
 
-        private static String keyOf(int client, int keyNumber) {
-            return KEY_PREFIX + (client * KEYS_PER_CLIENT + keyNumber % KEYS_PER_CLIENT);
+        /** Repeats each Delete until it has a result. The client's session keeps an earlier Put from taking effect later. */
+        private void deleteFrom(int client, int keyNumber, CompletableFuture<Void> end) {
+            if (keyNumber == KEYS_PER_CLIENT) {
+                end.complete(null);
+                return;
+            }
+            continueAfter(
+                    execute(client, KvCommands.command(Operation.DELETE, keyOf(client, keyNumber), "")),
+                    end,
+                    result -> deleteFrom(client, result instanceof KvResult.GaveUp ? keyNumber : keyNumber + 1, end));
+        }
+
+        /** A step fails only if the code of a client has thrown, which stops all of them. */
+        private <T> void continueAfter(CompletableFuture<T> step, CompletableFuture<Void> end, Consumer<T> next) {
+            CompletableFuture<?> unused = step.whenCompleteAsync(
+                    (result, error) -> {
+                        if (error == null) {
+                            next.accept(result);
+                        } else {
+                            failure = Throwables.getRootCause(error).toString();
+                            stop();
+                            end.complete(null);
+                        }
+                    },
+                    AFTER_PAUSE);
+        }
+
+        private String keyOf(int client, int keyNumber) {
+            return keyPrefix + (client * KEYS_PER_CLIENT + keyNumber % KEYS_PER_CLIENT);
         }
 
         private CompletableFuture<Void> check(int client, String key) {
@@ -135,7 +184,6 @@ final class CheckedLoad {
 
         void stop() {
             running = false;
-            host.close();
         }
 
         Counts counts() {

@@ -73,6 +73,7 @@ public final class ClusterPage {
         Clients clients = new Clients(
                 cluster, () -> clientCode.apply(cluster.destination().layers()), conditions);
         PageBackend backend = new PageBackend(cluster, conditions, observations, clients, new CommandLines(data));
+        cluster.servers().beforeStop(backend::close);
         server.start(ASSETS, backend::view, new ActionRequests(backend::perform)::respond);
         return server.address();
     }

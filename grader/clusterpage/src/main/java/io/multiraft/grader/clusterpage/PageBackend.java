@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class PageBackend {
     private static final long IDLE_SECONDS = 30;
+    private static final long CLOSE_SECONDS = 5;
 
     private final Conditions conditions;
     private final Observations observations;
@@ -35,7 +36,7 @@ final class PageBackend {
         this.observations = observations;
         this.commands = commands;
         this.configs = new ConfigVersions(clients);
-        this.load = new CheckedLoad(clients);
+        this.load = new CheckedLoad(clients::openKvClients);
         this.watcher = new ClusterWatcher(cluster, conditions, observations, configs);
         this.keyActions = new KeyActions(cluster, clients, observations, commands);
         this.serverActions = new ServerActions(cluster, conditions, observations, commands);
@@ -52,7 +53,7 @@ final class PageBackend {
         idle = new CompletableFuture<Boolean>().completeOnTimeout(true, IDLE_SECONDS, TimeUnit.SECONDS);
         CompletableFuture<?> unused = idle.thenAccept(isIdle -> {
             if (isIdle) {
-                load.stop();
+                stopLoad();
                 configs.pause();
                 observations.meter().turnOff();
             }
@@ -90,12 +91,21 @@ final class PageBackend {
 
     private ActionResult setLoad(boolean running) {
         if (!running) {
-            load.stop();
+            stopLoad();
             return ActionResult.done(Text.of("clusterpage.load-stopped"));
         }
-        load.start();
-        return ActionResult.done(Text.of("clusterpage.load-started", CheckedLoad.KEY_PREFIX))
+        return ActionResult.done(Text.of("clusterpage.load-started", load.start()))
                 .withCommand(commands.forCluster("bench", "mixed"));
+    }
+
+    private void stopLoad() {
+        CompletableFuture<?> unused = load.stop().thenRun(watcher::keysHaveChanged);
+    }
+
+    /** Gives the load a few seconds to delete its keys. To be called before the servers stop. */
+    void close() {
+        conditions.setSlowdown(1);
+        load.stop().completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS).join();
     }
 
     private ActionResult setSpeed(int slowdown) {

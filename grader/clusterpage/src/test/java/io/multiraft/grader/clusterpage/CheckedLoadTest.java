@@ -4,13 +4,70 @@ package io.multiraft.grader.clusterpage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.testing.Polling;
+import io.multiraft.host.server.ClientHost;
+import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
+import io.multiraft.node.NodeContext;
+import io.multiraft.node.Services;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class CheckedLoadTest {
     private static KvResult found(String value) {
         return new KvResult.Found(ByteString.copyFromUtf8(value));
+    }
+
+    @Test
+    void aLoadWritesNewKeysAndDeletesThemAlthoughSomeDeletesHaveNoResult() throws Exception {
+        MapClient store = new MapClient();
+        CheckedLoad load = new CheckedLoad(count ->
+                FileAccess.unchecked(() -> ClientHost.open(new Address("load"), Collections.nCopies(count, store))));
+
+        String first = load.start();
+        Polling polling = new Polling();
+        while (load.counts().checked() == 0) {
+            polling.pause(load.counts());
+        }
+        assertThat(store.values.keySet()).isNotEmpty().allMatch(key -> key.startsWith(first));
+        assertThat(load.stop()).isNotDone();
+        assertThat(load.start()).isNotEqualTo(first);
+        store.isDeleting = true;
+        load.stop().join();
+
+        assertThat(store.values).isEmpty();
+    }
+
+    private static final class MapClient implements KvClient {
+        private final Map<String, String> values = new ConcurrentHashMap<>();
+        private volatile boolean isDeleting;
+
+        @Override
+        public void start(NodeContext context, Services services) {}
+
+        @Override
+        public void execute(KvCommand command, Consumer<KvResult> onResult) {
+            String key = command.getKey().toStringUtf8();
+            if (command.getOperation() == Operation.GET) {
+                onResult.accept(found(values.get(key)));
+            } else if (command.getOperation() == Operation.PUT) {
+                values.put(key, command.getValue().toStringUtf8());
+                onResult.accept(new KvResult.Done());
+            } else if (isDeleting) {
+                values.remove(key);
+                onResult.accept(new KvResult.Done());
+            } else {
+                onResult.accept(new KvResult.GaveUp("no leader"));
+            }
+        }
     }
 
     @Test

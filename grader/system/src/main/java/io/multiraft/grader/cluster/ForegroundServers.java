@@ -68,6 +68,7 @@ public final class ForegroundServers {
     private final CompletableFuture<Void> diskFull = new CompletableFuture<>();
     private final Set<String> reportedProblems = new HashSet<>();
     private Runnable repeatedTask = () -> {};
+    private volatile Runnable lastTask = () -> {};
     private volatile boolean isStarted;
     private Optional<MetricsServer> metrics = Optional.empty();
 
@@ -331,7 +332,13 @@ public final class ForegroundServers {
         }
     }
 
+    /** Runs {@code task} when the process ends, while the servers still run. It must not take long. */
+    public void beforeStop(Runnable task) {
+        lastTask = task;
+    }
+
     private void stop() {
+        lastTask.run();
         handOver();
         for (RunningServer each : servers) {
             try {

@@ -39,15 +39,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A server that needs only lab 1: it puts each command into Raft's log, and replies when it applies it. Unlike the
- * service of lab 2, it has no sessions. It may execute a repeated command twice, so it refuses Append and Delete.
+ * service of lab 2, it has no sessions. It may execute a repeated command twice, so it refuses Append, and the reply to a
+ * Delete does not say whether the key existed.
  */
 final class RaftOnlyServer implements Node, StateMachine {
     static final String KIND = "raft";
     private static final ByteString APPLIED_INDEX = Keys.ofText("applied");
     private static final ByteString KEY_PREFIX = Keys.ofText("key/");
+    private static final Set<Operation> OPERATIONS = Set.of(Operation.GET, Operation.PUT, Operation.DELETE);
 
     private final RaftFactory raftFactory;
     private final List<Address> members;
@@ -93,7 +96,7 @@ final class RaftOnlyServer implements Node, StateMachine {
     private void doCommand(KvRequest request, Reply<KvReply> reply) {
         Operation operation = request.getCommand().getOperation();
         ByteString entry = request.toByteString();
-        if (entry.isEmpty() || (operation != Operation.GET && operation != Operation.PUT)) {
+        if (entry.isEmpty() || !OPERATIONS.contains(operation)) {
             reply.send(KvReply.newBuilder().setError(ErrorCode.BAD_COMMAND).build());
         } else if (entry.size() > KvLimits.DEFAULT.maxValueBytes()) {
             reply.send(KvServer.toReply(new Outcome.TooLarge(KvLimits.DEFAULT.maxValueBytes())));
@@ -129,6 +132,11 @@ final class RaftOnlyServer implements Node, StateMachine {
         ByteString key = KEY_PREFIX.concat(command.getKey());
         if (command.getOperation() == Operation.PUT) {
             storage.write(Durability.RELAXED, WriteBatch.put(KEYSPACE, key, command.getValue()));
+            return KvReply.getDefaultInstance();
+        } else if (command.getOperation() == Operation.DELETE) {
+            storage.write(
+                    Durability.RELAXED,
+                    WriteBatch.builder().delete(KEYSPACE, key).build());
             return KvReply.getDefaultInstance();
         }
         return storage.get(KEYSPACE, key)
