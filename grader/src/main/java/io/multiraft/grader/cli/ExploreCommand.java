@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "explore")
 final class ExploreCommand extends SteppingCommand {
     private static final String LAST_FAILURE = "failure";
+    private static final Path WORKING_FOLDER = Path.of("");
 
     @Parameters(paramLabel = "START", descriptionKey = "START", arity = "0..1")
     private String start = "raft";
@@ -51,7 +52,7 @@ final class ExploreCommand extends SteppingCommand {
     public Integer call() throws InterruptedException {
         Optional<SystemKind> system = SystemKind.find(start);
         if (system.isPresent()) {
-            return serve(new OpenRun(unusedFile(), newRun(system.get()), Optional.empty()));
+            return serve(OpenRun.unnamed(WORKING_FOLDER, newRun(system.get()), Optional.empty()));
         } else if (servers != null || snapshots) {
             throw new IllegalArgumentException(Text.format("explore.only-for-new-system"));
         } else if (start.equals(LAST_FAILURE)) {
@@ -120,13 +121,14 @@ final class ExploreCommand extends SteppingCommand {
     private int fork(LastFailure failure, ImplementationChoice choice) throws InterruptedException {
         RunFile run = RunFile.fromEvent(0, new RunFile.SeededTest(failure.test(), failure.seed()));
         return failure.schedule() == null
-                ? fork(new OpenRun(unusedFile(), run, Optional.empty()), choice)
+                ? fork(OpenRun.unnamed(WORKING_FOLDER, run, Optional.empty()), choice)
                 : fork(LabHome.path().resolve(failure.schedule()), choice);
     }
 
     private int fork(Path schedule, ImplementationChoice choice) throws InterruptedException {
         return fork(
-                new OpenRun(unusedFile(), RunFile.fromEvent(0), Optional.of(StoredSchedule.read(schedule))), choice);
+                OpenRun.unnamed(WORKING_FOLDER, RunFile.fromEvent(0), Optional.of(StoredSchedule.read(schedule))),
+                choice);
     }
 
     private int fork(OpenRun run, ImplementationChoice choice) throws InterruptedException {
@@ -143,13 +145,5 @@ final class ExploreCommand extends SteppingCommand {
                     view.fork().title()));
             Optional.ofNullable(view.fork().failure()).ifPresent(this::printLine);
         });
-    }
-
-    private static Path unusedFile() {
-        return Stream.iterate(1, number -> number + 1)
-                .map(number -> Path.of("explore-" + number + RunFile.EXTENSION))
-                .filter(file -> !Files.exists(file))
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Performs the actions that give a command to a client, or to a server of lab 1. */
 final class Commands {
@@ -187,9 +188,12 @@ final class Commands {
         control.perform(() -> simulation.submit(node.address(), ClientNode.EXECUTE, command, result -> {}));
     }
 
-    /** The last commands of a client, with their results. */
+    /** The last commands of a client, with their results. An ellipsis stands for the earlier ones. */
     List<String> sentBy(SimNode client) {
         List<String> commands = sent.get(client);
-        return List.copyOf(commands.subList(Math.max(0, commands.size() - MAX_SHOWN), commands.size()));
+        return commands.size() <= MAX_SHOWN
+                ? List.copyOf(commands)
+                : Stream.concat(Stream.of("…"), commands.stream().skip(commands.size() - MAX_SHOWN))
+                        .toList();
     }
 }

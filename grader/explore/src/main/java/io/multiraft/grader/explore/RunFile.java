@@ -175,6 +175,15 @@ public final class RunFile {
         return Collections.unmodifiableList(actions);
     }
 
+    /** Whether both runs do the same. Their comments do not matter. */
+    public boolean isSameAs(RunFile other) {
+        return system == other.system
+                && servers() == other.servers()
+                && hasSnapshots() == other.hasSnapshots()
+                && firstEvent().equals(other.firstEvent())
+                && hasActionsOf(other);
+    }
+
     public boolean hasActionsOf(RunFile other) {
         Function<Line, Object> meaning = line -> List.of(line.verb(), line.arguments());
         return actions.stream()

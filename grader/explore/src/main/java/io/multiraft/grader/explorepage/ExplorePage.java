@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.explore.InvalidRunException;
 import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.explore.session.RunView;
+import io.multiraft.grader.explore.session.SavedRun;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.pageserver.Assets;
@@ -15,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -31,20 +33,32 @@ public final class ExplorePage implements AutoCloseable {
                     "explore.css",
                     "history.js",
                     "input.js",
+                    "keys.js",
                     "links.js",
                     "main.js",
                     "picture.js",
+                    "server.js",
                     "texts.js"));
 
     private final PageServer server;
     private final RunSession session;
+    private String codeProblem;
 
-    /** {@code view} is null if the page stays as it is, and {@code code} unless the page has asked for it. */
-    record Reply(boolean ok, String message, RunView view, JsonNode code) {
-        Reply(boolean ok, String message, RunView view) {
-            this(ok, message, view, null);
-        }
-    }
+    /**
+     * The reply to any request.
+     *
+     * @param state what the page has to show now, whether or not the request was successful; null if there is nothing
+     *     to show yet, or if the page has asked for {@code code}
+     * @param isStale whether the request was refused because it was made for another revision
+     */
+    record Reply(boolean ok, String message, State state, boolean isStale, JsonNode code) {}
+
+    /**
+     * What the page shows. Each of its actions names the {@code revision} that it was made for.
+     *
+     * @param codeProblem why the present code cannot run, so that {@code view} is that of earlier code; null if it can
+     */
+    record State(RunSession.Revision revision, RunView view, SavedRun saved, String codeProblem) {}
 
     /**
      * Serves {@code session}; port 0 chooses a free one.
@@ -58,7 +72,7 @@ public final class ExplorePage implements AutoCloseable {
         } catch (IOException e) {
             throw new IllegalArgumentException(Text.format("explore.cannot-listen", port, e.getMessage()), e);
         }
-        server.start(ASSETS, () -> reply(() -> showing(session.view())), this::respond);
+        server.start(ASSETS, () -> reply(this::refresh), this::respond);
     }
 
     /** The address of the page, with its token. */
@@ -76,51 +90,88 @@ public final class ExplorePage implements AutoCloseable {
         return PageServer.Response.json(HttpURLConnection.HTTP_OK, reply(() -> perform(request)));
     }
 
+    private Reply refresh() {
+        session.view();
+        codeProblem = null;
+        return success(Text.EMPTY);
+    }
+
     private Reply perform(JsonNode request) {
+        RunSession.Revision revision = new RunSession.Revision(
+                request.path("run").asText(), request.path("version").asLong(-1));
+        if (!revision.equals(session.revision())) {
+            return new Reply(false, Text.format("explore.stale"), state(), /* isStale= */ true, null);
+        }
         return switch (request.path("action").asText()) {
             case "add" ->
-                add(
+                changed(session.add(
                         request.path("after").asInt(Integer.MAX_VALUE),
-                        request.path("line").asText());
-            case "go-to" -> showing(session.goTo(request.path("count").asInt()));
-            case "compare" -> showing(session.compare(request.path("both").asBoolean()));
-            case "open" -> showing(session.openPuzzle(request.path("puzzle").asText()));
-            case "fork" -> showing(session.forkAt(request.path("event").asLong()));
+                        request.path("line").asText()));
+            case "go-to" -> changed(session.goTo(request.path("count").asInt()));
+            case "compare" -> changed(session.compare(request.path("both").asBoolean()));
+            case "open" -> changed(session.openPuzzle(request.path("puzzle").asText()));
+            case "fork" -> changed(session.forkAt(request.path("event").asLong()));
             case "code" ->
                 new Reply(
                         true,
                         "",
                         null,
+                        /* isStale= */ false,
                         session.code(request.path("event").asLong()).timeline());
-            case "save" -> new Reply(true, session.save().shown(), session.view());
+            case "save" -> save();
             default -> refusal(Text.of("pageserver.no-action"));
         };
     }
 
-    private Reply add(int after, String line) {
-        RunView view = session.add(after, line);
+    /** The first solution of a puzzle is saved at once. If that fails, the refusal shows the changed run. */
+    private Reply changed(RunView view) {
+        codeProblem = null;
         boolean isSolved = view.task() != null && view.task().lesson() != null;
-        return isSolved ? new Reply(true, session.saveSolution().shown(), session.view()) : showing(view);
+        if (!isSolved || session.saved().content() != SavedRun.Content.OTHER) {
+            return success(Text.EMPTY);
+        }
+        return save();
+    }
+
+    private Reply save() {
+        Text message = session.save();
+        if (session.lastView().map(RunView::task).isPresent()) {
+            session.view(); // its list marks the solved puzzles
+        }
+        return success(message);
     }
 
     private synchronized Reply reply(Supplier<Reply> work) {
         try {
             return work.get();
         } catch (ImplementationException e) {
-            return refusal(e.text());
+            codeProblem = e.text().shown();
+            return refusal(session.lastView().isEmpty() ? e.text() : Text.of("explore.code-cannot-run"));
         } catch (InvalidRunException e) {
             return refusal(e.reason());
-        } catch (IllegalArgumentException | UncheckedIOException e) {
+        } catch (UncheckedIOException e) {
+            return refusal(Text.of(
+                    "explore.file-problem",
+                    e.getCause() instanceof FileSystemException problem
+                            ? problem.getFile()
+                            : e.getCause().getMessage()));
+        } catch (IllegalArgumentException e) {
             return refusal(Text.verbatim(e.getMessage()));
         }
     }
 
-    private static Reply showing(RunView view) {
-        return new Reply(true, "", view);
+    private State state() {
+        return session.lastView()
+                .map(view -> new State(session.revision(), view, session.saved(), codeProblem))
+                .orElse(null);
     }
 
-    private static Reply refusal(Text reason) {
-        return new Reply(false, reason.shown(), null);
+    private Reply success(Text message) {
+        return new Reply(true, message.shown(), state(), /* isStale= */ false, null);
+    }
+
+    private Reply refusal(Text reason) {
+        return new Reply(false, reason.shown(), state(), /* isStale= */ false, null);
     }
 
     @Override

@@ -41,6 +41,12 @@ public record Answer(Position faulty, Optional<Position> correct, Optional<Text>
         return solves() && excess.isEmpty();
     }
 
+    /** Whether the process that played the run has ended, so that nothing is known about the answer. */
+    public boolean wasInterrupted() {
+        Position.End end = correct.orElse(faulty).end();
+        return end != null && end.facts().has("explore.process-ended");
+    }
+
     /** Whether only the faulty system is harmed. */
     private boolean solves() {
         return correct.isPresent() && correct.get().end() == null;

@@ -2,11 +2,11 @@
 // Connects the code panel to the page of `./lab explore`. The server repeats the run to record a range of events.
 
 import { actionButton, part } from '../pageserver/redraw.js';
-import { request } from '../pageserver/request.js';
 import { markOrigin, showCode } from '../timeline/code-panel.js';
 import { say } from '../timeline/messages.js';
 import { findOrigin } from '../timeline/origins.js';
-import { disabledIf, withKey } from './controls.js';
+import { stepUnless, withKey } from './controls.js';
+import { ask } from './server.js';
 
 /**
  * @typedef {import('../timeline/code-panel.js').CodeEvent} CodeEvent
@@ -45,7 +45,7 @@ export class ExploreCode {
 
   /** @param {number} event the last one of the range */
   async #load(event) {
-    const reply = await request('/api/action', { method: 'POST', body: JSON.stringify({ action: 'code', event }) });
+    const reply = await ask({ action: 'code', event });
     this.#recorded = { lanes: [], events: [], listing: { methods: [], problem: reply.message }, ...reply.code };
   }
 
@@ -136,8 +136,8 @@ export class ExploreCode {
     const isFirst = index === 0 && event.number === 0;
     const isLast = event.number >= this.#lastEvent && index === this.#handlers(() => true).at(-1);
     const buttons = [
-      withKey('k', actionButton(say('code-previous'), { action: 'step-code', by: -1 }, disabledIf(isFirst))),
-      withKey('j', actionButton(say('code-next'), { action: 'step-code', by: 1 }, disabledIf(isLast))),
+      withKey('k', actionButton(say('code-previous'), { action: 'step-code', by: -1 }, stepUnless(isFirst))),
+      withKey('j', actionButton(say('code-next'), { action: 'step-code', by: 1 }, stepUnless(isLast))),
     ];
     const words = say('event-of', { actor: this.#nodeOf(event), words: event.name ?? '' });
     showCode(part('code'), this.#recorded.listing, event, say('code-event', { number: event.number, words }), buttons);

@@ -50,6 +50,15 @@ export function disabledIf(isDisabled) {
 }
 
 /**
+ * The attributes of a button that takes one step back or forth, also if it is clicked quickly.
+ *
+ * @param {boolean} isDisabled
+ */
+export function stepUnless(isDisabled) {
+  return { 'data-repeats': '', ...disabledIf(isDisabled) };
+}
+
+/**
  * @param {Choice} choice
  * @param {Record<string, string>} [attributes]
  */
@@ -88,7 +97,7 @@ export function openMenu(button) {
   button.focus();
   menu.showPopover();
   const { left, bottom } = button.getBoundingClientRect();
-  menu.style.left = `${Math.min(left, innerWidth - menu.offsetWidth - 4)}px`;
+  menu.style.left = `${Math.max(0, Math.min(left, document.documentElement.clientWidth - menu.offsetWidth - 4))}px`;
   menu.style.top = `${Math.min(bottom + 2, innerHeight - menu.offsetHeight - 4)}px`;
   menu.querySelector('button')?.focus();
 }

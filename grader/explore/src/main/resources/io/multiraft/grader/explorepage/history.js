@@ -40,7 +40,7 @@ const MAX_LANE_SHARE = 0.45;
 /** In a system with more nodes, only those have a lane that have done something. */
 const MAX_IDLE_LANES = 5;
 
-/** Earlier actions are listed without their effects. */
+/** Earlier actions are listed only with the effects that change a lane. */
 const ACTIONS_WITH_EFFECTS = 60;
 
 /** @type {Record<string, ?string>} the role that a server has after an effect of each kind */
@@ -172,13 +172,19 @@ function timelineOf({ actions, position: { steps, origin }, task }, nodes, fits)
   for (const effect of origin?.before ?? []) rows.add(effect, 0);
   const start = events.length;
   rows.addHeading(say(origin ? 'taken-over' : 'start'), 0, events.at(-1)?.number ?? 0);
+  const shortened = steps.length - ACTIONS_WITH_EFFECTS;
   for (const [index, { description }] of actions.entries()) {
     const step = steps[index];
+    if (index === shortened && index > 0) {
+      const text = say('only-roles', { count: shortened });
+      rows.add({ node: '', kind: 'remark', text, event: step.event, arrival: null }, index);
+    }
     rows.addHeading(`${index + 1}. ${description}`, index + 1, step?.event ?? Infinity);
-    if (!step || index < steps.length - ACTIONS_WITH_EFFECTS) continue;
+    if (!step) continue;
     const compared = task?.difference?.step === index ? task.difference.faulty : [];
     for (const [place, effect] of step.effects.entries()) {
-      rows.add(effect, index + 1, compared[place]?.differs ? 'end' : undefined);
+      if (index >= shortened) rows.add(effect, index + 1, compared[place]?.differs ? 'end' : undefined);
+      else if (effect.kind in ROLES) rows.add({ ...effect, arrival: null }, index + 1);
     }
   }
   const lanesOfNodes = nodes.map(({ name, server }) => ({ name, role: server ? 'server' : 'client' }));

@@ -58,25 +58,3 @@ export function resolveAction(action, position) {
   }
   return action;
 }
-
-/** @type {Promise<void>} */
-let click = Promise.resolve();
-
-/** Resolves when no button is pressed. The browser drops a click whose button is replaced before it is released. */
-export function endOfClick() {
-  return click;
-}
-
-document.addEventListener('pointerdown', ({ target, button }) => {
-  if (button !== 0 || !(target instanceof Element) || !target.closest('button:enabled')) return;
-  click = new Promise((resolve) => {
-    const listeners = new AbortController();
-    const end = () => {
-      listeners.abort();
-      setTimeout(resolve); // the click follows the release
-    };
-    for (const type of ['pointerup', 'pointercancel', 'contextmenu', 'blur']) {
-      window.addEventListener(type, end, { signal: listeners.signal });
-    }
-  });
-});

@@ -1,44 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page of `./lab explore` and `./lab puzzle`. The server keeps the run, and answers each request with a whole view.
 
-import { part, redraw } from '../pageserver/redraw.js';
-import { request } from '../pageserver/request.js';
-import { html } from '../timeline/elements.js';
+import { endOfClick } from '../pageserver/clicks.js';
+import { part } from '../pageserver/redraw.js';
 import { say } from '../timeline/messages.js';
 import { onFieldClick } from '../timeline/origins.js';
 import { ExploreCode } from './code.js';
 import { drawTools, openMenu } from './controls.js';
 import { drawHistory, markInHistory } from './history.js';
-import { endOfClick, findMessage, resolveAction } from './input.js';
+import { findMessage, resolveAction } from './input.js';
+import { envelopes, listenToKeys } from './keys.js';
 import { Picture } from './picture.js';
-import { drawFields, drawHeader, drawTexts } from './texts.js';
+import { ask, enqueue, setRevision, waitingRequests } from './server.js';
+import { drawFields, drawHeader, drawNotice, drawProblem, drawTexts } from './texts.js';
 
 /**
  * @typedef {import('../pageserver/request.js').Action} Action
- * @typedef {{ok: boolean, message: string}} Reply
+ * @typedef {import('./server.js').State} State
  */
 
 const ADMIN_COMMANDS = ['move', 'join', 'leave', 'query'];
 
-/** @type {import('./texts.js').View | undefined} */
-let view;
+/** @type {State | undefined} */
+let state;
+/** Counts how often the run was replaced by another one, or changed in another tab. Waiting actions are then dropped. */
+let generation = 0;
 /** @type {import('./picture.js').Position | undefined} the position before the last change */
 let before;
 /** @type {string[]} the names of the selected nodes */
 let selected = [];
 const code = new ExploreCode();
-const settings = { code: false, fields: false, all: false, hints: 0 };
+/** @type {import('./texts.js').Settings} they survive a reload */
+const settings = { code: false, fields: false, all: false, hints: {}, ...JSON.parse(sessionStorage.settings ?? '{}') };
 const [picture, correctPicture] = [new Picture('picture'), new Picture('correct-picture')];
 const input = /** @type {HTMLInputElement} */ (part('line'));
-/** Requests are sent one after the other, because each depends on the view before it. */
-let lastRequest = Promise.resolve();
-let waitingRequests = 0;
 /** @type {string[]} the notices about typed lines that were refused while the user was already typing the next */
 let refusedLines = [];
-
-function envelopes() {
-  return /** @type {HTMLElement[]} */ ([...part('picture').querySelectorAll('.envelope > :first-child')]);
-}
 
 /**
  * What the picture shows and offers. At first, a puzzle has only the controls that it needs.
@@ -60,7 +57,9 @@ function sceneOf(current) {
 }
 
 function draw() {
-  if (!view) return;
+  if (!state) return;
+  sessionStorage.settings = JSON.stringify(settings);
+  const { view, saved } = state;
   const { task, position } = view;
   const scene = sceneOf(view);
   const focused = envelopes().findIndex((each) => each.parentElement?.contains(document.activeElement));
@@ -69,9 +68,9 @@ function draw() {
   document.body.classList.toggle('is-solved', Boolean(task?.lesson) && !task?.correct);
   part('fields').hidden = !settings.fields;
   part('code').hidden = !settings.code;
-  drawHeader(view, settings);
+  drawHeader(view, saved, settings);
   if (task) /** @type {HTMLSelectElement} */ (part('puzzle')).value = task.name;
-  drawTexts(view, settings);
+  drawTexts(view, saved, settings);
   drawTools(scene);
   if (settings.fields) {
     const nodes = position.nodes.filter(({ name }) => !selected.length || selected.includes(name));
@@ -93,70 +92,88 @@ function draw() {
  * @param {boolean} isOk
  */
 function showNotice(message, isOk) {
-  const lines = [...refusedLines, ...message.split('\n')].filter(Boolean);
-  redraw('notice', ...lines.map((text) => html('span', {}, text)));
-  part('notice').className = isOk && !refusedLines.length ? 'ok' : '';
+  drawNotice([...refusedLines, ...message.split('\n')].filter(Boolean), isOk && !refusedLines.length);
 }
 
 /**
- * @param {Action | undefined} requested none to fetch the view again
- * @param {(reply: Reply) => void} [onReply] is called before the reply is shown
+ * Each puzzle that this tab opens is an entry in the browser's history, so that Back returns to the one before.
+ *
+ * @param {string | undefined} puzzle
+ * @param {boolean} isChosen
  */
-async function exchange(requested, onReply) {
-  const action = requested && view ? resolveAction(requested, view.position) : requested;
-  if (requested && !action) {
-    showNotice(say('message-gone'), false);
-    return;
+function notePuzzle(puzzle, isChosen) {
+  if (history.state?.puzzle !== puzzle) history[isChosen ? 'pushState' : 'replaceState']({ puzzle }, '');
+}
+
+/**
+ * @param {State} next
+ * @param {Action | undefined} action that has led to it; none if the run has changed elsewhere, or not at all
+ */
+function adopt(next, action) {
+  const { view, revision } = next;
+  const isReplaced = revision.run !== state?.revision.run || (!action && revision.version !== state.revision.version);
+  const isSameView = JSON.stringify(view) === JSON.stringify(state?.view);
+  if (isReplaced) generation++;
+  if (isReplaced || (action?.action === 'add' && view.actions.at(-1)?.verb === 'partition')) selected = [];
+  if (isReplaced || action) {
+    const goesBack = view.position.events < (state?.view.position.events ?? 0);
+    before = isReplaced || goesBack || action?.action === 'compare' ? undefined : state?.view.position;
   }
-  const after = view?.position.steps.length ?? 0;
-  const body = JSON.stringify({ after, count: after + Number(action?.by ?? 0), ...action });
-  const reply = await (action ? request('/api/action', { method: 'POST', body }) : request('/api/view', {}));
-  const added = action?.action === 'add' ? reply.view?.actions.at(-1) : undefined;
+  if (isReplaced) part('menu').togglePopover(false);
+  notePuzzle(view.task?.name, action?.action === 'open' && !action.isFromHistory);
+  setRevision(revision);
+  state = isSameView && state ? { ...next, view: state.view } : next;
+}
+
+/**
+ * @param {Action | undefined} action none to fetch the state again
+ * @param {(isPerformed: boolean) => void} [onReply] is called before the reply is shown
+ */
+async function exchange(action, onReply) {
+  const after = state?.view.position.steps.length ?? 0;
+  const reply = await ask(action && { after, count: after + Number(action.by ?? 0), ...action });
+  const next = reply.state;
+  const hasChanged = Boolean(state && next && next.revision.version !== state.revision.version);
+  const performed = hasChanged && !reply.isStale ? action : undefined;
+  const added = performed?.action === 'add' ? next?.view.actions.at(-1) : undefined;
   if (added) await picture.depart(added);
   await endOfClick();
-  onReply?.(reply);
-  showNotice(String(reply.message), reply.ok);
-  if (!action && view && JSON.stringify(reply.view) === JSON.stringify(view)) return; // a click may be under way
-  if (reply.view) {
-    const isOtherPuzzle = reply.view.task?.name !== view?.task?.name;
-    if (isOtherPuzzle) settings.hints = 0;
-    if (isOtherPuzzle || added?.verb === 'partition') selected = [];
-    if (action) {
-      const goesBack = reply.view.position.events < (view?.position.events ?? 0);
-      before = isOtherPuzzle || goesBack || action.action === 'compare' ? undefined : view?.position;
-    }
-    view = reply.view;
-  }
+  onReply?.(reply.ok || Boolean(performed));
+  drawProblem(next ? next.codeProblem && `${say('earlier-code')}\n${next.codeProblem}` : reply.message);
+  if (action) showNotice(next ? reply.message : '', reply.ok);
+  else if (hasChanged) showNotice(say('caught-up'), true);
+  else if (next && !reply.ok && !next.codeProblem) showNotice(reply.message, false);
+  if (!action && JSON.stringify(next) === JSON.stringify(state)) return; // the history stays scrolled as it is
+  if (next) adopt(next, performed);
   draw();
-  if (added) picture.replay(reply.view.position);
+  if (added && next) picture.replay(next.view.position);
 }
 
 /**
- * @param {Action} [action]
- * @param {(reply: Reply) => void} [onReply]
+ * @param {Action} requested
+ * @param {(isPerformed: boolean) => void} [onReply]
  */
-function send(action, onReply) {
-  if (action && !waitingRequests) refusedLines = [];
-  enqueue(() => exchange(action, onReply));
+function send(requested, onReply) {
+  const madeFor = generation;
+  if (!waitingRequests()) refusedLines = [];
+  enqueue(async () => {
+    const isOutdated = madeFor !== generation && requested.action !== 'open';
+    const action = state && !isOutdated ? resolveAction(requested, state.view.position) : undefined;
+    if (action) return exchange(action, onReply);
+    onReply?.(false);
+    if (state) showNotice(say(isOutdated ? 'outdated' : 'message-gone'), false);
+    draw();
+  });
 }
 
-/** @param {() => Promise<void>} work runs when all earlier requests have been answered */
-function enqueue(work) {
-  waitingRequests++;
-  document.body.ariaBusy = 'true';
-  lastRequest = lastRequest
-    .then(work)
-    .catch(reportError)
-    .finally(() => {
-      document.body.ariaBusy = String(--waitingRequests > 0);
-      document.body.dataset.ready = 'true';
-    });
+function refresh() {
+  if (!document.hidden || !state) enqueue(() => exchange(undefined));
 }
 
 /** @param {() => Promise<void>} [choose] selects another event than the last one */
 async function updateCode(choose) {
-  if (!view || !settings.code) return;
-  await code.follow(view);
+  if (!state || !settings.code) return;
+  await code.follow(state.view);
   await choose?.();
   markInHistory(code.selection());
 }
@@ -182,7 +199,8 @@ onFieldClick((question) => openCode(() => code.showOrigin(question)));
 
 /** @type {Record<string, (action: Action) => void>} what the page does without the server */
 const OWN_ACTIONS = {
-  hint: () => settings.hints++,
+  hint: ({ puzzle, count }) => (settings.hints[String(puzzle)] = Number(count)),
+  'close-notice': () => drawNotice([], true),
   toggle: ({ name }) => {
     const setting = /** @type {'all' | 'code' | 'fields'} */ (name);
     settings[setting] = !settings[setting];
@@ -216,64 +234,50 @@ document.addEventListener('submit', (event) => {
   const line = input.value;
   input.value = '';
   if (!line.trim()) return;
-  send({ action: 'add', line }, ({ ok }) => {
-    if (ok) return;
-    if (input.value || waitingRequests > 1) refusedLines.push(say('line-refused', { line }));
+  send({ action: 'add', line }, (isPerformed) => {
+    if (isPerformed) return;
+    if (input.value || waitingRequests() > 1) refusedLines.push(say('line-refused', { line }));
     else input.value = line;
   });
 });
+
+/** The list of puzzles takes all keys while it has the focus, so a choice with the mouse gives the focus back. */
+let usesMouse = false;
+document.addEventListener('pointerdown', () => (usesMouse = true));
+document.addEventListener('keydown', () => (usesMouse = false));
 
 document.addEventListener('change', ({ target }) => {
   const field = /** @type {HTMLInputElement} */ (target);
   const { id, value } = field;
   if (id === 'puzzle') {
     send({ action: 'open', puzzle: value });
+    if (usesMouse) field.blur();
   } else if (id === 'fork') {
     // the field is drawn again with the event that was reached, unless the user has typed on
-    send({ action: 'fork', event: Number(value) }, ({ ok }) => {
-      if (ok && field.value === value) field.remove();
+    send({ action: 'fork', event: Number(value) }, () => {
+      if (field.value === value) field.remove();
     });
   }
 });
 
-/**
- * Moves the focus through the open menu, or else through the envelopes.
- *
- * @param {number} step
- */
-function focusNext(step) {
-  const all = part('menu').matches(':popover-open') ? [...part('menu').querySelectorAll('button')] : envelopes();
-  const current = all.findIndex((each) => each === document.activeElement);
-  all.at(current < 0 ? Math.min(step, 0) : (current + step) % all.length)?.focus();
-}
+listenToKeys(
+  (choice) => send({ action: 'add', ...choice }),
+  () => {
+    selected = [];
+    drawNotice([], true);
+    draw();
+  },
+);
 
-document.addEventListener('keydown', (event) => {
-  const target = /** @type {HTMLElement} */ (event.target);
-  const isArrow = event.key.startsWith('Arrow');
-  if (event.key === 'Escape' && !target.closest('#menu')) target.blur();
-  if (event.ctrlKey || event.metaKey || event.altKey || target.matches(isArrow ? 'input, select, [tabindex]' : 'input'))
-    return;
-  /** @type {import('./controls.js').Choice[]} */
-  const choices = JSON.parse(target.closest('.envelope')?.querySelector('.more')?.getAttribute('data-menu') ?? '[]');
-  const choice = choices.find(({ key }) => key === event.key);
-  const button = [...document.querySelectorAll('button')].find(
-    (each) => each.getAttribute('aria-keyshortcuts') === event.key && each.offsetWidth,
-  );
-  if (choice) send({ action: 'add', ...choice });
-  else if (button) button.click();
-  else if (isArrow) focusNext(['ArrowRight', 'ArrowDown'].includes(event.key) ? 1 : -1);
-  else if (event.key === '/') input.focus();
-  else return;
-  event.preventDefault();
-});
-
-// The user may come back from the editor, with other code.
-window.addEventListener('focus', () => {
-  if (!view?.task) send();
+// The user may come back from the editor, with other code, or from another tab.
+window.addEventListener('focus', refresh);
+document.addEventListener('visibilitychange', refresh);
+window.addEventListener('popstate', ({ state: entry }) => {
+  if (entry?.puzzle) send({ action: 'open', puzzle: entry.puzzle, isFromHistory: true });
 });
 window.addEventListener('hashchange', () => location.reload());
 window.addEventListener('resize', draw);
 
 document.title = say('title');
 ['placeholder', 'aria-label'].forEach((attribute) => input.setAttribute(attribute, say('type')));
-send();
+refresh();

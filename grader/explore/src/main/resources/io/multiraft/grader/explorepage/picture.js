@@ -41,8 +41,8 @@ const MAX_NODES_AT_FULL_SIZE = 12;
 /** The picture is enlarged only as long as each node has this many square pixels, which leaves room for envelopes. */
 const AREA_PER_NODE = 90_000;
 
-/** A system that does not fit at the smallest scale has to be scrolled. */
-const SCALES = [1.5, 1.35, 1.2, 1.1, 1, 0.94, 0.88, 0.82, 0.76, 0.7, 0.64];
+/** Text must stay readable, so a system that does not fit at the smallest scale has to be scrolled. */
+const SCALES = [1.5, 1.35, 1.2, 1.1, 1, 0.94, 0.88, 0.82, 0.76];
 
 /**
  * Arranges cards in a ring: the first alone if their number is odd, and the others in pairs.
@@ -77,8 +77,12 @@ function arrangement(nodes, cardOf) {
     'div',
     { class: nodes.length > MAX_NODES_AT_FULL_SIZE ? 'sharded crowded' : 'sharded' },
     html('div', { class: 'top' }, admin, frame(say('config-servers'), cardsOfGroup('cfg'))),
-    html('div', { class: 'side' }, frames.slice(0, half)),
-    html('div', { class: 'side' }, frames.slice(half)),
+    html(
+      'div',
+      { class: 'sides' },
+      html('div', { class: 'side' }, frames.slice(0, half)),
+      html('div', { class: 'side' }, frames.slice(half)),
+    ),
     clientCards,
   );
 }
@@ -212,11 +216,16 @@ export class Picture {
         unplaced.push(message);
       }
     }
+    /** @type {import('./controls.js').Choice[]} */
     const choices = [...unplaced, ...messages.slice(MAX_ENVELOPES)].map((message) => ({
       label: `${message.from}→${message.to} ${message.label.title}`,
       ...messageAction('deliver', message),
     }));
-    this.envelopes.append(menuButton(choices, say('more-messages', { count: choices.length + moreMessages })) ?? '');
+    const label = say('more-messages', { count: choices.length + moreMessages });
+    if (moreMessages) {
+      choices.push({ label: say('unlisted-messages', { count: moreMessages }), line: 'deliver ', action: 'type' });
+    }
+    this.envelopes.append(menuButton(choices, label) ?? '');
   }
 
   /**

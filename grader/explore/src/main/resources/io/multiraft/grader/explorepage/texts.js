@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws the task, the outcome of the run, and the fields of the nodes. The Java record `RunView` explains the data.
 
-import { actionButton, redraw } from '../pageserver/redraw.js';
+import { actionButton, part, redraw } from '../pageserver/redraw.js';
 import { html } from '../timeline/elements.js';
 import { say } from '../timeline/messages.js';
 import { legend } from '../timeline/notation.js';
 import { variableSection } from '../timeline/variables.js';
-import { disabledIf, withKey } from './controls.js';
+import { disabledIf, stepUnless, withKey } from './controls.js';
 
 /**
  * @typedef {import('./picture.js').Position} Position
@@ -38,7 +38,8 @@ import { disabledIf, withKey } from './controls.js';
  *   fork: ?{event: number, title: string, failure: ?string},
  *   keys: string[],
  * }} View
- * @typedef {{code: boolean, fields: boolean, all: boolean, hints: number}} Settings
+ * @typedef {{code: boolean, fields: boolean, all: boolean, hints: Record<string, number>}} Settings
+ * @typedef {import('./server.js').SavedRun} SavedRun
  */
 
 const MAX_COMPARED_ROWS = 6;
@@ -54,15 +55,34 @@ const LEGENDS = {
 
 /**
  * @param {View} view
+ * @param {SavedRun} saved
  * @param {Settings} settings
  */
-export function drawHeader({ system, code, actions, position, task, fork }, settings) {
+export function drawHeader({ system, code, actions, position, task, fork }, saved, settings) {
   const count = position.steps.length;
   const toggle = (/** @type {'code' | 'fields' | 'all'} */ name) =>
     actionButton(say(name), { action: 'toggle', name }, { 'aria-pressed': String(settings[name]) });
+  const savedWords = saved.content === 'this-run' ? say('is-saved') : count ? say('is-not-saved') : '';
   const puzzles = task?.others.map(({ name, label, solved }) =>
     html('option', { value: name }, solved ? `✓ ${label}` : label),
   );
+  const buttons = [
+    html('span', { class: 'faint' }, `${Math.round(position.micros / 1000)} ms`),
+    task?.controls.length ? toggle('all') : undefined,
+    task ? undefined : withKey('c', toggle('code')),
+    withKey('f', toggle('fields')),
+    withKey('u', actionButton(say('undo'), { action: 'go-to', by: -1 }, stepUnless(!count))),
+    withKey(
+      'r',
+      actionButton(
+        say('redo'),
+        { action: 'go-to', by: 1 },
+        stepUnless(count === actions.length || Boolean(position.end)),
+      ),
+    ),
+    withKey('s', actionButton(say('save'), { action: 'save' })),
+    html('span', { id: 'saved', class: 'faint', title: saved.file ?? undefined }, savedWords),
+  ];
   redraw(
     'controls',
     html('h1', {}, say('title')),
@@ -79,20 +99,7 @@ export function drawHeader({ system, code, actions, position, task, fork }, sett
     fork
       ? html('label', {}, say('after-event'), html('input', { id: 'fork', type: 'number', min: 0, value: fork.event }))
       : undefined,
-    html('span', { class: 'last faint' }, `${Math.round(position.micros / 1000)} ms`),
-    task?.controls.length ? toggle('all') : undefined,
-    task ? undefined : withKey('c', toggle('code')),
-    withKey('f', toggle('fields')),
-    withKey('u', actionButton(say('undo'), { action: 'go-to', by: -1 }, disabledIf(!count))),
-    withKey(
-      'r',
-      actionButton(
-        say('redo'),
-        { action: 'go-to', by: 1 },
-        disabledIf(count === actions.length || Boolean(position.end)),
-      ),
-    ),
-    withKey('s', actionButton(say('save'), { action: 'save' })),
+    html('span', { class: 'actions' }, buttons),
   );
 }
 
@@ -112,9 +119,10 @@ function banner(className, paragraphs, buttons) {
 
 /**
  * @param {Task} task
+ * @param {SavedRun} saved
  * @param {number} hints how many are shown
  */
-function puzzleBanner(task, hints) {
+function puzzleBanner(task, { file, content }, hints) {
   const fault = html('p', {}, task.fault);
   if (task.lesson) {
     const place = task.others.findIndex(({ name }) => name === task.name);
@@ -126,7 +134,12 @@ function puzzleBanner(task, hints) {
     );
     return banner(
       'solved',
-      [fault, html('b', { id: 'verdict' }, task.verdict)],
+      [
+        fault,
+        html('b', { id: 'verdict' }, task.verdict),
+        ' ',
+        html('span', { id: 'answer', class: content }, say(`answer.${content}`, { file: file ?? '' })),
+      ],
       [withKey('b', compare), next && actionButton(say('next-puzzle'), { action: 'open', puzzle: next.name })],
     );
   }
@@ -135,7 +148,7 @@ function puzzleBanner(task, hints) {
     'h',
     actionButton(
       say('hint', { number: Math.min(hints + 1, count), count }),
-      { action: 'hint' },
+      { action: 'hint', puzzle: task.name, count: hints + 1 },
       disabledIf(hints >= count),
     ),
   );
@@ -173,11 +186,11 @@ function testBanner({ fork, position: { origin, steps } }) {
     [
       withKey(
         ',',
-        actionButton(say('step-back'), { action: 'fork', by: -1 }, disabledIf(!fork.event || steps.length > 0)),
+        actionButton(say('step-back'), { action: 'fork', by: -1 }, stepUnless(!fork.event || steps.length > 0)),
       ),
       withKey(
         '.',
-        actionButton(say('step-forward'), { action: 'fork', by: 1 }, { class: 'main', ...disabledIf(!next) }),
+        actionButton(say('step-forward'), { action: 'fork', by: 1 }, { class: 'main', ...stepUnless(!next) }),
       ),
     ],
   );
@@ -248,6 +261,8 @@ function column(system, rows, equalRows, isLong) {
   for (const [index, { words, differs }] of rows.entries()) {
     if (!isLong || isDifference(index) || isDifference(index + 1)) {
       paragraphs.push(html('p', { class: differs ? 'differs' : '' }, words));
+    } else if (paragraphs.at(-1)?.className !== 'faint') {
+      paragraphs.push(html('p', { class: 'faint' }, '…'));
     }
   }
   if (rows.length <= equalRows) paragraphs.push(html('p', { class: 'faint' }, say('nothing-more')));
@@ -292,11 +307,12 @@ function outcome(view) {
 
 /**
  * @param {View} view
+ * @param {SavedRun} saved
  * @param {Settings} settings
  */
-export function drawTexts(view, { hints }) {
+export function drawTexts(view, saved, { hints }) {
   const { task, position, actions, fork } = view;
-  redraw('task', task ? puzzleBanner(task, hints) : testBanner(view));
+  redraw('task', task ? puzzleBanner(task, saved, hints[task.name] ?? 0) : testBanner(view));
   redraw('outcome', outcome(view));
   redraw(
     'remark',
@@ -310,6 +326,23 @@ export function drawTexts(view, { hints }) {
   );
   redraw('legend', ...legendOf(view));
   redraw('spoken', ...(position.steps.at(-1)?.effects ?? []).map(({ node, text }) => html('p', {}, `${node} ${text}`)));
+}
+
+/**
+ * The outcome of the last action.
+ *
+ * @param {string[]} lines
+ * @param {boolean} isOk
+ */
+export function drawNotice(lines, isOk) {
+  const close = actionButton('', { action: 'close-notice' }, { 'aria-label': say('close'), title: say('close') });
+  redraw('notice', ...lines.map((text) => html('span', {}, text)), lines.length ? close : undefined);
+  part('notice').className = isOk ? 'ok' : '';
+}
+
+/** @param {?string} problem why the page cannot show the run as it is now */
+export function drawProblem(problem) {
+  redraw('problem', ...(problem ? problem.split('\n') : []).map((line) => html('p', {}, line)));
 }
 
 /**

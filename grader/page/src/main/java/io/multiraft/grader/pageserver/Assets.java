@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param words the entries of the catalogue with this prefix are the words of the script
  */
 public record Assets(Class<?> owner, String words, List<String> own) {
-    private static final List<String> OF_SERVED_PAGES = List.of("redraw.js", "request.js");
+    private static final List<String> OF_SERVED_PAGES = List.of("clicks.js", "redraw.js", "request.js");
 
     private static final List<String> OF_FAILURE_PAGE = List.of(
             "theme.css",

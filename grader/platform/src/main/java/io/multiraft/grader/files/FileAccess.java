@@ -101,11 +101,16 @@ public final class FileAccess {
      * a power failure. Creates the folder if it does not exist.
      */
     public static void writeDurably(Path file, String text) {
+        writeDurably(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The same for any file. */
+    public static void writeDurably(Path file, byte[] content) {
         Path temporary =
                 file.toAbsolutePath().resolveSibling("." + file.getFileName() + "." + UUID.randomUUID() + ".tmp");
         runUnchecked(() -> {
             try {
-                write(temporary, text);
+                write(temporary, content);
                 sync(temporary, StandardOpenOption.WRITE);
                 move(temporary, file);
             } finally {

@@ -4,8 +4,6 @@ package io.multiraft.grader.explore.session;
 import com.google.common.io.MoreFiles;
 import io.multiraft.grader.explore.InvalidRunException;
 import io.multiraft.grader.explore.RunFile;
-import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.run.StoredSchedule;
@@ -19,8 +17,19 @@ import java.util.Optional;
  *
  * @param schedule the randomized run that it continues. It is saved beside the run, because the next grading deletes
  *     the original
+ * @param isUnnamed whether the name of {@code file} still lacks a number, which it gets when the run is first saved
  */
-public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule) {
+public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule, boolean isUnnamed) {
+    /** A run that is saved as {@code file}. */
+    public OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule) {
+        this(file, run, schedule, /* isUnnamed= */ false);
+    }
+
+    /** A run that is saved in {@code folder}, as the first of {@code explore-1.run} and so on that is free then. */
+    public static OpenRun unnamed(Path folder, RunFile run, Optional<StoredSchedule> schedule) {
+        return new OpenRun(folder.resolve("explore" + RunFile.EXTENSION), run, schedule, /* isUnnamed= */ true);
+    }
+
     /** Whether {@code file} is meant to be a fault schedule, and not a run. */
     public static boolean isSchedule(Path file) {
         boolean isNamedAsRun = file.toString().endsWith(RunFile.EXTENSION) && Files.isRegularFile(file);
@@ -52,31 +61,11 @@ public record OpenRun(Path file, RunFile run, Optional<StoredSchedule> schedule)
         return new OpenRun(file, Files.exists(file) ? read(file).run.startingLike(empty) : empty, Optional.empty());
     }
 
-    private static Path scheduleBeside(Path file) {
+    static Path scheduleBeside(Path file) {
         return file.resolveSibling(MoreFiles.getNameWithoutExtension(file) + ".schedule.json");
     }
 
     OpenRun with(RunFile other) {
-        return new OpenRun(file, other, schedule);
-    }
-
-    /** Whether saving would remove lines from the file. */
-    boolean replacesAnother() {
-        return Files.exists(file)
-                && !run.text()
-                        .startsWith(TextFile.decode(FileAccess.readBytes(file)).text());
-    }
-
-    /** Writes the run. If that would remove lines from the file, keeps a copy of it, and returns the copy. */
-    Optional<Path> save() {
-        Optional<Path> copy = Optional.empty();
-        if (replacesAnother()) {
-            Path backup = file.resolveSibling(file.getFileName() + ".bak");
-            FileAccess.write(backup.toAbsolutePath(), FileAccess.readBytes(file));
-            copy = Optional.of(backup);
-        }
-        schedule.ifPresent(stored -> Json.write(scheduleBeside(file).toAbsolutePath(), stored));
-        FileAccess.writeDurably(file.toAbsolutePath(), run.text());
-        return copy;
+        return new OpenRun(file, other, schedule, isUnnamed);
     }
 }

@@ -14,7 +14,6 @@ import io.multiraft.grader.explore.Position.Cause;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.Start;
 import io.multiraft.grader.explore.SystemKind;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ShownSource;
@@ -42,8 +41,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * A run that is being edited. Each view plays it on the code as it is now. A method that rejects its input throws an
- * {@link IllegalArgumentException} and changes nothing. Not thread-safe.
+ * A run that is being edited. Each view plays it on the code as it is now. A method that throws an exception changes
+ * nothing; it rejects its input with an {@link IllegalArgumentException}. Not thread-safe.
  */
 public final class RunSession {
     private static final long AFTER_ALL_EVENTS = 999_999_999;
@@ -55,20 +54,26 @@ public final class RunSession {
     private final PuzzleCode puzzleCode;
     private final Supplier<Puzzles> puzzles;
     private final Supplier<TestCase> forkedTest;
+    private final RunSaving saving;
     /** The runs of the puzzles that were left for another one. */
-    private final Map<String, OpenRun> drafts = new HashMap<>();
+    private final Map<String, Draft> drafts = new HashMap<>();
 
-    private OpenRun open;
-    /** The actions after this many are undone. */
-    private int count;
+    private Draft draft;
+    private long version;
 
-    /** The classes of the last view, so that its code can be shown even if the sources have changed since. */
-    private Start shownStart;
+    /** The last view; null before the first one. */
+    private Shown shown;
 
-    /** Whether the last view has ended in a handler that does not return. */
-    private boolean hasEndlessLoop;
-    /** The answer that is being shown on both systems. */
-    private Optional<Answer> compared = Optional.empty();
+    /** {@code start} has the classes of the view, so that its code can be shown even if the sources have changed since. */
+    private record Shown(RunView view, Start start) {
+        boolean hasEndlessLoop() {
+            return view.position().end() != null
+                    && view.position().end().facts().has("run.handler-loops");
+        }
+    }
+
+    /** A state of the session: the puzzle or system that is open, and the number of changes so far. */
+    public record Revision(String run, long version) {}
 
     /** {@code choice} does not matter for a puzzle. */
     public RunSession(Path home, ImplementationChoice choice, Player player, OpenRun first) {
@@ -82,7 +87,8 @@ public final class RunSession {
                         .map(StoredSchedule::test)
                         .orElseGet(() -> first.run().seededTest().orElseThrow().name())))
                 .get(0));
-        replace(first);
+        this.saving = new RunSaving(home, new SolvedPuzzles(home, puzzleCode, player), puzzles);
+        this.draft = Draft.of(first);
     }
 
     /**
@@ -102,43 +108,67 @@ public final class RunSession {
         return lab.steps().stream().filter(step -> !step.optional()).toList();
     }
 
-    private void replace(OpenRun other) {
-        open = other;
-        count = other.run().actions().size();
-        compared = Optional.empty();
+    private Optional<Puzzle> puzzleOf(Draft state) {
+        return state.run().puzzle().flatMap(line -> puzzles.get().answeredBy(state.run()));
     }
 
-    private Optional<Puzzle> puzzle() {
-        return open.run().puzzle().flatMap(line -> puzzles.get().answeredBy(open.run()));
+    public Revision revision() {
+        RunFile run = draft.run();
+        return new Revision(
+                run.puzzle()
+                        .map(line -> line.arguments().get(0))
+                        .orElse(run.system().word()),
+                version);
     }
 
     public RunView view() {
-        return view(open.run(), count);
+        return changeTo(draft);
+    }
+
+    /** The last view, without playing the run again; empty if there has been none. */
+    public Optional<RunView> lastView() {
+        return Optional.ofNullable(shown).map(Shown::view);
+    }
+
+    private RunView changeTo(Draft next) {
+        return commit(next, play(next));
+    }
+
+    /** The only place in which the run changes. All that can fail has been done before. */
+    private RunView commit(Draft next, Shown played) {
+        version += next.equals(draft) ? 0 : 1;
+        draft = next;
+        shown = played;
+        return played.view();
     }
 
     /** The code of the event with this number, and of some before it. A puzzle has none, because it is the reference. */
     public LiveCode.Result code(long event) {
-        if (open.run().puzzle().isPresent()) {
+        if (draft.run().puzzle().isPresent()) {
             return LiveCode.Result.missing(Text.of("code.not-in-puzzles"));
         }
-        CodeRequest.Attempt attempt =
-                hasEndlessLoop ? CodeRequest.Attempt.AFTER_ENDLESS_LOOP : CodeRequest.Attempt.FIRST;
-        Start start = shownStart == null ? start(open.run()) : shownStart;
+        CodeRequest.Attempt attempt = shown != null && shown.hasEndlessLoop()
+                ? CodeRequest.Attempt.AFTER_ENDLESS_LOOP
+                : CodeRequest.Attempt.FIRST;
         return player.record(
-                start,
-                open.run().first(count),
+                shown == null ? start(draft.open()) : shown.start(),
+                draft.performed(),
                 CodeRequest.of(ShownSource.of(choice), event).as(attempt));
     }
 
-    private RunView view(RunFile run, int actions) {
-        if (puzzle().isPresent()) {
-            return viewOfPuzzle(puzzle().get(), run, actions);
+    private Shown play(Draft state) {
+        Optional<Puzzle> puzzle = puzzleOf(state);
+        if (puzzle.isPresent()) {
+            return new Shown(viewOfPuzzle(puzzle.get(), state), null);
         }
-        Start start = start(run);
+        Start start = start(state.open());
+        return new Shown(viewOfSystem(start, state), start);
+    }
+
+    private RunView viewOfSystem(Start start, Draft state) {
+        RunFile run = state.run();
         SystemKind system = start.setup().system();
-        Position position = player.play(start, run.first(actions));
-        shownStart = start;
-        hasEndlessLoop = position.end() != null && position.end().facts().has("run.handler-loops");
+        Position position = player.play(start, state.performed());
         LabStep step = start.fork() == null
                 ? Iterables.getLast(requiredSteps(system.lab()))
                 : LabStep.named(forkedTest.get().step());
@@ -170,7 +200,8 @@ public final class RunSession {
                 failure == null ? null : GradeReport.Failure.shownLine(failure.facts()));
     }
 
-    private Start start(RunFile run) {
+    private Start start(OpenRun open) {
+        RunFile run = open.run();
         if (run.firstEvent().isEmpty()) {
             return Start.of(
                     new LayerCompiler(home).compile(choice, run.system().lab().layers()), run);
@@ -188,10 +219,13 @@ public final class RunSession {
                 false);
     }
 
-    private RunView viewOfPuzzle(Puzzle puzzle, RunFile run, int actions) {
-        Answer answer = compared.orElseGet(() -> Answer.of(puzzle, run.first(actions), puzzleCode, player));
-        RunFile shown = run.first(Math.min(actions, answer.faulty().steps().size()));
-        Position position = compared.isEmpty() ? answer.faulty() : player.play(puzzleCode.faulty(puzzle), shown);
+    private RunView viewOfPuzzle(Puzzle puzzle, Draft state) {
+        RunFile run = state.run();
+        Optional<Answer> compared = state.compared();
+        Answer answer = compared.orElseGet(() -> Answer.of(puzzle, state.performed(), puzzleCode, player));
+        RunFile played =
+                run.first(Math.min(state.count(), answer.faulty().steps().size()));
+        Position position = compared.isEmpty() ? answer.faulty() : player.play(puzzleCode.faulty(puzzle), played);
         SolvedPuzzles solved = new SolvedPuzzles(home, puzzleCode, player);
         List<RunView.Choice> others = puzzles.get().all().stream()
                 .map(each -> new RunView.Choice(each.name(), each.label().shown(), solved.contains(each)))
@@ -206,7 +240,7 @@ public final class RunSession {
                 answer.verdict().shown(),
                 answer.counts() ? puzzle.ruleText().shown() : null,
                 answer.counts() ? Difference.of(answer) : null,
-                compared.isPresent() ? player.play(puzzleCode.correct(puzzle), shown) : null,
+                compared.isPresent() ? player.play(puzzleCode.correct(puzzle), played) : null,
                 others);
         SystemKind system = puzzle.setup().system();
         RunView.Problem problem = position.end() == null || position.endsWith(Cause.HARM)
@@ -217,66 +251,59 @@ public final class RunSession {
 
     /** Performs an action after the first {@code after} ones, in place of those that follow. */
     public RunView add(int after, String action) {
-        RunFile before = open.run().first(Math.max(0, after));
+        RunFile before = draft.run().first(Math.max(0, after));
         RunFile longer = before.with(action);
         int actions = before.actions().size() + 1;
-        if (compared.isPresent() || longer.actions().size() != actions) {
+        boolean isComparing = draft.compared().isPresent();
+        if (isComparing || longer.actions().size() != actions) {
             throw new InvalidRunException(
-                    0, Text.of(compared.isPresent() ? "explore.only-comparing" : "explore.not-one-action"));
+                    0, Text.of(isComparing ? "explore.only-comparing" : "explore.not-one-action"));
         }
-        RunView view = view(longer, actions);
-        if (view.position().steps().size() < actions) {
-            Position.End end = view.position().end();
-            throw new InvalidRunException(
-                    0,
-                    end.line() == Iterables.getLast(longer.actions()).number()
-                            ? end.facts()
-                            : Text.of("explore.has-ended"));
+        Draft next = Draft.of(draft.open().with(longer));
+        Shown played = play(next);
+        Position position = played.view().position();
+        if (position.steps().size() < actions) {
+            boolean isAtFault =
+                    position.end().line() == Iterables.getLast(longer.actions()).number();
+            throw new InvalidRunException(0, isAtFault ? position.end().facts() : Text.of("explore.has-ended"));
         }
-        replace(open.with(longer));
-        return view;
+        return commit(next, played);
     }
 
     /** Undoes or redoes actions, so that this many remain. */
     public RunView goTo(int actions) {
-        count = Math.max(0, Math.min(actions, open.run().actions().size()));
-        return view();
+        return changeTo(draft.at(actions));
     }
 
     /** Shows a run that solves its puzzle on both systems, at their first difference; or ends that. */
     public RunView compare(boolean showsBoth) {
-        if (compared.isPresent()) {
-            count = compared.get().faulty().steps().size();
-            compared = Optional.empty();
-        }
-        if (showsBoth && puzzle().isPresent()) {
-            Answer answer = Answer.of(puzzle().get(), open.run().first(count), puzzleCode, player);
-            if (answer.counts()) {
-                compared = Optional.of(answer);
-                count = Difference.of(answer).step() + 1;
-            }
-        }
-        return view();
+        Draft single = draft.withoutComparison();
+        return changeTo(puzzleOf(single)
+                .filter(puzzle -> showsBoth)
+                .map(puzzle -> Answer.of(puzzle, single.performed(), puzzleCode, player))
+                .filter(Answer::counts)
+                .map(answer -> new Draft(single.open(), Difference.of(answer).step() + 1, Optional.of(answer)))
+                .orElse(single));
     }
 
-    /** Changes from one puzzle to another. */
+    /** Changes from one puzzle to another. The first one keeps its run until it is opened again. */
     public RunView openPuzzle(String name) {
-        puzzle().ifPresent(current -> {
-            Puzzle next = puzzles.get().named(name);
-            Answer.of(next, RunFile.ofPuzzle(name), puzzleCode, player); // throws if it cannot be played
-            drafts.put(current.name(), open);
-            replace(drafts.computeIfAbsent(next.name(), any -> OpenRun.answerTo(next, home)));
-        });
-        return view();
+        Optional<Puzzle> current = puzzleOf(draft);
+        if (current.isEmpty()) {
+            return view();
+        }
+        Puzzle next = puzzles.get().named(name);
+        drafts.put(current.get().name(), draft.withoutComparison());
+        return changeTo(
+                Optional.ofNullable(drafts.get(next.name())).orElseGet(() -> Draft.of(OpenRun.answerTo(next, home))));
     }
 
     /** Continues the test's run after another event. All actions are undone. */
     public RunView forkAt(long event) {
-        if (open.run().firstEvent().isPresent()) {
-            replace(open.with(open.run().startingAfter(event)));
-            count = 0;
-        }
-        return view();
+        return draft.run().firstEvent().isEmpty()
+                ? view()
+                : changeTo(Draft.of(draft.open().with(draft.run().startingAfter(event)))
+                        .at(0));
     }
 
     /** Continues the test's run before its last event, and before a faulty message that only waits for a disk. */
@@ -296,25 +323,27 @@ public final class RunSession {
 
     /** Like each action, {@code heal} first lets the disks sync. */
     private boolean failsByItself(long event) {
-        return view(open.run().first(0).startingAfter(event).with("heal"), 1).problem() != null;
+        RunFile healed = draft.run().first(0).startingAfter(event).with("heal");
+        return play(Draft.of(draft.open().with(healed))).view().problem() != null;
     }
 
-    /** Saves a run that has just solved its puzzle, unless that would replace another one. Says what it has done. */
-    public Text saveSolution() {
-        return open.replacesAnother()
-                ? Text.of("explore.not-replaced", open.file().getFileName())
-                : save();
+    /** What the file of the run contains. */
+    public SavedRun saved() {
+        return saving.inspect(draft.toSave());
     }
 
     /** Saves the run without the actions that are undone, and says where. */
     public Text save() {
-        int actions = compared.map(answer -> answer.faulty().steps().size()).orElse(count);
-        Optional<Path> copy = open.with(open.run().first(actions)).save();
+        RunWriter.Result result = saving.save(draft.toSave());
+        draft = new Draft(
+                new OpenRun(result.file(), draft.run(), draft.open().schedule()), draft.count(), draft.compared());
         String implementation = choice.defaultImplementation();
-        String option = puzzle().isPresent() || implementation.equals("mine") ? "" : " --impl " + implementation;
-        Object file = open.file().startsWith(home) ? FileAccess.relativePath(home, open.file()) : open.file();
+        String option =
+                draft.run().puzzle().isPresent() || implementation.equals("mine") ? "" : " --impl " + implementation;
         return Text.sentences(
-                Text.of("explore.saved", file + option),
-                copy.map(path -> Text.of("explore.kept", path.getFileName())).orElse(Text.EMPTY));
+                Text.of("explore.saved", saving.nameOf(result.file()) + option),
+                result.copy()
+                        .map(path -> Text.of("explore.kept", path.getFileName()))
+                        .orElse(Text.EMPTY));
     }
 }

@@ -10,6 +10,7 @@ import io.multiraft.grader.puzzle.Answer;
 import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleCode;
 import io.multiraft.grader.puzzle.PuzzleGrading;
+import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,14 +29,21 @@ public record SolvedPuzzles(Path home, PuzzleCode code, Player player) {
         }
     }
 
-    private boolean solves(Puzzle puzzle, RunFile run) {
+    /**
+     * Whether {@code run} counts as an answer.
+     *
+     * @throws IllegalArgumentException if that cannot be found out
+     */
+    boolean solves(Puzzle puzzle, RunFile run) {
         String inputs = new PuzzleGrading(home, List.of(puzzle)).version() + run.text();
         Path verdict = home.resolve(FOLDER)
                 .resolve(Hashing.sha256().hashUnencodedChars(inputs).toString());
         if (!Files.exists(verdict)) {
-            FileAccess.writeDurably(
-                    verdict,
-                    Boolean.toString(Answer.of(puzzle, run, code, player).counts()));
+            Answer answer = Answer.of(puzzle, run, code, player);
+            if (answer.wasInterrupted()) {
+                throw new IllegalArgumentException(Text.format("explore.process-ended"));
+            }
+            FileAccess.writeDurably(verdict, Boolean.toString(answer.counts()));
         }
         return Boolean.parseBoolean(TextFile.read(verdict));
     }

@@ -10,6 +10,7 @@ import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.PlayerProcess;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
@@ -120,15 +121,31 @@ class RunSessionTest {
     }
 
     @Test
-    void aSolutionIsSavedUnlessItWouldReplaceAnotherRun() {
-        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open("timeout n1\n"));
+    void twoNewRunsGetTwoFiles() {
+        OpenRun unnamed = OpenRun.unnamed(folder, RunFile.of(SystemKind.RAFT), Optional.empty());
+        RunSession first = new RunSession(HOME, REFERENCE, PLAYER, unnamed);
+        RunSession second = new RunSession(HOME, REFERENCE, PLAYER, unnamed);
+        first.add(0, "timeout n1");
+        second.add(0, "timeout n2");
 
-        session.add(1, "settle");
-        session.saveSolution();
-        session.add(1, "heal");
+        second.save();
+        first.save();
+        second.add(1, "settle");
+        second.save();
 
-        assertThat(session.saveSolution().has("explore.not-replaced")).isTrue();
-        assertThat(folder.resolve("my.run")).hasContent("timeout n1\nsettle");
+        assertThat(FileAccess.filesIn(folder)).hasSize(2);
+        assertThat(folder.resolve("explore-1.run")).hasContent("system raft 3\ntimeout n2\nsettle");
+        assertThat(folder.resolve("explore-2.run")).hasContent("system raft 3\ntimeout n1");
+    }
+
+    @Test
+    void aLastLineThatOnlyBeginsLikeTheNewOneIsKept() {
+        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open("run 10"));
+
+        session.add(0, "run 100");
+        session.save();
+
+        assertThat(folder.resolve("my.run.bak")).hasContent("run 10");
     }
 
     @Test
