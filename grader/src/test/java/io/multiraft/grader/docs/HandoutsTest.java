@@ -8,6 +8,7 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each step of a handout has its picture, its rules, a folded recipe and questions, in both languages. */
@@ -33,6 +36,8 @@ class HandoutsTest {
     private static final Pattern QUESTION = Pattern.compile("([?？])</summary>\n\n\\S");
     private static final Pattern TASK_OR_CHECK =
             Pattern.compile("(?m)^(?:\\*\\*(?:Check\\.|检查：)\\*\\* `)?(### \\d[A-Z][,，].*?(?= <a |$)|(?<=`)[^`]+)");
+    private static final Pattern RECIPE = Pattern.compile("(?s)<details><summary>(?:Recipe|实现建议).*?</details>");
+    private static final Pattern CODE = Pattern.compile("(?s)(```.*?```|`[^`]+`)");
     private static final Pattern GRADED = Pattern.compile("\\./lab grade (\\w+)");
 
     /** What creates or executes one of a group's own commands. */
@@ -82,6 +87,27 @@ class HandoutsTest {
         if (!step.optional()) {
             assertThat(text.substring(0, text.indexOf("<sub>")))
                     .contains("images/handouts/" + step.name().toLowerCase(Locale.ROOT) + language.suffix() + ".svg");
+        }
+    }
+
+    /** A learner with a design of their own has none of the skeleton's classes. The warm-up is part of both starts. */
+    @ParameterizedTest
+    @EnumSource(Language.class)
+    void outsideItsRecipesAHandoutNamesNoClassOfTheSkeleton(Language language) throws IOException {
+        Set<String> classes = Skeleton.allFiles(GraderSources.HOME).keySet().stream()
+                .map(path -> path.replaceAll(".*/|\\.java", ""))
+                .filter(name -> !name.equals("PreVote")) // also an RPC
+                .collect(Collectors.toSet());
+        for (LabStep step : LabStep.ALL) {
+            if (!step.isWarmUp() && !step.lab().equals("lab4")) {
+                String page = Text.page(step.page()).in(language);
+                String text = RECIPE.matcher(Files.readString(GraderSources.HOME.resolve(page)))
+                        .replaceAll("");
+                assertThat(all(CODE, text).stream().flatMap(Pattern.compile("\\W+")::splitAsStream))
+                        .as(page)
+                        .filteredOn(classes::contains)
+                        .isEmpty();
+            }
         }
     }
 

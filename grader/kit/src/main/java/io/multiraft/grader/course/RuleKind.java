@@ -9,11 +9,11 @@ import java.util.Optional;
 
 /** The worst that can follow if code breaks a rule. Each step lists its rules by kind in {@code lab.toml}. */
 public enum RuleKind {
-    /** Data can be lost, or a result can be wrong. */
+    /** Data can be lost, duplicated or outdated, or servers can disagree. */
     SAFETY,
     /** The system can stall, or a request can stay without an answer. */
     PROGRESS,
-    /** The given code, another layer or a test does not get a call or a value that it relies on. */
+    /** A client, another layer or a test does not get the reply or the call that it relies on. */
     INTERFACE,
     /** All results are right, but messages, bytes or time are wasted. */
     COST;
