@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.objectweb.asm.Opcodes;
@@ -27,15 +28,16 @@ import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
- * Finds static fields from which a mutable object is reachable. A field is accepted if its type is deeply immutable. A
- * field that holds collections or arrays of such types is accepted if no code changes them.
+ * Finds static fields from which an object is reachable that is not known to be immutable. A field is accepted if its type
+ * is deeply immutable. A field that holds collections or arrays of such types is accepted if no code changes them.
  */
 final class StaticFieldScanner {
     private static final Pattern IMMUTABLE_TYPES = Pattern.compile(
             "java/lang/(Boolean|Byte|Character|Class|Double|Float|Integer|Long|Short|String|Void)|java/math/.*"
                     + "|java/time/.*|java/util/regex/Pattern|java/nio/charset/Charset|java/nio/ByteOrder"
                     + "|java/util/(UUID|Locale|HexFormat|OptionalInt|OptionalLong|OptionalDouble|Base64\\$.*)"
-                    + "|com/google/protobuf/(ByteString|TextFormat\\$Printer)|io/grpc/MethodDescriptor");
+                    + "|com/google/protobuf/(ByteString|TextFormat\\$Printer|GeneratedMessage|ProtocolMessageEnum"
+                    + "|(Abstract)?(Message|MessageLite|Parser))|io/grpc/MethodDescriptor");
 
     /** Types with mutable content. A field of such a type is accepted if no code changes the content. */
     private static final Pattern CONTAINERS = Pattern.compile(
@@ -67,8 +69,20 @@ final class StaticFieldScanner {
     /** Classes with fields that hold functions. A function can refer to other objects. */
     private final Set<ClassNode> ownersOfFunctions = new LinkedHashSet<>();
 
-    /** Whether the objects of a class never change, by the name of the class. */
-    private final Map<String, Boolean> constantTypes = new HashMap<>();
+    /** By the name of a class: why its objects might change; empty if they never do. */
+    private final Map<String, Optional<Doubt>> doubtsByClass = new HashMap<>();
+
+    /**
+     * Why an object might change.
+     *
+     * @param isMutable whether it is known to be mutable; otherwise the scan cannot tell
+     * @param reason a clause that names the field or the class
+     */
+    private record Doubt(boolean isMutable, Text reason) {
+        static Optional<Doubt> unknown(Text reason) {
+            return Optional.of(new Doubt(false, reason));
+        }
+    }
 
     private StaticFieldScanner(TypeHierarchy types, List<ClassNode> classes, Consumer<Text> findings) {
         this.findings = findings;
@@ -95,89 +109,115 @@ final class StaticFieldScanner {
                 continue; // the compiler generates synthetic fields for enums, switches and assertions
             }
             Optional<FieldInsnNode> assignment = assignment(type, field);
-            boolean isConstant = assignment
-                    .flatMap(each -> isConstantObject(type, each))
-                    .orElseGet(() -> isConstant(GenericType.of(field), type, field, staticField(field.name)));
-            if (!isConstant) {
-                findings.accept(Text.of(
-                        "load.mutable-static-field",
-                        type.sourceFile
-                                + assignment.map(each -> ":" + line(each)).orElse(""),
-                        field.name));
-            }
+            String place =
+                    type.sourceFile + assignment.map(each -> ":" + line(each)).orElse("");
+            doubtAboutStaticField(type, field, assignment)
+                    .ifPresent(doubt -> findings.accept(
+                            doubt.isMutable()
+                                    ? Text.of("load.mutable-static-field", place, field.name, doubt.reason())
+                                    : Text.of("load.unknown-static-field", place, field.name, doubt.reason())));
         }
     }
 
-    /**
-     * Whether the assigned object never changes. Empty if the code does not show its class, so that only the type of
-     * the field is known.
-     */
-    private Optional<Boolean> isConstantObject(ClassNode owner, FieldInsnNode assignment) {
-        AbstractInsnNode value = assignment.getPrevious();
-        if (value.getOpcode() == Opcodes.ACONST_NULL) {
-            return Optional.of(true);
+    /** The assigned object counts if the code shows its class, and otherwise the type of the field. */
+    private Optional<Doubt> doubtAboutStaticField(
+            ClassNode owner, FieldNode field, Optional<FieldInsnNode> assignment) {
+        AbstractInsnNode value = assignment.map(AbstractInsnNode::getPrevious).orElse(null);
+        if (value != null && value.getOpcode() == Opcodes.ACONST_NULL) {
+            return Optional.empty();
         } else if (value instanceof InvokeDynamicInsnNode lambda && !lambda.name.equals(CONCATENATION)) {
             ownersOfFunctions.add(owner);
-            return Optional.of(true);
+            return Optional.empty();
         } else if (value instanceof MethodInsnNode call && call.name.equals("<init>")) {
-            return call.owner.equals("java/lang/Object")
-                    ? Optional.of(true)
-                    : types.declaration(call.owner)
-                            .filter(type -> types.isOwn(type.name))
-                            .map(type -> hasConstantFields(type, staticField(assignment.name)));
+            if (call.owner.equals("java/lang/Object")) {
+                return Optional.empty();
+            } else if (types.isOwn(call.owner)) {
+                return doubtAboutFields(types.declaration(call.owner).orElseThrow(), staticField(field.name));
+            }
         }
-        return Optional.empty();
+        return doubtAboutValue(GenericType.of(field), owner, field, staticField(field.name));
     }
 
     /**
-     * Whether a value of this type never changes.
+     * Why a value of this type might change.
      *
      * @param owner class with the field that holds the value
      * @param staticField name of the static field through which it can be reached
      */
-    private boolean isConstant(GenericType type, ClassNode owner, FieldNode field, Text staticField) {
+    private Optional<Doubt> doubtAboutValue(GenericType type, ClassNode owner, FieldNode field, Text staticField) {
         String name = type.name();
+        Text reason = Text.of("load.field-holds-type", nameOf(owner, field), simpleName(name));
         if (CONTAINERS.matcher(name).matches()) {
             containers.putIfAbsent(FieldUses.key(owner.name, field.name), staticField);
-            return (name.equals("java/util/BitSet") || !type.arguments().isEmpty())
-                    && type.arguments().stream().allMatch(each -> isConstant(each, owner, field, staticField));
+            return type.arguments().isEmpty() && !name.equals("java/util/BitSet")
+                    ? Doubt.unknown(reason)
+                    : first(type.arguments().stream(), each -> doubtAboutValue(each, owner, field, staticField));
         } else if (FUNCTIONS.matcher(name).matches()) {
             ownersOfFunctions.add(owner);
-            return true;
+            return Optional.empty();
         }
-        return type.isPrimitive() || IMMUTABLE_TYPES.matcher(name).matches() || isConstant(name, owner, staticField);
+        return doubtAboutType(name, owner, staticField, reason);
     }
 
-    private boolean isConstant(String name, ClassNode owner, Text staticField) {
+    private Optional<Doubt> doubtAboutType(String name, ClassNode owner, Text staticField, Text ifUnknown) {
+        if (GenericType.of(name).isPrimitive() || IMMUTABLE_TYPES.matcher(name).matches()) {
+            return Optional.empty();
+        }
         Optional<ClassNode> declaration = types.declaration(name);
-        if (declaration.isEmpty()) {
-            return false;
-        } else if ((declaration.get().access & Opcodes.ACC_INTERFACE) != 0) {
+        if (declaration
+                .filter(type -> (type.access & Opcodes.ACC_INTERFACE) != 0)
+                .isPresent()) {
             ownersOfFunctions.add(owner);
         }
         if (types.isOwn(name)) {
-            return types.ownSubtypes(name).stream().allMatch(each -> hasConstantFields(each, staticField));
+            return first(types.ownSubtypes(name).stream(), each -> doubtAboutFields(each, staticField));
         }
-        String superType = String.valueOf(declaration.get().superName);
-        return superType.equals("java/lang/Enum")
-                || superType.equals("com/google/protobuf/GeneratedMessage")
-                || (name.startsWith("io/multiraft/")
-                        && instanceFields(declaration.get()).allMatch(StaticFieldScanner::isFinal));
+        return declaration.filter(StaticFieldScanner::isImmutableLibraryType).isPresent()
+                ? Optional.empty()
+                : Doubt.unknown(ifUnknown);
     }
 
-    private boolean hasConstantFields(ClassNode type, Text staticField) {
-        Boolean known = constantTypes.putIfAbsent(type.name, true); // a type can refer to itself
-        if (known != null) {
-            return known;
+    private static boolean isImmutableLibraryType(ClassNode type) {
+        return "java/lang/Enum".equals(type.superName)
+                || "com/google/protobuf/GeneratedMessage".equals(type.superName)
+                || (type.name.startsWith("io/multiraft/")
+                        && instanceFields(type).allMatch(StaticFieldScanner::isFinal));
+    }
+
+    private Optional<Doubt> doubtAboutFields(ClassNode type, Text staticField) {
+        if (doubtsByClass.containsKey(type.name)) {
+            return doubtsByClass.get(type.name);
         }
-        boolean isConstant = instanceFields(type)
-                        .allMatch(
-                                field -> isFinal(field) && isConstant(GenericType.of(field), type, field, staticField))
-                && (types.isOwn(type.superName)
-                        ? hasConstantFields(types.declaration(type.superName).orElseThrow(), staticField)
-                        : STATELESS_SUPERCLASSES.contains(type.superName));
-        constantTypes.put(type.name, isConstant);
-        return isConstant;
+        doubtsByClass.put(type.name, Optional.empty()); // a type can refer to itself
+        Optional<Doubt> doubt = first(
+                        instanceFields(type),
+                        field -> isFinal(field)
+                                ? doubtAboutValue(GenericType.of(field), type, field, staticField)
+                                : Optional.of(new Doubt(true, Text.of("load.field-not-final", nameOf(type, field)))))
+                .or(() -> doubtAboutSuperclass(type, staticField));
+        doubtsByClass.put(type.name, doubt);
+        return doubt;
+    }
+
+    private Optional<Doubt> doubtAboutSuperclass(ClassNode type, Text staticField) {
+        if (types.isOwn(type.superName)) {
+            return doubtAboutFields(types.declaration(type.superName).orElseThrow(), staticField);
+        }
+        return STATELESS_SUPERCLASSES.contains(type.superName)
+                ? Optional.empty()
+                : Doubt.unknown(Text.of("load.class-extends", simpleName(type.name), simpleName(type.superName)));
+    }
+
+    private static <T> Optional<Doubt> first(Stream<T> parts, Function<T, Optional<Doubt>> doubtAbout) {
+        return parts.map(doubtAbout).flatMap(Optional::stream).findFirst();
+    }
+
+    private static String nameOf(ClassNode owner, FieldNode field) {
+        return simpleName(owner.name) + "." + field.name;
+    }
+
+    private static String simpleName(String internalName) {
+        return internalName.substring(internalName.lastIndexOf('/') + 1).replace('$', '.');
     }
 
     private static Stream<FieldNode> instanceFields(ClassNode type) {
@@ -210,32 +250,37 @@ final class StaticFieldScanner {
         addCalledMethods(owner.name, INITIALISER, "()V", calledMethods);
         for (MethodNode method : calledMethods) {
             for (AbstractInsnNode instruction : method.instructions) {
-                if (createsMutableFunction(instruction)) {
-                    findings.accept(Text.of("load.mutable-function", owner.sourceFile + ":" + line(instruction)));
-                }
+                String place = owner.sourceFile + ":" + line(instruction);
+                doubtAboutFunction(instruction)
+                        .ifPresent(doubt -> findings.accept(
+                                doubt.isMutable()
+                                        ? Text.of("load.mutable-function", place, doubt.reason())
+                                        : Text.of("load.unknown-function", place, doubt.reason())));
             }
         }
     }
 
-    private boolean createsMutableFunction(AbstractInsnNode instruction) {
-        if (instruction instanceof InvokeDynamicInsnNode lambda) {
-            return !lambda.name.equals(CONCATENATION)
-                    && Stream.of(Type.getArgumentTypes(lambda.desc)).anyMatch(this::isMutable);
+    /** Why the function that {@code instruction} creates might change; empty if it creates none. */
+    private Optional<Doubt> doubtAboutFunction(AbstractInsnNode instruction) {
+        if (instruction instanceof InvokeDynamicInsnNode lambda && !lambda.name.equals(CONCATENATION)) {
+            return first(Stream.of(Type.getArgumentTypes(lambda.desc)), this::doubtAboutCaptured);
+        } else if (instruction.getOpcode() != Opcodes.NEW) {
+            return Optional.empty();
         }
-        return instruction.getOpcode() == Opcodes.NEW
-                && types.declaration(((TypeInsnNode) instruction).desc).stream()
-                        .filter(type -> types.isOwn(type.name) && !type.interfaces.isEmpty())
-                        .anyMatch(type -> !hasConstantFields(type, Text.of("load.static-field-of", type.name)));
+        return types.declaration(((TypeInsnNode) instruction).desc)
+                .filter(type -> types.isOwn(type.name) && !type.interfaces.isEmpty())
+                .flatMap(type -> doubtAboutFields(type, Text.of("load.static-field-of", type.name)));
     }
 
-    private boolean isMutable(Type captured) {
+    private Optional<Doubt> doubtAboutCaptured(Type captured) {
         String name = captured.getSort() == Type.OBJECT ? captured.getInternalName() : captured.getDescriptor();
-        return name.startsWith(GenericType.ARRAY)
-                || CONTAINERS.matcher(name).matches()
-                || !(GenericType.of(name).isPrimitive()
-                        || IMMUTABLE_TYPES.matcher(name).matches()
-                        || FUNCTIONS.matcher(name).matches()
-                        || isConstant(name, classes.get(0), Text.of("load.capturing-static-field")));
+        Text reason = Text.of("load.captures-type", captured.getClassName());
+        if (name.startsWith(GenericType.ARRAY) || CONTAINERS.matcher(name).matches()) {
+            return Doubt.unknown(reason);
+        }
+        return FUNCTIONS.matcher(name).matches()
+                ? Optional.empty()
+                : doubtAboutType(name, classes.get(0), Text.of("load.capturing-static-field"), reason);
     }
 
     /**

@@ -81,16 +81,18 @@ class BytecodeScannerTest {
                     Object a() { return java.util.concurrent.ThreadLocalRandom.current(); } | A.java:3 uses ThreadLocalRandom.current: use
                     java.util.function.LongSupplier a = System::nanoTime;  | A.java:3 uses System.nanoTime: use context.nowMicros()
                     static int count; void a() { count++; }                | A.java:3 changes the static field count: static state
-                    static final Map<String, String> M = new HashMap<>(); void a() { M.put("a", "b"); } | A.java:3 can change the content of the static field M: static
-                    static final int[] DISK = new int[9]; void a() { DISK[1]++; } | A.java:3 can change the content of the static field DISK: static
+                    static final Map<String, String> M = new HashMap<>(); void a() { M.put("a", "b"); } | A.java:3 can change the content of the static field M, or uses it
+                    static final int[] DISK = new int[9]; void a() { DISK[1]++; } | A.java:3 can change the content of the static field DISK, or uses it
                     static final Map<String, List<String>> M = new HashMap<>(); void a() { M.get("a").add("b"); } | A.java:3 can change the content of
                     static final Map<String, String> M = new HashMap<>(); Object a() { return M; } | A.java:3 can change the content of the static field M
                     static final Map<String, String> M = new HashMap<>(); Object a() { return (Runnable) M::clear; } | A.java:3 can change the content of
-                    static final StringBuilder B = new StringBuilder();    | A.java:3 assigns a mutable object to the static field B: static
-                    int disk; static final A DISK = new A();               | A.java:3 assigns a mutable object to the static field DISK: static
-                    enum Disk { ONE; int content; }                        | A.java:3 assigns a mutable object to the static field ONE: static
+                    static final StringBuilder B = new StringBuilder();    | A.java:3 sets the static field B, and the grader cannot tell whether its content can change (A.B holds a value of the type StringBuilder): static
+                    enum E { X; final Object held = ""; }                  | A.java:3 sets the static field X, and the grader cannot tell whether its content can change (A.E.held holds a value of the type Object)
+                    static class M extends HashMap<A, A> {} static final M D = new M(); | A.java:3 sets the static field D, and the grader cannot tell whether its content can change (A.M extends HashMap)
+                    int disk; static final A DISK = new A();               | A.java:3 assigns a mutable object to the static field DISK (A.disk is not final): static
+                    enum Disk { ONE; int content; }                        | A.java:3 assigns a mutable object to the static field ONE (A.Disk.content is not final): static
                     record Disk(int[] content) {} static final Disk D = new Disk(new int[9]); void a() { D.content[1]++; } | A.java:3 can change the content
-                    static final Runnable R = remove(new ArrayList<>()); static Runnable remove(List<String> l) { return () -> l.remove(0); } | A.java:3 creates a function with mutable content
+                    static final Runnable R = remove(new ArrayList<>()); static Runnable remove(List<String> l) { return () -> l.remove(0); } | A.java:3 creates a function for a static field, and the grader cannot tell whether its content can change (it captures a value of the type java.util.List)
                     static final Iterator<A> I = new Iterator<>() { int i; public boolean hasNext() { return i++ < 5; } public A next() { return null; } }; | A.java:3 assigns
                     static final Comparator<A> C = new Comparator<>() { int i; public int compare(A a, A b) { return i++; } }; | A.java:3 assigns
                     boolean a(String s) { return s.intern() == s; }        | A.java:3 uses String.intern: static state
@@ -204,6 +206,12 @@ class BytecodeScannerTest {
                                 Arrays.stream(Color.values()).collect(java.util.stream.Collectors.toMap(Color::ordinal, c -> c));
                         static final java.util.function.Function<Integer, Integer> TWICE = x -> 2 * x;
                         static final java.util.regex.Pattern WORD = java.util.regex.Pattern.compile("a+");
+                        enum Format {
+                            ENTRY(io.multiraft.raft.rpc.LogEntry.parser());
+                            final com.google.protobuf.Parser<? extends com.google.protobuf.Message> parser;
+                            Format(com.google.protobuf.Parser<? extends com.google.protobuf.Message> p) { parser = p; }
+                        }
+                        static final com.google.protobuf.Message EMPTY = io.multiraft.raft.rpc.LogEntry.getDefaultInstance();
                         static final Object MISSING = new Object();
                         static final A NONE = null;
                         static final Point ORIGIN = new Point(0, 0);
