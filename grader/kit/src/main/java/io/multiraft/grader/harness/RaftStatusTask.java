@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.harness;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.node.Address;
@@ -23,6 +25,15 @@ public final class RaftStatusTask {
     public static void register(Services services, Supplier<RaftStatus> status) {
         services.handleTask(
                 NAME, (ignored, reply) -> reply.send(encode(status.get()).toByteString()));
+    }
+
+    /** Decodes the result of the task. */
+    public static StatusReply decode(ByteString result) {
+        try {
+            return StatusReply.parseFrom(result);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("not the result of the task " + NAME, e);
+        }
     }
 
     private static StatusReply encode(RaftStatus status) {

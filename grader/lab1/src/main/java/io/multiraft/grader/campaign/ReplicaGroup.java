@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.harness.RaftStatusTask;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -17,6 +19,9 @@ import java.util.stream.IntStream;
  * @param monitor checks the group's Raft messages
  */
 public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
+    private static final int MAX_COMPACTION_ROUNDS = 40;
+    private static final long PAUSE_GROWTH_MICROS = 20_000;
+    private static final long STATUS_TIMEOUT_MICROS = 100_000;
 
     /**
      * Creates the only group of {@code simulation}, and observes it. The caller must add its servers to the simulation.
@@ -59,6 +64,33 @@ public record ReplicaGroup(List<Address> servers, RaftMonitor monitor) {
 
     boolean areCaughtUp(List<Address> someServers) {
         return someServers.stream().allMatch(server -> monitor.appliedIndex(server) >= monitor.committedIndex());
+    }
+
+    /**
+     * Lets time pass and repeats {@code command}, until the {@code running} servers have removed the entry at
+     * {@code index} from their logs. A server may keep applied entries, and a leader may postpone a compaction for 10 s
+     * (rules 1D.1 and 2C.3). Gives up after more commands and more time than these rules allow.
+     */
+    public void awaitCompaction(Simulation simulation, List<Address> running, long index, Runnable command) {
+        for (int round = 0; round < MAX_COMPACTION_ROUNDS; round++) {
+            if (running.stream().allMatch(server -> firstIndex(simulation, server) > index)) {
+                return;
+            }
+            simulation.runUntil(simulation.nowMicros() + round * PAUSE_GROWTH_MICROS);
+            command.run();
+        }
+    }
+
+    /** The first index in the log of {@code server}; 0 if the server does not tell it in time. */
+    private static long firstIndex(Simulation simulation, Address server) {
+        long[] firstIndex = {0};
+        simulation.submit(
+                server,
+                RaftStatusTask.NAME,
+                ByteString.EMPTY,
+                status -> firstIndex[0] = RaftStatusTask.decode(status).getFirstIndex());
+        simulation.runUntil(simulation.nowMicros() + STATUS_TIMEOUT_MICROS, () -> firstIndex[0] > 0);
+        return firstIndex[0];
     }
 
     /** A measure of progress: it rises whenever an entry is committed or applied. */

@@ -244,6 +244,31 @@ abstract class ReplicatedRun extends ScheduledRun {
         stoppedServer = Optional.of(server);
     }
 
+    /**
+     * If no server of {@code group} has installed a snapshot so far, a follower is down until it needs one. With servers
+     * that keep applied entries, the random faults are rarely long enough for that.
+     *
+     * @param largeCommand executes a command of at least {@link #COMPACT_BYTES} bytes
+     * @return whether a follower has been down
+     */
+    final boolean bringAboutSnapshot(ReplicaGroup group, Runnable largeCommand) {
+        if (schedule.workload(COMPACT_BYTES) == NO_COMPACTION
+                || group.monitor().snapshotsInstalled() > 0
+                || group.followers().size() < 2) {
+            return false;
+        }
+        Address follower = group.followers().get(0);
+        simulation.powerOff(simulation.node(follower), 0);
+        stoppedServer = Optional.of(follower);
+        List<Address> others = new ArrayList<>(group.servers());
+        others.remove(follower);
+        group.awaitCompaction(simulation, others, group.monitor().committedIndex() + 1, largeCommand);
+        simulation.powerOn(simulation.node(follower));
+        stoppedServer = Optional.empty();
+        healedAtMicros = simulation.nowMicros();
+        return true;
+    }
+
     /** Waits until all servers have applied all committed entries of their group. */
     final void awaitAllApplied() {
         awaitWhileProgressing(

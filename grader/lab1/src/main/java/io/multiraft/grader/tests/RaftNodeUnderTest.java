@@ -170,9 +170,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     public void fillLog(int leader, LogEntry[] entries) {
         for (int start = 0, end = 0; start < entries.length; start = end) {
             long term = entries[start].getTerm();
-            while (end < entries.length && entries[end].getTerm() == term) {
-                end++;
-            }
+            end = endOfRequest(entries, start);
             long prevLogTerm = start == 0 ? 0 : entries[start - 1].getTerm();
             AppendEntriesReply reply = receive(peer(leader)
                     .inTerm(term)
@@ -181,6 +179,19 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
             Text facts = Text.of("raft.rejected-entry", start + 1, "n" + leader, term);
             require(reply.getSuccess(), Text.of("raft.must-append"), facts);
         }
+    }
+
+    /** A request has entries of one term, and keeps the limit of rule 1B.leader-sends. */
+    private static int endOfRequest(LogEntry[] entries, int start) {
+        int end = start + 1;
+        long bytes = entries[start].getSerializedSize();
+        for (; end < entries.length && entries[end].getTerm() == entries[start].getTerm(); end++) {
+            bytes += entries[end].getSerializedSize();
+            if (bytes > RaftOptions.DEFAULT.maxPayloadBytes()) {
+                break;
+            }
+        }
+        return end;
     }
 
     /** The node receives a RequestVote; returns its reply. */

@@ -30,6 +30,9 @@ public class ServerGroup extends SystemUnderTest {
     /** A leader is established if no election starts for this time, which is longer than a heartbeat interval. */
     private static final Duration STABLE_TIME = Duration.ofMillis(100);
 
+    /** A server that is cut off from an idle group has applied all but so many of its committed entries. */
+    private static final int UNAPPLIED_ENTRIES = 2;
+
     final ReplicaGroup group;
     final RaftMonitor monitor;
     final List<Address> members;
@@ -246,6 +249,20 @@ public class ServerGroup extends SystemUnderTest {
     /** Like {@link #expectNothingCommittedAfter(long, Duration, Text)}, with words that are not in the catalogue. */
     public void expectNothingCommittedAfter(long index, Duration time, String why) {
         expectNothingCommittedAfter(index, time, Text.verbatim(why));
+    }
+
+    /**
+     * Repeats {@code command} until {@code n<node>}, which is down or isolated, can catch up only with a snapshot. For
+     * most servers, this is the case as soon as they have been told to compact the entries that it lacks.
+     */
+    public void leaveBehind(int node, Runnable command) {
+        awaitCompaction(lastApplied(node) + UNAPPLIED_ENTRIES + 1, command);
+    }
+
+    /** Repeats {@code command} until the reachable servers have compacted the entry at {@code index}, or should have. */
+    public void awaitCompaction(long index, Runnable command) {
+        group.awaitCompaction(
+                simulation, reachable().stream().map(this::address).toList(), index, command);
     }
 
     /** Number of snapshots installed so far. */

@@ -53,6 +53,7 @@ public final class KvRun extends StoreRun {
     private final Implementations implementations;
     private final ReplicaGroup group;
     private long readIndexCount;
+    private long largeValues;
 
     /** Creates a run without starting it. */
     public KvRun(Schedule schedule, Implementations implementations) {
@@ -169,7 +170,14 @@ public final class KvRun extends StoreRun {
         }
         if (endsWithFailure()) {
             checkThatDataIsReplicated();
+        } else if (!checksReads() && bringAboutSnapshot(group, this::putLargeValue)) {
+            super.checkFinalState();
         }
+    }
+
+    private void putLargeValue() {
+        String token = PUT_PREFIX + KvHistoryChecker.tokenWithSemicolon(0, ++largeValues);
+        executeAndWait(writeCommand(Operation.PUT, "m0", token, " ".repeat((int) schedule.workload(COMPACT_BYTES))));
     }
 
     /**

@@ -129,7 +129,7 @@ public final class KvTrial extends Trial {
     /** Tests that the replies of the store depend only on the replicated state. */
     public void runStoreStateInputs() {
         executeAll(StoreStateTest.all(stores(), /* firstContinues= */ false));
-        // the handout of release 1.5.0 demands this only in step 2C
+        // nothing replaces the state before step 2C, so a stale cache costs points only there (rule 2C.6)
         warnIfAnyFails(Warning.STALE_CACHE, StoreStateTest.all(stores(), /* firstContinues= */ true));
     }
 

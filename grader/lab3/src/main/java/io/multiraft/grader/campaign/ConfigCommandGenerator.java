@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -188,5 +189,10 @@ public final class ConfigCommandGenerator {
     /** Like {@link #join(boolean, List)}, with rebalancing. */
     public static ConfigCommand join(Group... groups) {
         return join(/* noRebalance= */ false, List.of(groups));
+    }
+
+    /** A Join that fills the log with more than {@code bytes} bytes, and is refused because of its gid. */
+    public static ConfigCommand refusedCommandOf(int bytes) {
+        return ConfigCommands.join(Map.of(0L, List.of(new Address("x".repeat(bytes)))));
     }
 }

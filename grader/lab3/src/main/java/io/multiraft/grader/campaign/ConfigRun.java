@@ -207,6 +207,10 @@ public final class ConfigRun extends ReplicatedRun {
                 simulation.nowMicros() + COPY_REPLIES_TIMEOUT_MICROS + schedule.workload(KvRun.IDLE_TIME, 0));
         // while there are faults, a client may give up; this must not hide commands that the servers cannot execute
         executeAndWait(commands.randomChange(clients().get(0).random));
+        bringAboutSnapshot(group, () -> {
+            executeAndWait(commands.randomChange(clients().get(0).random));
+            executeAndWait(ConfigCommandGenerator.refusedCommandOf((int) schedule.workload(COMPACT_BYTES)));
+        });
         checkQuerySucceeds(ConfigCommands.LATEST);
         if (keepsHistory) {
             LongStream.rangeClosed(0, history.latestKnownVersion()).forEach(this::checkQuerySucceeds);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
@@ -8,6 +9,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.AcknowledgementOracle.AcknowledgedLog;
 import io.multiraft.grader.check.raft.AcknowledgementOracle.GrantedVote;
+import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
@@ -22,11 +24,11 @@ import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.MemoryStorage;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Checks that a server could recover its acknowledged state. It boots a copy of the server, outside the run, from the
@@ -41,8 +43,6 @@ final class RecoveryOracle extends RaftOracle {
 
     /** The booted copy of a server receives its request within this time after the boot. */
     private static final long MAX_ARRIVAL_MICROS = 50_000;
-
-    private static final long MAX_REPLY_DELAY_MICROS = 20_000;
 
     private final AcknowledgementOracle acknowledgements;
     private final ObservedGroup group;
@@ -97,15 +97,19 @@ final class RecoveryOracle extends RaftOracle {
         log.ifPresent(acknowledged -> checkLog(node, acknowledged));
     }
 
+    /** In a group of two, no other candidate can ask for the vote. Only the term can be checked then. */
     private void checkVote(SimNode node, GrantedVote vote) {
-        Address other = otherMember(node, vote.candidate());
-        RequestVoteReply reply = requestVote(node, other, vote.term());
-        Supplier<Text> voteNotSaved =
-                () -> Text.of("raft.vote-not-saved", node, vote.candidate(), vote.term(), other, vote.event());
-        Violation.require(!reply.getVoteGranted(), Property.DURABILITY, voteNotSaved);
-        Supplier<Text> termOfVoteNotSaved =
-                () -> Text.of("raft.term-of-vote-not-saved", node, vote.term(), termAfterRestart(reply), vote.event());
-        Violation.require(reply.getTerm() >= vote.term(), Property.DURABILITY, termOfVoteNotSaved);
+        Optional<Address> rival = otherMembers(node)
+                .filter(member -> !member.text().equals(vote.candidate()))
+                .findFirst();
+        rival.ifPresent(other -> Violation.require(
+                !requestVote(node, other, vote.term()).getVoteGranted(),
+                Property.DURABILITY,
+                () -> Text.of("raft.vote-not-saved", node, vote.candidate(), vote.term(), other, vote.event())));
+        checkTerm(
+                node,
+                vote.term(),
+                reply -> Text.of("raft.term-of-vote-not-saved", node, vote.term(), reply, vote.event()));
     }
 
     /** The term in the reply is not shown, because the copy may have adopted it from the oracle's request. */
@@ -113,13 +117,10 @@ final class RecoveryOracle extends RaftOracle {
         return reply.getTerm() == 0 ? Text.of("raft.would-not-reply") : Text.of("raft.would-reply-lower");
     }
 
-    /** A member other than {@code candidate}, and other than the node itself if the group is large enough. */
-    private Address otherMember(SimNode node, String candidate) {
+    private Stream<Address> otherMembers(SimNode node) {
         return IntStream.rangeClosed(1, group.size())
                 .mapToObj(RaftHarness::address)
-                .filter(member -> !member.text().equals(candidate) && !member.equals(node.address()))
-                .findFirst()
-                .orElse(node.address());
+                .filter(member -> !member.equals(node.address()));
     }
 
     private void checkLog(SimNode node, AcknowledgedLog log) {
@@ -128,9 +129,7 @@ final class RecoveryOracle extends RaftOracle {
                 () -> Text.of("raft.entries-not-saved", node, log.leader(), entry(log.index(), log.entryTerm()), event);
         Violation.require(
                 couldHaveRecovered(node, log) || hasAppliedBeyond(node, log.index()), Property.DURABILITY, facts);
-        if (log.term() > 1) {
-            checkTerm(node, log.term(), event);
-        }
+        checkTerm(node, log.term(), reply -> Text.of("raft.term-not-saved", node, log.term(), reply, event));
     }
 
     private boolean couldHaveRecovered(SimNode node, AcknowledgedLog log) {
@@ -170,41 +169,35 @@ final class RecoveryOracle extends RaftOracle {
                 .setPrevLogTerm(log.entryTerm())
                 .build();
         return callRecoveredCopy(
-                node, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.getDefaultInstance());
+                node,
+                new Address(log.leader()),
+                RaftServiceGrpc.getAppendEntriesMethod(),
+                request,
+                AppendEntriesReply.getDefaultInstance());
     }
 
-    private void checkTerm(SimNode node, long term, long event) {
-        RequestVoteReply reply = requestVote(node, otherMember(node, ""), term - 1);
-        Supplier<Text> facts = () -> Text.of("raft.term-not-saved", node, term, termAfterRestart(reply), event);
-        Violation.require(reply.getTerm() >= term, Property.DURABILITY, facts);
+    /** A delayed request of the term before {@code term} must get a reply with at least {@code term}. */
+    private void checkTerm(SimNode node, long term, UnaryOperator<Text> facts) {
+        otherMembers(node).findFirst().filter(any -> term > 1).ifPresent(candidate -> {
+            RequestVoteReply reply = requestVote(node, candidate, term - 1);
+            Violation.require(reply.getTerm() >= term, Property.DURABILITY, () -> facts.apply(termAfterRestart(reply)));
+        });
     }
 
-    /** Asks a copy of the server to vote for a candidate whose log is as up-to-date as a log can be in {@code term}. */
+    /** Asks a copy of the server to vote for a candidate whose log is as up-to-date as it can be before {@code term}. */
     private RequestVoteReply requestVote(SimNode node, Address candidate, long term) {
         RequestVoteRequest request = RequestVoteRequest.newBuilder()
                 .setTerm(term)
                 .setCandidate(candidate.text())
-                .setLastLogIndex(Long.MAX_VALUE / 2)
-                .setLastLogTerm(term)
+                .setLastLogIndex(term > 1 ? Long.MAX_VALUE / 2 : 0)
+                .setLastLogTerm(term - 1)
                 .build();
         return callRecoveredCopy(
-                node, RaftServiceGrpc.getRequestVoteMethod(), request, RequestVoteReply.getDefaultInstance());
-    }
-
-    /** A server may collect its writes for a moment, and reply when a timer fires. */
-    private static Optional<NodeEffect.Reply> awaitReply(NodeRuntime copy, List<NodeEffect> effects, long nowMicros) {
-        List<NodeEffect> all = new ArrayList<>(effects);
-        for (NodeEffect effect : effects) {
-            if (effect instanceof NodeEffect.SetTimer timer
-                    && timer.delayMicros() <= MAX_REPLY_DELAY_MICROS
-                    && all.stream().noneMatch(NodeEffect.Reply.class::isInstance)) {
-                all.addAll(copy.deliver(new NodeEvent.TimerFired(timer.name()), nowMicros + MAX_REPLY_DELAY_MICROS));
-            }
-        }
-        return all.stream()
-                .filter(NodeEffect.Reply.class::isInstance)
-                .map(NodeEffect.Reply.class::cast)
-                .findFirst();
+                node,
+                candidate,
+                RaftServiceGrpc.getRequestVoteMethod(),
+                request,
+                RequestVoteReply.getDefaultInstance());
     }
 
     private NodeRuntime copyOf(SimNode node) {
@@ -216,24 +209,24 @@ final class RecoveryOracle extends RaftOracle {
     }
 
     @SuppressWarnings("unchecked")
-    private <Q extends MessageLite, R extends MessageLite> R callRecoveredCopy(
-            SimNode node, MethodDescriptor<Q, R> rpc, Q request, R noReply) {
+    private <Q extends com.google.protobuf.Message, R extends MessageLite> R callRecoveredCopy(
+            SimNode node, Address sender, MethodDescriptor<Q, R> rpc, Q request, R noReply) {
         // the copy must not be able to tell from its random numbers or its clock that this is not a real restart
         long arrivalMicros = node.randomForCopy(-checkCount).nextLong(1, MAX_ARRIVAL_MICROS);
-        NodeRuntime copy = copyOf(node);
         try {
-            copy.deliver(new NodeEvent.Start(), 0);
-            List<NodeEffect> effects = copy.deliver(
-                    new NodeEvent.Request(1, node.address(), rpc.getFullMethodName(), request.toByteString()),
-                    arrivalMicros);
-            Optional<NodeEffect.Reply> reply = awaitReply(copy, effects, arrivalMicros);
-            return reply.isEmpty()
-                    ? noReply
-                    : (R) noReply.getParserForType().parseFrom(reply.get().payload());
+            Optional<ByteString> reply = new RecoveredCopy(copyOf(node))
+                    .call(
+                            new NodeEvent.Request(1, sender, rpc.getFullMethodName(), request.toByteString()),
+                            arrivalMicros);
+            return reply.isEmpty() ? noReply : (R) noReply.getParserForType().parseFrom(reply.get());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("a reply of " + rpc.getFullMethodName() + " cannot be parsed", e);
         } catch (IllegalStateException | IndexOutOfBoundsException | NullPointerException e) {
-            throw new Violation(Property.DURABILITY, Text.of("raft.copy-throws", node, e));
+            throw new Violation(
+                    Property.DURABILITY,
+                    Text.sentences(
+                            Text.of("raft.copy-throws", node, e),
+                            Text.of("raft.request-to-copy", rpc.getBareMethodName(), sender, FieldText.of(request))));
         }
     }
 }

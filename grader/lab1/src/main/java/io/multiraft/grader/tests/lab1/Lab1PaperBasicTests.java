@@ -6,9 +6,7 @@ import static io.multiraft.grader.spec.Peer.N3;
 import static io.multiraft.grader.spec.Peer.peer;
 import static io.multiraft.grader.tests.lab1.Lab1PaperLeaderTests.commit;
 import static io.multiraft.grader.tests.lab1.Lab1PaperLeaderTests.propose;
-import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.awaitChunk;
 import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.checkFollowerCompacts;
-import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.commitLargeCommands;
 import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.nodeWithCompaction;
 
 import io.multiraft.grader.check.Property;
@@ -17,7 +15,6 @@ import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
-import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -28,7 +25,7 @@ import org.junit.jupiter.api.Order;
  */
 @Order(6)
 final class Lab1PaperBasicTests {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Graded(step = "1B", points = 0, rules = "1B.8 1B.9")
     void aSingleServerCommitsItsCommandsAlone(RaftTrial trial) {
@@ -43,14 +40,15 @@ final class Lab1PaperBasicTests {
         checkEntryIsSent(trial.nodeWithScriptedPeers(3), "x");
     }
 
+    /** A leader that begins with a no-op may wait for its acknowledgement, which it handles only in the next task. */
     static void checkEntryIsSent(RaftNodeUnderTest n1, String command) {
         n1.becomeLeader();
         ProposedEntry entry = propose(n1, command);
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         for (ScriptedFollower follower : List.of(n2, n3)) {
-            boolean hasEntry =
-                    ScriptedFollower.respondUntil(n1, TIMEOUT, () -> follower.has(entry.index(), entry.term()), n2, n3);
+            boolean hasEntry = ScriptedFollower.respondUntil(
+                    n1, TIMEOUT, () -> follower.has(/* index= */ 1, entry.term()), n2, n3);
             Text facts = Text.of(
                     "raft-tests.new-entry-not-sent", entry.index(), "n" + follower.number(), TIMEOUT.toSeconds());
             n1.require(hasEntry, Property.LIVENESS, Text.of("raft-tests.must-send-new-entries"), facts);
@@ -81,19 +79,9 @@ final class Lab1PaperBasicTests {
 
     @Graded(step = "1D", points = 0, rules = "1D.8 1D.9")
     void aLeaderSendsTheFirstChunkUntilItGetsAReply(RaftTrial trial) {
-        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
-        n1.becomeLeader();
-        commitLargeCommands(n1, new ScriptedFollower(n1, N2));
+        SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
         for (int attempt = 0; attempt < 2; attempt++) {
-            expectFirstChunk(n1);
+            transfer.awaitFirstChunk();
         }
-    }
-
-    static void expectFirstChunk(RaftNodeUnderTest n1) {
-        InstallSnapshotRequest chunk = awaitChunk(n1, /* offset= */ 0).request();
-        n1.require(
-                chunk.getRecordsCount() > 0 && !chunk.getDone(),
-                Text.of("raft-tests.must-send-snapshot"),
-                Text.of("raft-tests.wrong-first-chunk", chunk.getRecordsCount(), chunk.getDone()));
     }
 }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 
 /**
@@ -332,8 +333,9 @@ final class Lab1PaperElectionTests {
     void aLeaderSendsRegularHeartbeatsUntilItSeesAHigherTerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(4);
         long term = n1.becomeLeader();
+        ScriptedFollower[] followers = ScriptedFollower.allOf(n1, 4);
         for (int peer = 2; peer <= 4; peer++) {
-            expectRegularHeartbeats(n1, peer, term);
+            expectRegularHeartbeats(n1, peer, term, followers);
         }
         n1.receiveReply(
                 n1.awaitAppendEntries(N4, Text.of("raft-tests.due-heartbeat"), any -> true),
@@ -360,18 +362,16 @@ final class Lab1PaperElectionTests {
         expectNoHeartbeats(n1, Text.of("raft-tests.higher-late-reply", term + 10));
     }
 
-    private static void expectRegularHeartbeats(RaftNodeUnderTest n1, int peer, long term) {
+    private static void expectRegularHeartbeats(
+            RaftNodeUnderTest n1, int peer, long term, ScriptedFollower[] followers) {
         Duration lastHeartbeat = n1.now();
         for (int heartbeat = 0; heartbeat < 10; heartbeat++) {
-            n1.receiveSuccess(n1.awaitAppendEntries(
+            followers[peer - 2].answer(n1.awaitAppendEntries(
                     peer,
                     Text.of("raft-tests.heartbeat-in-term", term),
                     request -> request.getTerm() == term && request.getLeader().equals("n1")));
             // a leader that no longer reaches a majority may step down, so the other followers must reply too
-            for (int other = 2; other <= 4; other++) {
-                n1.pollAppendEntries(other, request -> request.getTerm() == term)
-                        .ifPresent(n1::receiveSuccess);
-            }
+            Stream.of(followers).forEach(ScriptedFollower::respondToAll);
             Duration silence = n1.now().minus(lastHeartbeat);
             n1.require(
                     silence.compareTo(HEARTBEAT.plusMillis(25)) <= 0,

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.Order;
 @Order(3)
 final class Lab1PaperLeaderTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** 1B 14: a follower catches up within this time. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Text MAJORITY = Text.of("raft-tests.must-commit-with-majority");
     private static final Text CURRENT_TERM = Text.of("raft-tests.must-commit-own-term");
@@ -58,17 +60,15 @@ final class Lab1PaperLeaderTests {
         n1.becomeLeader();
         ProposedEntry entry = propose(n1, "x");
         int repliesNeeded = groupSize / 2;
-        ScriptedFollower[] followers = IntStream.range(2, 2 + repliesNeeded)
-                .mapToObj(peer -> new ScriptedFollower(n1, peer))
-                .toArray(ScriptedFollower[]::new);
+        ScriptedFollower[] followers = ScriptedFollower.allOf(n1, 1 + repliesNeeded);
         ScriptedFollower last = followers[repliesNeeded - 1];
-        last.acceptOnly(request -> lastEntryIndex(request) < entry.index());
+        last.loseEntriesAfter(entry.index() - 1);
         if (repliesNeeded > 1) {
             replicate(n1, entry, followers);
         }
         Text situation = Text.of("raft-tests.only-minority-has-it", repliesNeeded, groupSize);
         expectNotCommitted(n1, entry, MAJORITY, situation, followers);
-        last.acceptOnly(request -> true);
+        last.stopLosingEntries();
         expectCommitted(n1, entry, "x", followers);
         n1.awaitAppendEntries(
                 N2, Text.of("raft-tests.leader-commit", entry.index()), any -> any.getLeaderCommit() >= entry.index());
@@ -82,14 +82,14 @@ final class Lab1PaperLeaderTests {
         expectProposalRejected(n1, Text.of("raft-tests.while-follower"));
         long term = n1.becomeLeader();
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
-        ScriptedFollower n3 = new ScriptedFollower(n1, N3).withoutNewEntries();
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3).loseEntriesAfter(0);
         ScriptedFollower n4 = new ScriptedFollower(n1, N4);
         ScriptedFollower n5 = new ScriptedFollower(n1, N5);
         n5.holdReplies(any -> true);
         commit(n1, "first", n2, n4, n5);
 
         ProposedEntry second = propose(n1, "second");
-        n5.acceptOnly(any -> false);
+        n5.loseEntriesAfter(second.index() - 1);
         replicate(n1, second, n2, n3, n5);
         n5.releaseReplies();
         expectNotCommitted(n1, second, MATCH_INDEX, Text.of("raft-tests.only-n2-acknowledged"), n2, n3);
@@ -126,13 +126,13 @@ final class Lab1PaperLeaderTests {
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         // n2 answers earlier requests, because a leader may wait for each reply before it sends more entries
         n2.holdReplies(request -> isLate && lastEntryIndex(request) >= last.index());
-        replicate(n1, last, n2, new ScriptedFollower(n1, N5).withoutNewEntries());
+        replicate(n1, last, n2, new ScriptedFollower(n1, N5).loseEntriesAfter(0));
         LogEntry newerEntry = entry(firstTerm + 1, "of n3");
         n1.receive(peer(N3).inTerm(firstTerm + 1).entries(newerEntry));
 
         long secondTerm = n1.becomeLeader(N4, N5);
         ProposedEntry entry = propose(n1, "kept");
-        ScriptedFollower n3 = new ScriptedFollower(n1, N3, newerEntry).withoutNewEntries();
+        ScriptedFollower n3 = new ScriptedFollower(n1, N3, newerEntry).loseEntriesAfter(1);
         ScriptedFollower n4 = new ScriptedFollower(n1, N4, newerEntry);
         replicate(n1, entry, n4, n3);
         n2.releaseReplies();
@@ -178,10 +178,10 @@ final class Lab1PaperLeaderTests {
         ScriptedFollower n2 = new ScriptedFollower(n1, N2, log);
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n3.enableConflictHints();
-        n3.acceptOnly(any -> false);
+        n3.loseEntriesAfter(0);
         n3.holdReplies(any -> true);
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
-        n3.acceptOnly(request -> lastEntryIndex(request) <= 1);
+        n3.loseEntriesAfter(1);
         n3.holdReplies(any -> false);
         ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastLogIndex() == 1, n2, n3);
         ScriptedFollower.respondFor(n1, Duration.ofMillis(5), n2, n3); // requests that have crossed the reply
@@ -266,8 +266,8 @@ final class Lab1PaperLeaderTests {
 
     /** Figure 8 (e): the leader replicates an entry of its own term, which also commits the older one. */
     static ProposedEntry playFigure8e(RaftNodeUnderTest n1, Figure8 figure) {
-        figure.n2().acceptOnly(any -> true);
-        figure.n3().acceptOnly(any -> true);
+        figure.n2().stopLosingEntries();
+        figure.n3().stopLosingEntries();
         return commit(n1, "of its own term", figure.n2(), figure.n3());
     }
 
@@ -289,8 +289,8 @@ final class Lab1PaperLeaderTests {
 
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
-        n2.acceptOnly(request -> lastEntryIndex(request) <= oldEntry.index());
-        n3.acceptOnly(request -> lastEntryIndex(request) <= oldEntry.index());
+        n2.loseEntriesAfter(oldEntry.index());
+        n3.loseEntriesAfter(oldEntry.index());
         boolean replicated = ScriptedFollower.respondUntil(
                 n1, TIMEOUT, () -> Math.min(n2.lastLogIndex(), n3.lastLogIndex()) == oldEntry.index(), n2, n3);
         Text facts = Text.of("raft-tests.figure8-not-replicated", term, firstTerm, TIMEOUT.toSeconds());

@@ -10,11 +10,10 @@ import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
 import static io.multiraft.grader.tests.lab1.Lab1PaperReplicationTests.expectLastEntry;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.RECORDS_PER_CHUNK;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.afterEntry;
+import static io.multiraft.grader.tests.lab1.SnapshotTransfer.COMPACTED_INDEX;
 
 import io.multiraft.grader.campaign.RaftDimensions;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Peer;
@@ -24,7 +23,6 @@ import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.AppendEntriesReply;
-import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
@@ -35,8 +33,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Order;
 
 /**
@@ -46,10 +42,9 @@ import org.junit.jupiter.api.Order;
 @Order(5)
 final class Lab1PaperSnapshotTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** 1D 9: within this time, a leader must send a chunk again, and a follower must catch up. */
-    private static final Duration RESEND_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Text SEND_SNAPSHOT = Text.of("raft-tests.must-send-snapshot");
     private static final Text FEW_COPIES = Text.of("raft-tests.must-not-repeat-chunks");
@@ -64,24 +59,26 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.8 1D.10 1D.12 1D.13")
     void aFollowerThatLacksDiscardedEntriesGetsASnapshot(RaftTrial trial) {
-        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
-        long term = n1.becomeLeader();
-        ProposedEntry last = commitLargeCommands(n1, new ScriptedFollower(n1, N2));
-        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
-        expectOneSnapshot(n1, n3);
+        SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
+        RaftNodeUnderTest n1 = transfer.n1();
+        ScriptedFollower n3 = transfer.n3();
+        expectOneSnapshot(transfer);
         Lab1PaperLeaderTests.commit(n1, "next", n3);
         int chunks = n3.chunks().size();
-        Text facts = Text.of("raft-tests.small-snapshot", last.index() - 4, n3.lastIncludedIndex(), chunks);
-        n1.require(n3.lastIncludedIndex() >= last.index() - 4 && chunks >= 3, SEND_SNAPSHOT, facts);
+        Text facts = Text.of("raft-tests.small-snapshot", COMPACTED_INDEX, n3.lastIncludedIndex(), chunks);
+        n1.require(n3.lastIncludedIndex() >= COMPACTED_INDEX && chunks >= 3, SEND_SNAPSHOT, facts);
+        long term = n1.leaderTerm();
         for (InstallSnapshotRequest chunk : n3.chunks()) {
             long lastTerm = chunk.getLastIncludedTerm();
             Text fields = Text.of("raft-tests.wrong-chunk-fields", term, chunk.getLeader(), chunk.getTerm(), lastTerm);
-            boolean isCorrect = chunk.getTerm() == term && chunk.getLeader().equals("n1") && lastTerm == term;
+            boolean isCorrect = chunk.getTerm() == term
+                    && chunk.getLeader().equals("n1")
+                    && lastTerm == transfer.termAt(chunk.getLastIncludedIndex());
             n1.require(isCorrect, Text.of("raft-tests.must-label-chunks"), fields);
         }
         expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
         expectEachRecordSentAboutOnce(n1, n3);
-        expectSnapshotsClosed(n1, Text.of("raft-tests.snapshot-installed"));
+        expectSnapshotsClosed(n1, Text.of("raft-tests.snapshot-installed"), transfer.n2(), n3);
         checkConflictInCompactedPart(nodeWithCompaction(trial), /* isLate= */ false);
         checkConflictInCompactedPart(nodeWithCompaction(trial), /* isLate= */ true);
     }
@@ -111,7 +108,7 @@ final class Lab1PaperSnapshotTests {
         Lab1PaperLeaderTests.commit(n1, "next", n3);
     }
 
-    private static LogEntry[] logOfTerm(long term, int length) {
+    static LogEntry[] logOfTerm(long term, int length) {
         long[] terms = new long[length];
         Arrays.fill(terms, term);
         return logWithTerms(terms);
@@ -135,25 +132,20 @@ final class Lab1PaperSnapshotTests {
      * n3 stands still for a while, and then answers all heartbeats that have piled up. These replies say nothing about
      * the chunk that the first of them has caused.
      */
-    static void checkRepliesToHeartbeatsRepeatNoChunk(RaftNodeUnderTest n1) {
-        n1.becomeLeader();
-        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
-        commitLargeCommands(n1, n2);
-        awaitChunk(n1, /* offset= */ 0);
-        ScriptedFollower.respondFor(n1, Duration.ofSeconds(1), n2);
-        countChunks(n1, 0);
+    static void checkRepliesToHeartbeatsRepeatNoChunk(SnapshotTransfer transfer) {
+        RaftNodeUnderTest n1 = transfer.n1();
+        ScriptedFollower n3 = transfer.n3();
+        transfer.awaitChunk(/* offset= */ 0);
+        n3.holdReplies(any -> true);
+        transfer.run(Duration.ofSeconds(1));
+        transfer.takeChunks(0);
         int replies = 0;
-        for (; replies < 20; replies++) {
-            Optional<Incoming<AppendEntriesRequest>> heartbeat =
-                    n1.pollAppendEntries(N3, any -> any.getPrevLogIndex() > 0);
-            if (heartbeat.isEmpty()) {
-                break;
-            }
-            n1.receiveRejection(heartbeat.get(), /* conflictTerm= */ 0, /* conflictIndex= */ 0);
-            n1.run(Duration.ofMillis(1));
+        for (; replies < 20 && n3.releaseOldestReply(); replies++) {
+            transfer.run(Duration.ofMillis(1));
         }
-        n1.run(Duration.ofMillis(5));
-        int copies = countChunks(n1, 0);
+        transfer.run(Duration.ofMillis(5));
+        n3.holdReplies(any -> false);
+        int copies = transfer.takeChunks(0).size();
         n1.require(
                 copies <= MAX_COPIES_AT_ONCE,
                 Property.RPC_BUDGET,
@@ -165,20 +157,22 @@ final class Lab1PaperSnapshotTests {
      * n3 is slow, and then answers all copies of the first chunk. If each of these replies caused a chunk, all further
      * chunks would be sent as often as the first one.
      */
-    private static void checkRepliesToCopiesRepeatNoChunk(RaftNodeUnderTest n1) {
-        List<Incoming<InstallSnapshotRequest>> unanswered = new ArrayList<>(List.of(awaitChunk(n1, /* offset= */ 0)));
+    private static void checkRepliesToCopiesRepeatNoChunk(SnapshotTransfer transfer) {
+        RaftNodeUnderTest n1 = transfer.n1();
+        List<Incoming<InstallSnapshotRequest>> unanswered =
+                new ArrayList<>(List.of(transfer.awaitChunk(/* offset= */ 0)));
         Duration end = n1.now().plusSeconds(2);
         while (unanswered.size() < 2 * MAX_COPIES_AT_ONCE && n1.now().compareTo(end) < 0) {
-            pollChunk(n1).filter(chunk -> chunk.request().getOffset() == 0).ifPresent(unanswered::add);
+            transfer.run(Duration.ofMillis(1));
+            unanswered.addAll(transfer.takeChunks(0));
         }
-        long nextOffset = unanswered.get(0).request().getRecordsCount();
-        countChunks(n1, nextOffset);
         for (Incoming<InstallSnapshotRequest> chunk : unanswered) {
-            requestOffset(n1, chunk, nextOffset);
-            n1.run(Duration.ofMillis(1));
+            transfer.n3().answerChunk(chunk);
+            transfer.run(Duration.ofMillis(1));
         }
-        n1.run(Duration.ofMillis(5));
-        int copies = countChunks(n1, nextOffset);
+        transfer.run(Duration.ofMillis(5));
+        int copies = transfer.takeChunks(unanswered.get(0).request().getRecordsCount())
+                .size();
         n1.require(
                 copies <= MAX_COPIES_AT_ONCE,
                 Property.RPC_BUDGET,
@@ -186,37 +180,30 @@ final class Lab1PaperSnapshotTests {
                 Text.of("raft-tests.next-chunk-repeated", unanswered.size(), copies));
     }
 
-    /** Takes all chunks that have arrived at n3, and counts those with this offset. */
-    private static int countChunks(RaftNodeUnderTest n1, long offset) {
-        int count = 0;
-        for (var chunk = n1.pollInstallSnapshot(N3); chunk.isPresent(); chunk = n1.pollInstallSnapshot(N3)) {
-            count += chunk.get().request().getOffset() == offset ? 1 : 0;
-        }
-        return count;
-    }
-
-    private static void expectSnapshotsClosed(RaftNodeUnderTest n1, Text event) {
-        n1.run(Duration.ofMillis(1_100));
+    /** No follower may need a snapshot: n1 has stepped down, or all {@code followers} have caught up. */
+    private static void expectSnapshotsClosed(RaftNodeUnderTest n1, Text event, ScriptedFollower... followers) {
+        ScriptedFollower.respondFor(n1, Duration.ofMillis(1_100), followers);
         Text facts = Text.of("raft-tests.snapshots-open", event, n1.openSnapshots());
         n1.requireEfficiency(
                 n1.openSnapshots() == 0, Property.SIZE_BUDGET, Text.of("raft-tests.must-close-snapshots"), facts);
     }
 
-    /**
-     * n3 installs a snapshot. After that, it receives no AppendEntries for a while, but must not get another snapshot.
-     */
-    private static void expectOneSnapshot(RaftNodeUnderTest n1, ScriptedFollower n3) {
-        n3.acceptOnly(any -> false);
+    /** n3 installs a snapshot. Then its replies to AppendEntries are delayed, but it must not get another snapshot. */
+    private static void expectOneSnapshot(SnapshotTransfer transfer) {
+        RaftNodeUnderTest n1 = transfer.n1();
+        ScriptedFollower n3 = transfer.n3();
         n1.require(
-                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, n3),
+                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, transfer.n2(), n3),
                 Property.LIVENESS,
                 SEND_SNAPSHOT,
                 n3.chunks().isEmpty()
                         ? Text.of("raft-tests.no-snapshot", TIMEOUT.toSeconds())
                         : Text.of("raft-tests.no-complete-snapshot", TIMEOUT.toSeconds()));
         int chunksBefore = n3.chunks().size();
-        ScriptedFollower.respondFor(n1, SHORT_TIME.multipliedBy(2), n3);
-        n3.acceptOnly(any -> true);
+        n3.holdReplies(any -> true);
+        transfer.run(SHORT_TIME.multipliedBy(2));
+        n3.holdReplies(any -> false);
+        n3.releaseReplies();
         n1.require(
                 n3.chunks().size() <= chunksBefore + 3,
                 Property.RPC_BUDGET,
@@ -226,88 +213,39 @@ final class Lab1PaperSnapshotTests {
 
     @Graded(step = "1D", points = 1, rules = "1D.8 1D.9 1D.13")
     void aLeaderResendsLostChunksAndRestartsASnapshotOnRequest(RaftTrial trial) {
-        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
-        n1.becomeLeader();
-        commitLargeCommands(n1, new ScriptedFollower(n1, N2));
-        awaitChunk(n1, /* offset= */ 0);
-        boolean isDone = awaitChunk(n1, /* offset= */ 0).request().getDone();
-        Incoming<InstallSnapshotRequest> thirdAttempt = awaitChunk(n1, /* offset= */ 0);
-        int records = thirdAttempt.request().getRecordsCount();
-        n1.require(records > 0 && !isDone, SEND_SNAPSHOT, Text.of("raft-tests.wrong-first-chunk", records, isDone));
-        long nextOffset = records;
-        requestOffset(n1, thirdAttempt, nextOffset);
-        awaitChunk(n1, nextOffset); // this chunk is lost, too
-        Incoming<InstallSnapshotRequest> repeated = awaitChunk(n1, any -> true, Text.of("raft-tests.a-chunk"));
+        SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
+        RaftNodeUnderTest n1 = transfer.n1();
+        ScriptedFollower n3 = transfer.n3();
+        Incoming<InstallSnapshotRequest> first = transfer.awaitFirstChunk();
+        transfer.awaitFirstChunk();
+        Incoming<InstallSnapshotRequest> thirdAttempt = transfer.awaitFirstChunk();
+        n3.answerChunk(thirdAttempt);
+        long nextOffset = thirdAttempt.request().getRecordsCount();
+        Incoming<InstallSnapshotRequest> second = transfer.awaitChunk(nextOffset); // this chunk is delayed, too
+        Incoming<InstallSnapshotRequest> repeated = transfer.awaitChunk(any -> true, Text.of("raft-tests.a-chunk"));
         long offset = repeated.request().getOffset();
         n1.require(offset >= nextOffset, SEND_SNAPSHOT, Text.of("raft-tests.earlier-chunk-resent", nextOffset, offset));
-        requestOffset(n1, repeated, 0);
-        Incoming<InstallSnapshotRequest> restarted = awaitChunk(n1, /* offset= */ 0);
-        if (!repeated.request().getDone()) {
-            // the chunks that seemed to be lost have arrived after all, so n3 needs neither of the first two
-            long afterSecond = offset + repeated.request().getRecordsCount();
-            requestOffset(n1, restarted, afterSecond);
-            requestOffset(n1, awaitChunk(n1, afterSecond), 0);
-            awaitChunk(n1, /* offset= */ 0);
+        n3.restart();
+        n3.answerChunk(repeated);
+        Incoming<InstallSnapshotRequest> restarted = transfer.awaitChunk(/* offset= */ 0);
+        if (!second.request().getDone()) {
+            // the delayed chunks arrive after all, and their replies are lost; n3 needs neither of them any more
+            n3.receiveChunk(first.request());
+            long afterSecond = n3.receiveChunk(second.request()).getNextOffset();
+            n3.answerChunk(restarted);
+            Incoming<InstallSnapshotRequest> third = transfer.awaitChunk(afterSecond);
+            n3.restart();
+            n3.answerChunk(third);
+            transfer.awaitChunk(/* offset= */ 0);
         }
 
-        ScriptedFollower n3 = new ScriptedFollower(n1, N3);
+        n3.delayChunks(false);
         Lab1PaperLeaderTests.commit(n1, "next", n3);
         expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
-        RaftNodeUnderTest leader = nodeWithCompaction(trial);
-        checkRepliesToHeartbeatsRepeatNoChunk(leader);
-        checkRepliesToCopiesRepeatNoChunk(leader);
+        SnapshotTransfer slow = SnapshotTransfer.ofLargeState(trial);
+        checkRepliesToHeartbeatsRepeatNoChunk(slow);
+        checkRepliesToCopiesRepeatNoChunk(slow);
         new Lab1TaskRuleTests().aLargeRecordIsSentAgainAfterASilence(trial);
-    }
-
-    /** Commits more short commands than a compacted log may keep, and ten commands of 200 kB on n1 and n2; returns the last one. */
-    static ProposedEntry commitLargeCommands(RaftNodeUnderTest n1, ScriptedFollower n2) {
-        ProposedEntry last = Lab1PaperLeaderTests.propose(n1, "first");
-        for (int i = 0; i < RaftDimensions.TRAILING_ENTRIES; i++) {
-            Lab1PaperLeaderTests.propose(n1, "short " + i);
-        }
-        for (int i = 1; i <= 10; i++) {
-            last = Lab1PaperLeaderTests.commit(n1, i + "x".repeat(200_000), n2);
-        }
-        return last;
-    }
-
-    /** Waits until n1 sends n3 a chunk with this offset. Meanwhile the {@code others} reply to its requests. */
-    static Incoming<InstallSnapshotRequest> awaitChunk(RaftNodeUnderTest n1, long offset, ScriptedFollower... others) {
-        return awaitChunk(n1, next -> next == offset, Text.of("raft-tests.chunk-at", offset), others);
-    }
-
-    private static Incoming<InstallSnapshotRequest> awaitChunk(
-            RaftNodeUnderTest n1, LongPredicate isExpected, Text description, ScriptedFollower... others) {
-        Duration end = n1.now().plus(RESEND_TIMEOUT);
-        while (n1.now().compareTo(end) < 0) {
-            Optional<Incoming<InstallSnapshotRequest>> chunk = pollChunk(n1, others);
-            if (chunk.filter(any -> isExpected.test(any.request().getOffset())).isPresent()) {
-                return chunk.get();
-            }
-        }
-        throw new Violation(Property.LIVENESS, Text.of("raft-tests.chunk-not-sent", description));
-    }
-
-    /**
-     * Runs for a millisecond, and takes the next chunk that has arrived at n3. Its log is empty, so it rejects each
-     * AppendEntries with a prevLogIndex above 0.
-     */
-    private static Optional<Incoming<InstallSnapshotRequest>> pollChunk(
-            RaftNodeUnderTest n1, ScriptedFollower... others) {
-        ScriptedFollower.respondFor(n1, Duration.ofMillis(1), others);
-        n1.pollAppendEntries(N3, any -> any.getPrevLogIndex() > 0 && any.getTerm() == n1.leaderTerm())
-                .ifPresent(entries -> n1.receiveRejection(entries, /* conflictTerm= */ 0, /* conflictIndex= */ 0));
-        return n1.pollInstallSnapshot(N3);
-    }
-
-    /** n3 replies to a chunk, and asks for the chunk at {@code nextOffset}. */
-    private static void requestOffset(RaftNodeUnderTest n1, Incoming<InstallSnapshotRequest> chunk, long nextOffset) {
-        n1.receiveReply(
-                chunk,
-                InstallSnapshotReply.newBuilder()
-                        .setTerm(chunk.request().getTerm())
-                        .setNextOffset(nextOffset)
-                        .build());
     }
 
     private static void expectStateAfter(RaftNodeUnderTest n1, List<SnapshotRecord> records, long index) {
@@ -379,7 +317,7 @@ final class Lab1PaperSnapshotTests {
         cluster.setEntriesPerCompaction(follower, 1);
         cluster.restart(follower);
         cluster.await(
-                RESEND_TIMEOUT,
+                TIMEOUT,
                 () -> cluster.lastApplied(follower) > first
                         || cluster.raftStateBytes(follower) > stored + LARGE_ENTRY_BYTES / 2);
         cluster.dropMessagesFrom(follower);
@@ -387,7 +325,7 @@ final class Lab1PaperSnapshotTests {
         cluster.healNetwork();
 
         long index = cluster.commit(1).onServers(2);
-        boolean hasCaughtUp = cluster.await(RESEND_TIMEOUT, () -> cluster.lastApplied(follower) >= index);
+        boolean hasCaughtUp = cluster.await(TIMEOUT, () -> cluster.lastApplied(follower) >= index);
         Text facts = Text.of(
                 "raft-tests.compacting-follower-lags", cluster.address(follower), cluster.lastApplied(follower), index);
         cluster.require(hasCaughtUp, Property.LIVENESS, facts);
@@ -429,7 +367,7 @@ final class Lab1PaperSnapshotTests {
         expectVoteDenied(n1, peer(N3).inTerm(firstTerm + 1).voteRequest().lastEntry("9@1"));
         expectVoteDenied(n1, peer(N3).inTerm(firstTerm + 2).voteRequest());
         expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 3).voteRequest().lastEntry("4@2"));
-        expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 4).voteRequest().lastEntry("1@3"));
+        expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 4).voteRequest().lastEntry("5@3"));
     }
 
     private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.RequestVote request) {
@@ -593,7 +531,7 @@ final class Lab1PaperSnapshotTests {
         n4.startAfterSnapshot(11, 2);
         long term = n1.becomeLeader(N3, N4);
         n1.receiveReply(
-                awaitChunk(n1, /* offset= */ 0, n4),
+                new SnapshotTransfer(n1, n4, new ScriptedFollower(n1, N3)).awaitChunk(/* offset= */ 0),
                 InstallSnapshotReply.newBuilder().setTerm(term + 10).build());
         expectSnapshotsClosed(n1, Text.of("raft-tests.higher-reply-to-chunk"));
         n1.becomeLeader(N3, N4); // it stepped down because of the higher term in the reply
@@ -651,7 +589,7 @@ final class Lab1PaperSnapshotTests {
     }
 
     /** n2 sends {@code log} and commits a part of it. Nothing is compacted before, so the rules of step 1B apply. */
-    private static void fillAndCommit(RaftNodeUnderTest n1, LogEntry[] log, long commitIndex) {
+    static void fillAndCommit(RaftNodeUnderTest n1, LogEntry[] log, long commitIndex) {
         long term = log[log.length - 1].getTerm();
         n1.fillLog(N2, log);
         Lab1PaperReplicationTests.expectAccepted(

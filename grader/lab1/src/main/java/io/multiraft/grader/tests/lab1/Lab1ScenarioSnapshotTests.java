@@ -54,10 +54,12 @@ final class Lab1ScenarioSnapshotTests {
         int follower = cluster.nodeAfter(cluster.awaitLeader());
         cluster.isolate(follower);
         cluster.commit(60).ofBytes(20_000).onServers(2);
+        cluster.leaveBehind(follower, commands(cluster, 20_000));
         cluster.rejoin(follower);
         cluster.await(Duration.ofSeconds(5), () -> cluster.snapshotChunksSentTo(follower) > 0);
         cluster.crash(follower);
         cluster.commit(400).onServers(2);
+        cluster.awaitCompaction(cluster.commitIndex() - 4 * COMPACT_EVERY, commands(cluster, 10));
         for (int node : cluster.others(follower)) {
             long bytes = cluster.raftStateBytes(node);
             Text facts = Text.of(
@@ -121,6 +123,7 @@ final class Lab1ScenarioSnapshotTests {
         int laggingServer = cluster.nodeAfter(cluster.awaitLeader());
         cluster.isolate(laggingServer);
         cluster.commit(80).ofBytes(20_000).onServers(2);
+        cluster.leaveBehind(laggingServer, commands(cluster, 20_000));
         cluster.rejoin(laggingServer);
         Duration begin = cluster.now();
         cluster.commit(20).ofBytes(20_000).onServers(1); // short commands would make the state smaller
@@ -141,6 +144,7 @@ final class Lab1ScenarioSnapshotTests {
         int follower = cluster.nodeAfter(cluster.awaitLeader());
         cluster.crash(follower);
         cluster.commit(80).ofBytes(20_000).onServers(2);
+        cluster.leaveBehind(follower, commands(cluster, 20_000));
         long index = cluster.commitIndex();
         cluster.delayReplies(follower, "InstallSnapshot", SLOW_REPLY);
         cluster.restart(follower);
@@ -174,8 +178,13 @@ final class Lab1ScenarioSnapshotTests {
                 cluster.proposeBurst(victim, 3 * COMPACT_EVERY, 10);
             }
             int extraCommands = COMPACT_EVERY / 2 + cluster.random().nextInt(COMPACT_EVERY);
-            cluster.commit(round % 4 < 2 ? 2 * COMPACT_EVERY + extraCommands + COMPACT_EVERY / 2 : extraCommands)
-                    .onServers(2);
+            if (round % 4 < 2) {
+                cluster.commit(2 * COMPACT_EVERY + extraCommands + COMPACT_EVERY / 2)
+                        .onServers(2);
+                cluster.leaveBehind(victim, commands(cluster, 10));
+            } else {
+                cluster.commit(extraCommands).onServers(2);
+            }
             if (crash) {
                 cluster.restart(victim);
             } else {
@@ -190,6 +199,11 @@ final class Lab1ScenarioSnapshotTests {
             cluster.runMillis(500); // the victim starts an election with the log that it has recovered from disk
             cluster.rejoin(victim);
         }
+    }
+
+    /** Commits some commands of this size on a majority. */
+    private static Runnable commands(RaftCluster cluster, int bytes) {
+        return () -> cluster.commit(COMPACT_EVERY / 2).ofBytes(bytes).onServers(2);
     }
 
     private static void crashAndRestartAll(RaftCluster cluster) {

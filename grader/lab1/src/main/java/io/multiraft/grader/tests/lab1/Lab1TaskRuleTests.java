@@ -202,21 +202,18 @@ final class Lab1TaskRuleTests {
     @Order(124)
     @Graded(step = "1D", points = 0, rules = "1D.8 1D.9")
     void aLargeRecordIsSentAgainAfterASilence(RaftTrial trial) {
-        RaftNodeUnderTest n1 = Lab1PaperSnapshotTests.nodeWithCompaction(trial);
-        n1.becomeLeader();
-        ScriptedFollower n2 = new ScriptedFollower(n1, N2);
-        Lab1PaperLeaderTests.commit(n1, "x".repeat(MORE_THAN_PAYLOAD_BYTES), n2);
-        Lab1PaperSnapshotTests.commitLargeCommands(n1, n2);
-        Lab1PaperBasicTests.expectFirstChunk(n1);
-        ScriptedFollower.respondFor(n1, Duration.ofSeconds(1), n2);
-        n1.discardRequests();
-        Lab1PaperBasicTests.expectFirstChunk(n1);
+        SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial, "x".repeat(MORE_THAN_PAYLOAD_BYTES));
+        transfer.awaitFirstChunk();
+        ScriptedFollower.respondFor(transfer.n1(), Duration.ofSeconds(1), transfer.n2());
+        transfer.n1().discardRequests();
+        transfer.takeChunks(0);
+        transfer.awaitFirstChunk();
     }
 
     @Order(125)
     @Graded(step = "1D", points = 0, rules = "1D.13")
     void repliesToHeartbeatsRepeatNoChunk(RaftTrial trial) {
-        Lab1PaperSnapshotTests.checkRepliesToHeartbeatsRepeatNoChunk(Lab1PaperSnapshotTests.nodeWithCompaction(trial));
+        Lab1PaperSnapshotTests.checkRepliesToHeartbeatsRepeatNoChunk(SnapshotTransfer.ofLargeState(trial));
     }
 
     @Order(126)

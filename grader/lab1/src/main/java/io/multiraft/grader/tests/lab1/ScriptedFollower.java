@@ -3,34 +3,49 @@ package io.multiraft.grader.tests.lab1;
 
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
+import io.multiraft.grader.text.Text;
+import io.multiraft.raft.Replies;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.SnapshotRecord;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A scripted follower with a log of its own. It replies to {@code n1}, the leader, as Figures 2 and 13 demand, but only
- * during {@link #respondFor} and {@link #respondUntil}.
+ * A scripted follower with a log of its own. It answers each request of the leader {@code n1} as Figures 2 and 13 demand,
+ * whichever entry the request follows. A test never chooses a reply, only the faults: a follower is paused unless it is
+ * passed to {@link #respondFor} or {@link #respondUntil}, and the network may lose entries or delay messages.
  */
-final class ScriptedFollower {
+public final class ScriptedFollower {
     private static final Duration STEP = Duration.ofMillis(1);
 
     private final RaftNodeUnderTest node;
     private final int number;
     private final List<LogEntry> log = new ArrayList<>();
     private final List<InstallSnapshotRequest> chunks = new ArrayList<>();
-    private final List<SnapshotRecord> records = new ArrayList<>();
-    private final List<Runnable> heldReplies = new ArrayList<>();
-    private Predicate<AppendEntriesRequest> requestFilter = request -> true;
+    private final Deque<Incoming<InstallSnapshotRequest>> delayedChunks = new ArrayDeque<>();
+    private final Deque<Runnable> heldReplies = new ArrayDeque<>();
     private Predicate<AppendEntriesRequest> heldRequestFilter = request -> false;
+    private long lastDeliveredIndex = Long.MAX_VALUE;
+    private boolean delaysChunks;
+
+    /** The records that have arrived of the snapshot up to {@link #collectedIndex}. */
+    private final List<SnapshotRecord> collected = new ArrayList<>();
+
+    private long collectedIndex;
+    private List<SnapshotRecord> installed = List.of();
     private boolean sendsConflictHints;
     private long lastIncludedIndex;
     private long lastIncludedTerm;
@@ -45,6 +60,13 @@ final class ScriptedFollower {
         this.log.addAll(List.of(log));
     }
 
+    /** All followers of a group, beginning with {@code n2}. Each starts with the given log. */
+    public static ScriptedFollower[] allOf(RaftNodeUnderTest node, int groupSize, LogEntry... log) {
+        return IntStream.rangeClosed(2, groupSize)
+                .mapToObj(number -> new ScriptedFollower(node, number, log))
+                .toArray(ScriptedFollower[]::new);
+    }
+
     /** The follower, whose log is empty, has installed a snapshot that ends with this entry. */
     void startAfterSnapshot(long index, long term) {
         lastIncludedIndex = index;
@@ -56,18 +78,20 @@ final class ScriptedFollower {
         sendsConflictHints = true;
     }
 
+    // ---- faults ---------------------------------------------------------------------------------------------------
+
     /**
-     * From now on, the follower accepts only requests that match {@code filter}. Any other request is rejected as usual
-     * if the log does not match, and otherwise gets no reply.
+     * From now on, each request is lost that would add an entry after {@code index} to the log. The follower answers all
+     * other requests, so the leader need not step down.
      */
-    void acceptOnly(Predicate<AppendEntriesRequest> filter) {
-        requestFilter = filter;
+    public ScriptedFollower loseEntriesAfter(long index) {
+        lastDeliveredIndex = index;
+        return this;
     }
 
-    /** From now on, the follower accepts no entries. It still answers heartbeats, so the leader need not step down. */
-    ScriptedFollower withoutNewEntries() {
-        acceptOnly(request -> request.getEntriesCount() == 0);
-        return this;
+    /** From now on, all entries arrive again. */
+    public void stopLosingEntries() {
+        loseEntriesAfter(Long.MAX_VALUE);
     }
 
     /** From now on, replies to requests that match {@code filter} are held back until {@link #releaseReplies}. */
@@ -80,6 +104,43 @@ final class ScriptedFollower {
         heldReplies.forEach(Runnable::run);
         heldReplies.clear();
     }
+
+    /** Sends the oldest reply that was held back; false if there is none. */
+    boolean releaseOldestReply() {
+        if (heldReplies.isEmpty()) {
+            return false;
+        }
+        heldReplies.remove().run();
+        return true;
+    }
+
+    /**
+     * Waits for an AppendEntries of the leader, and returns all that are due. They reach the follower only when they are
+     * passed to {@link #answer}; {@code expected} describes them if the leader sends none.
+     */
+    public List<Incoming<AppendEntriesRequest>> delayRequests(Text expected) {
+        List<Incoming<AppendEntriesRequest>> requests = new ArrayList<>();
+        requests.add(node.awaitAppendEntries(number, expected, request -> request.getTerm() == node.leaderTerm()));
+        forEachArrived(() -> node.pollAppendEntries(number, any -> true), requests::add);
+        return requests;
+    }
+
+    /** While {@code delays} is true, a chunk reaches the follower only when it is passed to {@link #answerChunk}. */
+    void delayChunks(boolean delays) {
+        delaysChunks = delays;
+    }
+
+    /** Takes the oldest of the delayed chunks. */
+    Optional<Incoming<InstallSnapshotRequest>> takeDelayedChunk() {
+        return Optional.ofNullable(delayedChunks.poll());
+    }
+
+    /** The follower restarts, and so discards the chunks that it has collected. */
+    void restart() {
+        collected.clear();
+    }
+
+    // ---- what the follower has received -----------------------------------------------------------------------------
 
     /** The number in the follower's name: 2 for {@code n2}. */
     int number() {
@@ -126,20 +187,25 @@ final class ScriptedFollower {
         return requestsWithKnownEntries;
     }
 
-    /** All snapshot chunks received so far. */
+    /** All snapshot chunks so far, including the delayed ones. */
     List<InstallSnapshotRequest> chunks() {
         return chunks;
+    }
+
+    /** The records of the snapshot that the follower has installed last. */
+    List<SnapshotRecord> records() {
+        return installed;
     }
 
     // ---- replies --------------------------------------------------------------------------------------------------
 
     /** Runs the simulation for {@code time}, while {@code followers} reply to the leader's requests. */
-    static void respondFor(RaftNodeUnderTest node, Duration time, ScriptedFollower... followers) {
+    public static void respondFor(RaftNodeUnderTest node, Duration time, ScriptedFollower... followers) {
         respondUntil(node, time, () -> false, followers);
     }
 
     /** Like {@link #respondFor}, but only until {@code condition} holds; false if it does not hold in time. */
-    static boolean respondUntil(
+    public static boolean respondUntil(
             RaftNodeUnderTest node, Duration timeout, BooleanSupplier condition, ScriptedFollower... followers) {
         Duration end = node.now().plus(timeout);
         while (!condition.getAsBoolean()) {
@@ -152,39 +218,57 @@ final class ScriptedFollower {
         return true;
     }
 
-    private void respondToAll() {
-        Predicate<AppendEntriesRequest> ofCurrentLeader = request -> request.getTerm() == node.leaderTerm();
-        Optional<Incoming<AppendEntriesRequest>> entries = node.pollAppendEntries(number, ofCurrentLeader);
-        while (entries.isPresent()) {
-            appendEntries(entries.get());
-            entries = node.pollAppendEntries(number, ofCurrentLeader);
-        }
-        Optional<Incoming<InstallSnapshotRequest>> chunk = node.pollInstallSnapshot(number);
-        while (chunk.isPresent()) {
-            installSnapshot(chunk.get());
-            chunk = node.pollInstallSnapshot(number);
+    /** Answers the requests that have arrived. */
+    void respondToAll() {
+        forEachArrived(() -> node.pollAppendEntries(number, any -> true), this::answer);
+        forEachArrived(() -> node.pollInstallSnapshot(number), chunk -> {
+            if (chunk.request().getTerm() < node.leaderTerm()) {
+                answerChunk(chunk);
+                return;
+            }
+            chunks.add(chunk.request());
+            if (delaysChunks) {
+                delayedChunks.add(chunk);
+            } else {
+                answerChunk(chunk);
+            }
+        });
+    }
+
+    private static <Q> void forEachArrived(Supplier<Optional<Incoming<Q>>> poll, Consumer<Incoming<Q>> action) {
+        for (Optional<Incoming<Q>> next = poll.get(); next.isPresent(); next = poll.get()) {
+            action.accept(next.get());
         }
     }
 
     // ---- AppendEntries ----------------------------------------------------------------------------------------------
 
-    private void appendEntries(Incoming<AppendEntriesRequest> incoming) {
+    /** Handles a request, or another copy of it. The follower knows the latest term in which n1 was elected. */
+    public void answer(Incoming<AppendEntriesRequest> incoming) {
         AppendEntriesRequest request = incoming.request();
+        if (request.getTerm() < node.leaderTerm()) {
+            node.receiveReply(incoming, Replies.appendEntries(node.leaderTerm(), false));
+            return;
+        }
         long prevLogIndex = request.getPrevLogIndex();
-        if (request.getEntriesCount() > 0) {
+        boolean hasEntries = request.getEntriesCount() > 0;
+        if (hasEntries) {
             requestsWithEntries++;
             requestsWithKnownEntries +=
                     has(prevLogIndex + 1, request.getEntries(0).getTerm()) ? 1 : 0;
         }
-        if (prevLogIndex > lastLogIndex()
-                || (prevLogIndex >= lastIncludedIndex && term(prevLogIndex) != request.getPrevLogTerm())) {
+        if (!matches(prevLogIndex, request.getPrevLogTerm())) {
             reject(incoming);
-        } else if (requestFilter.test(request)) {
+        } else if (!hasEntries || RaftNodeUnderTest.lastEntryIndex(request) <= lastDeliveredIndex) {
             for (int i = 0; i < request.getEntriesCount(); i++) {
                 store(prevLogIndex + 1 + i, request.getEntries(i));
             }
             reply(request, () -> node.receiveSuccess(incoming));
         }
+    }
+
+    private boolean matches(long index, long term) {
+        return index < lastIncludedIndex || (index <= lastLogIndex() && term(index) == term);
     }
 
     private void reject(Incoming<AppendEntriesRequest> incoming) {
@@ -232,40 +316,36 @@ final class ScriptedFollower {
 
     // ---- InstallSnapshot --------------------------------------------------------------------------------------------
 
-    private void installSnapshot(Incoming<InstallSnapshotRequest> incoming) {
-        InstallSnapshotRequest chunk = incoming.request();
-        chunks.add(chunk);
-        if (chunk.getLastIncludedIndex() <= lastIncludedIndex) {
-            reply(incoming, true);
-            return;
-        }
-        if (chunk.getOffset() == 0) {
-            records.clear();
-        }
-        boolean isNextChunk = chunk.getOffset() == records.size();
-        if (isNextChunk) {
-            records.addAll(chunk.getRecordsList());
-        }
-        if (isNextChunk && chunk.getDone()) {
-            log.clear();
-            lastIncludedIndex = chunk.getLastIncludedIndex();
-            lastIncludedTerm = chunk.getLastIncludedTerm();
-        }
-        reply(incoming, isNextChunk && chunk.getDone());
+    /** Handles a chunk, and replies to it. */
+    void answerChunk(Incoming<InstallSnapshotRequest> chunk) {
+        node.receiveReply(chunk, receiveChunk(chunk.request()));
     }
 
-    private void reply(Incoming<InstallSnapshotRequest> incoming, boolean done) {
-        node.receiveReply(
-                incoming,
-                InstallSnapshotReply.newBuilder()
-                        .setTerm(incoming.request().getTerm())
-                        .setNextOffset(done ? 0 : records.size())
-                        .setDone(done)
-                        .build());
+    /** Handles a chunk; returns the reply without sending it. */
+    InstallSnapshotReply receiveChunk(InstallSnapshotRequest chunk) {
+        long term = node.leaderTerm();
+        long index = chunk.getLastIncludedIndex();
+        if (chunk.getTerm() < term || index <= lastIncludedIndex) {
+            return Replies.installSnapshot(term, 0, chunk.getTerm() >= term);
+        }
+        if (index != collectedIndex) {
+            collectedIndex = index;
+            collected.clear();
+        }
+        if (chunk.getOffset() == collected.size()) {
+            collected.addAll(chunk.getRecordsList());
+            if (chunk.getDone()) {
+                install(index, chunk.getLastIncludedTerm());
+                return Replies.installSnapshot(term, 0, true);
+            }
+        }
+        return Replies.installSnapshot(term, collected.size(), false);
     }
 
-    /** The latest snapshot's records that have been received so far. */
-    List<SnapshotRecord> records() {
-        return records;
+    private void install(long index, long term) {
+        int replaced = matches(index, term) ? (int) (index - lastIncludedIndex) : log.size();
+        log.subList(0, replaced).clear();
+        startAfterSnapshot(index, term);
+        installed = List.copyOf(collected);
     }
 }

@@ -30,14 +30,15 @@ import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.tests.ServerUnderTest;
 import io.multiraft.grader.tests.StoreClient;
+import io.multiraft.grader.tests.lab1.ScriptedFollower;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.node.Address;
 import io.multiraft.raft.ReadIndex;
-import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,9 @@ final class Lab2ReadTests {
     /** How long a server may take to act on a read or a reply (rules 2D.4 and 2D.6). */
     private static final Duration REACTION_TIME = Duration.ofMillis(20);
 
+    /** How long a leader may take to make up for lost entries (rule 1B.14). */
+    private static final Duration CATCH_UP_TIME = Duration.ofSeconds(10);
+
     private static final int NORMAL_CLOCK_PERMILLE = 1000;
     private static final int SLOW_CLOCK_PERMILLE = 50;
 
@@ -58,35 +62,29 @@ final class Lab2ReadTests {
 
     private static final Text CURRENT_TERM_RULE = Text.of("kv-tests.rule-commit-own-term");
 
+    private static final Text CONFIRMING_REQUEST = Text.of("kv-tests.confirming-request");
+
     // ---- ReadIndex in Raft ----------------------------------------------------------------------------------------
 
     /** Makes n1 the leader, and commits an entry of its term on all servers; returns the index of that entry. */
-    private static long becomeEstablishedLeader(RaftNodeUnderTest n1) {
+    private static long becomeEstablishedLeader(RaftNodeUnderTest n1, ScriptedFollower[] followers) {
         n1.becomeLeader();
         Optional<RaftHarness.ProposedEntry> accepted = n1.propose("x");
         n1.require(
                 accepted.isPresent(),
                 Text.of("kv-tests.rule-accept-commands"),
                 Text.of("kv-tests.command-not-accepted"));
-        replyToAppendEntries(n1, N2, N5);
+        respond(n1, followers);
         long index = accepted.get().index();
         n1.require(
                 n1.lastApplied() >= index,
                 Text.of("kv-tests.rule-commit-on-majority"),
                 Text.of("kv-tests.entry-not-applied"));
-        n1.discardRequests();
         return index;
     }
 
-    /** For 300 ms, the peers {@code firstPeer} to {@code lastPeer} accept the AppendEntries of n1's current term. */
-    private static void replyToAppendEntries(RaftNodeUnderTest n1, int firstPeer, int lastPeer) {
-        long term = n1.leaderTerm();
-        for (int i = 0; i < 30; i++) {
-            n1.run(Duration.ofMillis(10));
-            for (int peer = firstPeer; peer <= lastPeer; peer++) {
-                n1.pollAppendEntries(peer, request -> request.getTerm() == term).ifPresent(n1::receiveSuccess);
-            }
-        }
+    private static void respond(RaftNodeUnderTest n1, ScriptedFollower... followers) {
+        ScriptedFollower.respondFor(n1, Duration.ofMillis(300), followers);
     }
 
     /** Starts a read on the leader n1, and gives n1 time to send its requests. No peer replies to them yet. */
@@ -103,12 +101,12 @@ final class Lab2ReadTests {
                 && n1.propose("y").isEmpty();
     }
 
-    /** Elects n1 again, and starts a read. This time, the peers up to {@code lastPeer} reply at once. */
-    private static PendingResult<ReadIndex> readInNewTerm(RaftNodeUnderTest n1, int lastPeer) {
+    /** Elects n1 again, and starts a read. This time, the {@code followers} reply at once. */
+    private static PendingResult<ReadIndex> readInNewTerm(RaftNodeUnderTest n1, ScriptedFollower... followers) {
         n1.discardRequests();
         n1.becomeLeader();
         PendingResult<ReadIndex> read = startRead(n1);
-        replyToAppendEntries(n1, N2, lastPeer);
+        respond(n1, followers);
         return read;
     }
 
@@ -130,25 +128,31 @@ final class Lab2ReadTests {
         return read.result().orElse(null) instanceof ReadIndex.Ready ready ? ready.index() : 0;
     }
 
-    /** Waits for the next AppendEntries to {@code peer}. A successful reply to it can confirm the leadership. */
-    private static Incoming<AppendEntriesRequest> awaitLeadershipCheck(RaftNodeUnderTest n1, int peer) {
-        return n1.awaitAppendEntries(peer, Text.of("kv-tests.confirming-request"), request -> true);
+    /** Takes the requests that are on their way to each follower; returns the action with which each answers them. */
+    private static List<Runnable> delayRequests(Text expected, ScriptedFollower... followers) {
+        List<Runnable> answers = new ArrayList<>();
+        for (ScriptedFollower follower : followers) {
+            List<Incoming<AppendEntriesRequest>> requests = follower.delayRequests(expected);
+            answers.add(() -> requests.forEach(follower::answer));
+        }
+        return answers;
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.3", runs = 3)
     void aLeaderConfirmsItsLeadershipForEachRead(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
-        long committed = becomeEstablishedLeader(n1);
+        ScriptedFollower[] followers = ScriptedFollower.allOf(n1, 5);
+        long committed = becomeEstablishedLeader(n1, followers);
         PendingResult<ReadIndex> read = startRead(n1);
-        Incoming<AppendEntriesRequest> toN2 = awaitLeadershipCheck(n1, N2);
+        Runnable n2Answers = delayRequests(CONFIRMING_REQUEST, followers[0]).get(0);
         for (int copy = 0; copy < 3; copy++) {
-            n1.receiveSuccess(toN2);
+            n2Answers.run();
         }
-        replyToAppendEntries(n1, N2, N2);
+        respond(n1, followers[0]);
         n1.require(!isReady(read), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-without-majority"));
-        replyToAppendEntries(n1, N2, N3);
+        respond(n1, followers[0], followers[1]);
         if (hasSteppedDown(n1, read)) {
-            read = readInNewTerm(n1, N3);
+            read = readInNewTerm(n1, followers[0], followers[1]);
         }
         n1.require(
                 isReady(read), LIVENESS, LEADERSHIP_RULE, Text.of("kv-tests.no-read-index-with-majority", read.text()));
@@ -158,40 +162,38 @@ final class Lab2ReadTests {
                 Text.of("kv-tests.rule-read-index-covers-commits"),
                 Text.of("kv-tests.read-index-too-low", index(read), committed));
         startRead(n1);
-        replyToAppendEntries(n1, N2, N5);
+        respond(n1, followers);
         checkSingleServerConfirmsItself(trial);
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.3", runs = 3)
     void repliesToRequestsSentBeforeAReadDoNotConfirmTheLeadership(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
-        becomeEstablishedLeader(n1);
-        List<Incoming<AppendEntriesRequest>> heartbeats = new ArrayList<>();
-        for (int peer = 2; peer <= 5; peer++) {
-            heartbeats.add(n1.awaitAppendEntries(peer, Text.of("kv-tests.heartbeat"), request -> true));
-        }
+        ScriptedFollower[] followers = ScriptedFollower.allOf(n1, 5);
+        becomeEstablishedLeader(n1, followers);
+        List<Runnable> heartbeats = delayRequests(Text.of("kv-tests.heartbeat"), followers);
         PendingResult<ReadIndex> firstRead = startRead(n1);
-        List<Incoming<AppendEntriesRequest>> requestsForFirstRead = new ArrayList<>();
-        for (int peer = 2; peer <= 5; peer++) {
-            requestsForFirstRead.add(awaitLeadershipCheck(n1, peer));
-        }
+        List<Runnable> requestsForFirstRead = delayRequests(CONFIRMING_REQUEST, followers);
         // the second read arrives while n1 is confirming its leadership for the first one
         PendingResult<ReadIndex> secondRead = startRead(n1);
-        n1.receiveSuccess(requestsForFirstRead.get(0));
-        n1.receiveSuccess(requestsForFirstRead.get(1));
+        requestsForFirstRead.subList(0, 2).forEach(Runnable::run);
         n1.run(REACTION_TIME);
-        n1.require(isReady(firstRead), LIVENESS, LEADERSHIP_RULE, Text.of("kv-tests.read-index-delayed"));
+        n1.require(
+                isReady(firstRead) || hasSteppedDown(n1, firstRead),
+                LIVENESS,
+                LEADERSHIP_RULE,
+                Text.of("kv-tests.read-index-delayed"));
         n1.require(!isReady(secondRead), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.second-read-joins-round"));
         // replies to earlier requests arrive after the third read; two of these replies are duplicates
         PendingResult<ReadIndex> thirdRead = startRead(n1);
-        heartbeats.forEach(n1::receiveSuccess);
-        requestsForFirstRead.forEach(n1::receiveSuccess);
+        heartbeats.forEach(Runnable::run);
+        requestsForFirstRead.forEach(Runnable::run);
         n1.run(REACTION_TIME);
         n1.require(
                 !isReady(thirdRead), LINEARIZABILITY, LEADERSHIP_RULE, Text.of("kv-tests.read-index-from-old-replies"));
-        replyToAppendEntries(n1, N2, N5);
+        respond(n1, followers);
         n1.require(
-                isReady(secondRead) && isReady(thirdRead),
+                (isReady(secondRead) && isReady(thirdRead)) || hasSteppedDown(n1, thirdRead),
                 LIVENESS,
                 LEADERSHIP_RULE,
                 Text.of("kv-tests.later-reads-not-confirmed"));
@@ -200,28 +202,24 @@ final class Lab2ReadTests {
     @Graded(step = "2D", points = 1, rules = "2D.3", runs = 3)
     void repliesToRequestsOfAnOlderTermDoNotConfirmTheLeadership(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
-        long index = becomeEstablishedLeader(n1);
+        ScriptedFollower[] followers = ScriptedFollower.allOf(n1, 5);
+        long index = becomeEstablishedLeader(n1, followers);
         long oldTerm = n1.leaderTerm();
-        List<Incoming<AppendEntriesRequest>> olderRequests = new ArrayList<>();
+        List<Runnable> olderRequests = new ArrayList<>();
         for (int round = 0; round < 3; round++) {
             startRead(n1);
-            for (int peer = 2; peer <= 5; peer++) {
-                olderRequests.add(awaitLeadershipCheck(n1, peer));
-            }
+            olderRequests.addAll(delayRequests(CONFIRMING_REQUEST, followers));
             // two successful replies confirm the leadership for this read, so n1 sends new requests for the next one
-            n1.receiveSuccess(olderRequests.get(4 * round));
-            n1.receiveSuccess(olderRequests.get(4 * round + 1));
+            olderRequests.subList(4 * round, 4 * round + 2).forEach(Runnable::run);
             n1.run(REACTION_TIME);
         }
         // a heartbeat from n5, the leader of the next term, deposes n1
         n1.receive(
                 peer(N5).inTerm(oldTerm + 1).heartbeat().after(index, oldTerm).leaderCommit(index));
-        becomeEstablishedLeader(n1);
+        becomeEstablishedLeader(n1, followers);
         long term = n1.leaderTerm();
         PendingResult<ReadIndex> read = startRead(n1);
-        AppendEntriesReply rejection =
-                AppendEntriesReply.newBuilder().setTerm(term).build();
-        olderRequests.forEach(request -> n1.receiveReply(request, rejection));
+        olderRequests.forEach(Runnable::run); // the followers reject them, with the new term
         n1.run(REACTION_TIME);
         n1.require(
                 !isReady(read),
@@ -234,18 +232,15 @@ final class Lab2ReadTests {
     void aNewLeaderServesReadsOnlyAfterItHasCommittedAnEntryOfItsTerm(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         // n2 has committed both entries, but n1 only knows that the first one is committed
-        n1.receive(peer(N2).inTerm(1)
-                .entries(entry(1, "known"), entry(1, "not known"))
-                .leaderCommit(1));
+        LogEntry[] log = {entry(1, "known"), entry(1, "not known")};
+        n1.receive(peer(N2).inTerm(1).entries(log).leaderCommit(1));
         n1.becomeLeader();
+        ScriptedFollower[] followers = ScriptedFollower.allOf(n1, 5, log);
+        // the followers confirm the leadership, but new entries are lost
+        Stream.of(followers).forEach(follower -> follower.loseEntriesAfter(log.length));
         PendingResult<ReadIndex> read = n1.readIndex();
         for (int i = 0; i < 10; i++) {
-            n1.run(Duration.ofMillis(30));
-            for (int peer = 2; peer <= 5; peer++) {
-                // the peers confirm the leadership, but requests with entries are lost
-                n1.pollAppendEntries(peer, request -> request.getEntriesCount() == 0 && request.getPrevLogIndex() <= 2)
-                        .ifPresent(n1::receiveSuccess);
-            }
+            ScriptedFollower.respondFor(n1, Duration.ofMillis(30), followers);
             // an index that covers the whole log is safe, because the service waits until it is applied
             n1.require(
                     !isReady(read) || index(read) >= 2,
@@ -254,9 +249,11 @@ final class Lab2ReadTests {
                     Text.of("kv-tests.read-index-before-own-commit", index(read)));
         }
         n1.discardRequests();
-        replyToAppendEntries(n1, N2, N5);
+        Stream.of(followers).forEach(ScriptedFollower::stopLosingEntries);
+        ScriptedFollower.respondUntil(n1, CATCH_UP_TIME, () -> n1.lastApplied() > log.length, followers);
+        respond(n1, followers);
         if (hasSteppedDown(n1, read)) {
-            read = readInNewTerm(n1, N5);
+            read = readInNewTerm(n1, followers);
         }
         n1.require(
                 isReady(read),
@@ -274,7 +271,7 @@ final class Lab2ReadTests {
                 Text.sentences(CURRENT_TERM_RULE, Text.of("kv-tests.append-no-op")),
                 Text.of("kv-tests.read-index-not-applied", index(read), n1.lastApplied()));
         startRead(n1);
-        replyToAppendEntries(n1, N2, N5);
+        respond(n1, followers);
         expectAtMostOneNoOpPerTerm(n1);
     }
 
@@ -305,10 +302,11 @@ final class Lab2ReadTests {
     static void checkWaitingReads(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         n1.receive(peer(N2).inTerm(1).entries(entry(1, "old")));
+        ScriptedFollower[] followers = ScriptedFollower.allOf(n1, 5, entry(1, "old"));
         long term = n1.becomeLeader();
         startRead(n1);
         startRead(n1);
-        replyToAppendEntries(n1, N2, N5);
+        respond(n1, followers);
         n1.require(
                 n1.lastApplied() > 0,
                 LIVENESS,

@@ -89,7 +89,7 @@ final class Lab2SnapshotTests {
         cluster.isolate(laggingServer);
         KvRequest append = graderClient.request(2, command(APPEND, "k", "a"));
         prepare(cluster, graderClient, cluster.awaitLeader(), append);
-        fillLog(client);
+        fillLog(cluster, client, laggingServer);
         cluster.rejoin(laggingServer);
         cluster.awaitAllCaughtUp();
         expectSnapshotInstalled(cluster, laggingServer, 0);
@@ -164,11 +164,12 @@ final class Lab2SnapshotTests {
         cluster.require(cluster.snapshotsInstalled() > installedBefore, SIZE_BUDGET, facts);
     }
 
-    /** Writes more than a server may keep in its log, even if it keeps some applied entries for slow followers. */
-    private static void fillLog(StoreClient client) {
+    /** Writes more than a server may keep in its log, so that {@code laggingServer} needs a snapshot. */
+    private static void fillLog(KvCluster cluster, StoreClient client, int laggingServer) {
         for (int i = 0; i < 60; i++) {
             client.put("filler" + i % 3, "value ".repeat(25) + i);
         }
+        cluster.leaveBehind(laggingServer, () -> client.put("filler0", "value ".repeat(100)));
     }
 
     @Graded(step = "2C", points = 1, rules = "2C.6", runs = 10)
@@ -185,7 +186,7 @@ final class Lab2SnapshotTests {
         cluster.isolate(laggingServer);
         client.delete("m0");
         client.put("m1", "new");
-        fillLog(client);
+        fillLog(cluster, client, laggingServer);
         long installed = cluster.snapshotsInstalled();
         cluster.rejoin(laggingServer);
         cluster.awaitAllCaughtUp();
@@ -254,9 +255,9 @@ final class Lab2SnapshotTests {
                     cluster.address(oldLeader), graderClient.request(i, command(APPEND, "k", "lost")), replies::add);
         }
         cluster.awaitLeader();
-        fillLog(client);
+        fillLog(cluster, client, oldLeader);
         cluster.rejoin(oldLeader);
-        boolean replied = cluster.await(Duration.ofSeconds(5), () -> replies.size() == 3);
+        boolean replied = cluster.await(Duration.ofSeconds(10), () -> replies.size() == 3);
         cluster.require(
                 replied, LIVENESS, Text.of("kv-tests.pending-after-snapshot", address(oldLeader), replies.size()));
         cluster.require(

@@ -88,6 +88,7 @@ final class Lab3HistoryTests {
             newest = client.change(
                     i % 3 == 2 ? ConfigCommands.leave(List.of(10L + i - 1)) : joinWithLongAddress(10 + i));
         }
+        cluster.leaveBehind(laggingServer, () -> client.execute(ConfigCommandGenerator.refusedCommandOf(300)));
         List<Config> before = queryAllVersions(cluster, client, newest);
         long installedBefore = cluster.snapshotsInstalled();
         cluster.rejoin(laggingServer);
