@@ -534,7 +534,8 @@ final class ClientJudge implements Observer {
         if (last == null) {
             // 4A 14: a client that has waited for a configuration may first finish its pause
             boolean hasWaited = groupKnownSince > command.startMicros() + backoff;
-            long limit = hasWaited ? cluster.maxPauseMicros() + IMMEDIATELY : cluster.startDelayMicros();
+            // 2B 14: a client may also keep the backoff between two commands
+            long limit = hasWaited ? cluster.maxPauseMicros() + IMMEDIATELY : backoff + cluster.startDelayMicros();
             require(
                     idle <= limit,
                     LIVENESS,

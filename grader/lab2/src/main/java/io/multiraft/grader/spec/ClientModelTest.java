@@ -155,6 +155,17 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         });
     }
 
+    /** A command that ends during a pause. No attempt times out, because each is answered at once. */
+    static RandomSteps<?> endingInPause(
+            ErrorCode error, Duration deadline, long seed, Function<Simulation, ScriptedCluster> newCluster) {
+        return ofStage(
+                ClientStage.COMPLETE,
+                List.of(new ClientStep.Execute(0), new ClientStep.ErrorsUntilDeadline(error)),
+                USUAL_OPTIONS.withDeadline(deadline),
+                seed,
+                newCluster);
+    }
+
     @Override
     protected Folding folding() {
         return Folding.NONE
@@ -183,6 +194,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         for (ClientStep step : steps) {
             if (step instanceof ClientStep.UnhandledError last) {
                 replyWithUnhandled(last.error());
+                return;
+            } else if (step instanceof ClientStep.ErrorsUntilDeadline last) {
+                failUntilDeadline(last.error());
                 return;
             }
             execute(step);
@@ -349,6 +363,18 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                     Property.LIVENESS,
                     () -> Text.of("kv-spec.client-stops-querying", MAX_TIME_WITHOUT_QUERY / MILLI));
         }
+    }
+
+    /** The judge ends this if the client misses its deadline, or sends the command again after it. */
+    private void failUntilDeadline(ErrorCode error) {
+        while (judge.pendingCommand().isPresent()) {
+            if (requests.isEmpty()) {
+                advanceAndCheck(MILLI);
+            } else {
+                reply(requests.remove(0), KvReply.newBuilder().setError(error).build());
+            }
+        }
+        advanceAndCheck(cluster.maxPauseMicros() + MILLI);
     }
 
     /** What else the client does with the error belongs to a later task, even if it is wrong. */

@@ -10,7 +10,7 @@ import java.util.Set;
 public enum ClientStage {
     /** Lab 2: results and the deadline, which comes before the timeout of an attempt. */
     RESULTS,
-    /** Lab 2: results and errors. No attempt times out, so the deadline is not reached either. */
+    /** Lab 2: results and errors. No attempt times out, so random steps do not reach the deadline either. */
     RETRIES,
     /** Lab 4: the queue and the deadline. The config servers are down. */
     ROUTING_QUEUE,

@@ -50,8 +50,16 @@ public final class ClientStageInputs {
                 run -> new SingleGroup(factory, 1 + Math.floorMod(run.seed(), 5));
         List<ClientPartitionTest.OldLeader> oldLeaders =
                 stage == ClientStage.RETRIES ? List.of(ClientPartitionTest.OldLeader.HAS_STEPPED_DOWN) : List.of();
+        Function<Simulation, ScriptedCluster> three = ignored -> new SingleGroup(factory, 3);
+        // two deadlines, because one might coincide with the end of a pause
+        List<RandomSteps<?>> endingInPause = stage == ClientStage.RETRIES
+                ? List.of(
+                        ClientModelTest.endingInPause(ErrorCode.TIMEOUT, Duration.ofMillis(75), seed, three),
+                        ClientModelTest.endingInPause(ErrorCode.NOT_LEADER, Duration.ofMillis(110), seed, three))
+                : List.of();
         return Cases.concat(
-                cases(stage, ClientCases.OF_ONE_GROUP, seed, ignored -> new SingleGroup(factory, 3)),
+                cases(stage, ClientCases.OF_ONE_GROUP, seed, three),
+                endingInPause,
                 ClientPartitionTest.all(factory, oldLeaders, seed),
                 random(stage, ClientStepGenerator.KINDS, seed, oneToFive));
     }

@@ -32,6 +32,9 @@ sealed interface ClientStep {
     /** The last step: an error for the latest request, which the client need not handle yet, but must not take for a result. */
     record UnhandledError(ErrorCode error) implements ClientStep {}
 
+    /** The last step: each attempt fails at once with {@code error}, so the deadline of the command comes in a pause. */
+    record ErrorsUntilDeadline(ErrorCode error) implements ClientStep {}
+
     /** The client gets so many commands at once, and the servers reply correctly until all have a result. */
     record ManyCommands(@Plain({"1", "2"}) int count) implements ClientStep {}
 

@@ -98,7 +98,7 @@ interface ScriptedCluster {
         return false;
     }
 
-    /** How long a client may take until it sends a new command for the first time. */
+    /** How long a client may take, beyond one backoff, until it sends a new command for the first time. */
     default long startDelayMicros() {
         return 20_000;
     }
