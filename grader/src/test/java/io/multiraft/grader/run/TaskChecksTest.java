@@ -248,6 +248,29 @@ class TaskChecksTest {
     }
 
     /** Writes the first tasks of a step, with one change. */
+    @Test
+    @Tag("ci")
+    void theCheckOfRetriesFindsAPauseThatOutlastsItsCommand() {
+        write("2B", 3, "Client", "setTimer(ATTEMPT_TIMER, remainingBackoff", "setTimer(\"pause\", remainingBackoff");
+
+        assertThat(grade("2Btask3")).contains("again, although it has reported its result");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "throw new UnsupportedOperationException();"})
+    @Tag("ci")
+    void theServiceOfTheReferenceNeedsNoReadIndexBeforeStep2D(String body) {
+        new TaskStages(HOME, LabStep.named("1D")).write(4, repository);
+        edit(
+                "RaftNode",
+                "throw new TodoException(\"2D\", \"confirm leadership, then return the commit index\");",
+                body);
+        ImplementationChoice choice = ImplementationChoice.all("reference").with(Layer.RAFT, repository.toString());
+
+        assertThat(grade(choice, /* brief= */ true, "aSnapshotReplacesTheWholeState"))
+                .contains("total 1/1");
+    }
+
     private void write(String step, int done, String type, String correct, String wrong) {
         new TaskStages(HOME, LabStep.named(step)).write(done, repository);
         edit(type, correct, wrong);
@@ -268,12 +291,18 @@ class TaskChecksTest {
     }
 
     private String grade(boolean brief, String... targets) {
-        List<TestCase> tests = RunFixture.CATALOGUE.select(List.of(targets));
-        LabStep step = LabStep.named(tests.get(0).step());
+        LabStep step = LabStep.named(
+                RunFixture.CATALOGUE.select(List.of(targets)).get(0).step());
         ImplementationChoice choice = ImplementationChoice.all("reference");
         for (Layer layer : Layer.values()) {
             choice = step.changes(layer.lab()) ? choice.with(layer, repository.toString()) : choice;
         }
+        return grade(choice, brief, targets);
+    }
+
+    private String grade(ImplementationChoice choice, boolean brief, String... targets) {
+        List<TestCase> tests = RunFixture.CATALOGUE.select(List.of(targets));
+        LabStep step = LabStep.named(tests.get(0).step());
         List<LabTask> tasks = Stream.of(targets)
                 .flatMap(target -> LabTask.named(target).stream())
                 .toList();

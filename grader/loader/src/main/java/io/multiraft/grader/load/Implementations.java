@@ -81,7 +81,7 @@ public final class Implementations {
             boolean showsFields = !classes.belongsToReference() || (showsReference && !classes.wasPublished());
             Object factory = loaders.loader(classes, showsFields).createFactory(type);
             return factory instanceof ServiceFactory services
-                    ? ReadsThroughLog.ifNeeded(services, packageOf.apply(Layer.RAFT))
+                    ? ReadsThroughLog.ifNeeded(services, classes, packageOf.apply(Layer.RAFT))
                     : factory;
         };
     }

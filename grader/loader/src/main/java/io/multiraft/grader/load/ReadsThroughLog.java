@@ -1,23 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.service.ClientRequest;
 import io.multiraft.service.Outcome;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceFactory;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.VarInsnNode;
 
 /**
- * A service on a published Raft that has no read index yet, because step 2D is still to be handed in. Its reads go through
- * the log, as in the skeleton. Otherwise, a student who begins step 2D would lose the points of the other steps.
+ * A service on a Raft that has no read index yet. Its reads go through the log, as in the skeleton, so that only step 2D
+ * needs {@code readIndex}. That Raft is a published one, while step 2D is still to be handed in, or a student's own
+ * below the finished service of the reference.
  */
 record ReadsThroughLog(ReplicatedService service) implements ForwardingService {
-    /** The factory for services that run on {@code raft}, which is null in a process without this layer. */
-    static ServiceFactory ifNeeded(ServiceFactory services, CompiledPackage raft) {
-        return raft == null || !raft.lacks("2D")
-                ? services
-                : (rafts, members, application, options) ->
-                        new ReadsThroughLog(services.create(rafts, members, application, options));
+    /**
+     * The factory for the services of the package {@code own}, which run on {@code raft}. That is null in a process
+     * without this layer.
+     */
+    static ServiceFactory ifNeeded(ServiceFactory services, CompiledPackage own, CompiledPackage raft) {
+        boolean isNeeded = raft != null
+                && (raft.belongsToReference() ? raft.lacks("2D") : own.belongsToReference() && !hasReadIndex(raft));
+        return isNeeded
+                ? (rafts, members, application, options) ->
+                        new ReadsThroughLog(services.create(rafts, members, application, options))
+                : services;
+    }
+
+    /** An unwritten {@code readIndex} is empty or throws an exception. In any case, it does not use its callback. */
+    private static boolean hasReadIndex(CompiledPackage raft) {
+        return FileAccess.filesIn(Path.of(raft.folder())).stream()
+                .filter(file -> file.toString().endsWith(".class"))
+                .flatMap(file -> methodsOf(file).stream())
+                .filter(method ->
+                        method.name.equals("readIndex") && method.desc.equals("(Ljava/util/function/Consumer;)V"))
+                .flatMap(method -> Stream.of(method.instructions.toArray()))
+                .anyMatch(each -> each instanceof VarInsnNode variable && variable.var == 1);
+    }
+
+    private static List<MethodNode> methodsOf(Path classFile) {
+        ClassNode type = new ClassNode();
+        new ClassReader(FileAccess.readBytes(classFile)).accept(type, ClassReader.SKIP_DEBUG);
+        return type.methods;
     }
 
     @Override
