@@ -90,8 +90,14 @@ public final class SourceMethods {
         this.className = file.getFileName().toString().replace(".java", "");
     }
 
-    /** All marked methods of a lab, in the order of the files. {@link Gaps} tells which of them count. */
+    /** The marked methods of a lab that its design may need, in the order of the files. {@link Gaps} tells which count. */
     public static List<UnwrittenMethod> unwrittenMethods(SourceTree tree) {
+        List<UnwrittenMethod> marked = markedMethods(tree);
+        List<UnwrittenMethod> unneeded = StubsForPulling.unneededAmong(marked, tree);
+        return marked.stream().filter(gap -> !unneeded.contains(gap)).toList();
+    }
+
+    static List<UnwrittenMethod> markedMethods(SourceTree tree) {
         return tree.files().stream()
                 .flatMap(file -> new SourceMethods(file).unwrittenMethods().stream())
                 .toList();
@@ -124,6 +130,12 @@ public final class SourceMethods {
         }
         unwritten.sort((one, other) -> Integer.compare(one.line(), other.line()));
         return unwritten;
+    }
+
+    /** Whether the code has this identifier, outside of comments and literals. */
+    boolean mentions(String identifier) {
+        return text.contains(identifier)
+                && JavaTokens.of(text).stream().anyMatch(token -> token.text().equals(identifier));
     }
 
     /** The text with blanks in place of the comments, in which students often keep a marker that they have replaced. */

@@ -17,12 +17,15 @@ public final class UnusedClasses {
         this.home = home;
     }
 
-    /** Whether the student has a file for the class {@code name}, but no factory leads to its code. */
+    /** Whether the student has a file for the class {@code name}, but no factory leads to its code, or the design does not need it. */
     public boolean contains(String name) {
         for (Layer layer : Layer.values()) {
             SourceTree tree = SourceTree.ofStudent(home, layer);
             Path file = tree.folder().resolve(name + ".java");
             if (Files.exists(file)) {
+                if (StubsForPulling.isUnneededClass(name, tree)) {
+                    return true;
+                }
                 Optional<UsedCode> used = labs.computeIfAbsent(tree, this::analyse);
                 return used.isPresent() && !used.get().contains(FileAccess.relativePath(tree.root(), file));
             }

@@ -57,6 +57,25 @@ class GapsTest {
         return gaps;
     }
 
+    @Test
+    void aStubForPullingIsNoGapInADesignThatPushes() {
+        SourceTree tree = SourceTree.ofStudent(home, Layer.SHARD);
+        FileAccess.write(tree.folder().resolve("BucketPuller.java"), """
+                class BucketPuller {
+                    void sendRequests() {
+                        // TODO 4B
+                    }
+                    // getPushMethod would be an alternative
+                }
+                """);
+        assertThat(SourceMethods.unwrittenMethods(tree)).hasSize(1);
+
+        FileAccess.write(tree.folder().resolve("Pusher.java"), "class Pusher { Object method = getPushMethod(); }");
+
+        assertThat(SourceMethods.unwrittenMethods(tree)).isEmpty();
+        assertThat(new UnusedClasses(home).contains("BucketPuller")).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
