@@ -7,6 +7,7 @@ import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.testing.PatchFixture;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,61 @@ class OtherDesignsTest {
         assertThat(outcome.message())
                 .contains("still stores \"", "last sent a chunk")
                 .doesNotContain("Delete request");
+    }
+
+    @Tag("ci")
+    @Test
+    void aDesignThatPushesNeedsNoLaterTaskToSendAndToReceive() {
+        String unassigned = "owner != Config.UNASSIGNED && hasNewestData";
+        Design.Compiled design = PUSH.with("GroupMachine", unassigned, unassigned + " && slot.frozenIn == version")
+                .with(
+                        "GroupMachine",
+                        "receive(op.as(PushRequest.parser()), state);",
+                        "throw new io.multiraft.node.TodoException(\"4B\", \"install\");")
+                .with("PushServer", "raft.lastApplied() < raft.lastIndex()", "false")
+                .with("Sender", "discardCopy();", "")
+                .compileIn(home);
+
+        assertThat(List.of("4Btask1", "4Btask2", "4Btask3"))
+                .flatMap(task -> design.failures(task, 1, 1))
+                .isEmpty();
+        assertThat(design.failures("aNewOwnerServesItsBucketAfterTheLastChunk", 1, 1))
+                .isNotEmpty();
+    }
+
+    @Test
+    void aPushMustNotBeConfirmedBeforeItsChunkIsCommitted() {
+        RunOutcome outcome = PUSH.with(
+                        "PushServer", "() -> machine.hasReceived(request, service.state())", "() -> true")
+                .compileIn(home)
+                .run("aNewOwnerRequestsItsBucket", 1, 1);
+
+        assertThat(outcome.finding().rules()).containsExactly("4B.push");
+    }
+
+    @Tag("ci")
+    @Test
+    void aPushMustBeRepeatedAtAnotherServer() {
+        RunOutcome outcome = PUSH.with("Sender", "hasFailed ? position + 1 : link.preferred", "0")
+                .compileIn(home)
+                .run("aNewOwnerAsksEachServerAndProposesTheChunk", 1, 1);
+
+        assertThat(outcome.message()).contains("must send a Push", "to each server");
+    }
+
+    @Test
+    void aScriptedGroupAnswersARequestForItsStatus() {
+        String asksFirst = """
+                long receiver = machine.slot(transfer.bucket).receiver;
+                context.call(
+                        configs.newestServersOf(receiver).get(0),
+                        ShardKvServiceGrpc.getStatusMethod(),
+                        io.multiraft.shard.rpc.StatusRequest.getDefaultInstance(),
+                        CallOptions.DEFAULT,
+                        status -> { if (status.getGid() == receiver) transfer.enqueue(); });
+                """;
+
+        assertPasses(PUSH.with("Sender", "transfer.enqueue();", asksFirst), "aPreviousOwnerSendsItsFrozenCopy");
     }
 
     @Test

@@ -132,6 +132,27 @@ class TaskChecksTest {
 
     @Test
     @Tag("ci")
+    void aTimerThatOutlivesItsCommandFailsTheCheckOfTheTaskThatEndsCommands() {
+        write("4A", 5, "RoutingClient", "context.cancelTimer(ATTEMPT_TIMER);", "");
+
+        assertThat(grade("4Atask5")).contains("Fix this first", "does not become idle", "rule 4A.14");
+    }
+
+    @Test
+    @Tag("ci")
+    void aServerThatKnowsNoLeaderMustNotConfirmADeletion() {
+        write(
+                "4D",
+                1,
+                "ShardKv",
+                ".setError(TransferError.NOT_LEADER)",
+                ".setError(notLeader.leaderHint().isEmpty() ? TransferError.OK : TransferError.NOT_LEADER)");
+
+        assertThat(grade("4Dtask1")).contains("This test checks task 1 of 2", "4D.5");
+    }
+
+    @Test
+    @Tag("ci")
     void aNamedCheckHasItsFailureAndHintEvenIfAllItsTodoCommentsRemain() {
         new TaskStages(HOME, LabStep.named("4B")).write(5, repository);
 

@@ -23,11 +23,14 @@ import java.util.function.IntSupplier;
 /** Answers queries without config servers. */
 final class FixedConfigClient implements ConfigClient {
     private static final Duration QUERY_TIME = Duration.ofMillis(2);
+    private static final Duration QUERY_DEADLINE = Duration.ofSeconds(1);
 
     private final List<Config> history;
     private final IntSupplier latestVersion;
     private NodeContext context;
     private int queryCount;
+    private boolean isDown;
+    private boolean toleratesGaps;
 
     /** The {@code history} begins with version 0. */
     FixedConfigClient(List<Config> history, IntSupplier latestVersion) {
@@ -49,8 +52,18 @@ final class FixedConfigClient implements ConfigClient {
         return history;
     }
 
-    boolean hasQueried() {
-        return queryCount > 0;
+    int queryCount() {
+        return queryCount;
+    }
+
+    /** While the config servers are down, each query is given up. */
+    void setDown(boolean down) {
+        isDown = down;
+    }
+
+    /** From now on, the run continues if the client reaches a gap of the skeleton while it handles a result. */
+    void tolerateGaps() {
+        toleratesGaps = true;
     }
 
     @Override
@@ -61,8 +74,16 @@ final class FixedConfigClient implements ConfigClient {
     @Override
     public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
         Violation.require(context != null, Property.PROTOCOL, () -> Text.of("routing-task.not-started"));
-        ConfigResult result = find(command.getQuery().getVersion());
-        context.setTimer("config-client/reply-" + ++queryCount, QUERY_TIME, () -> onResult.accept(result));
+        ConfigResult result = isDown
+                ? new ConfigResult.GaveUp(Text.english("shard-spec.no-config-server"))
+                : find(command.getQuery().getVersion());
+        context.setTimer("config-client/reply-" + ++queryCount, isDown ? QUERY_DEADLINE : QUERY_TIME, () -> {
+            if (toleratesGaps) {
+                ModelBasedTest.runUpToGap(() -> onResult.accept(result));
+            } else {
+                onResult.accept(result);
+            }
+        });
     }
 
     private ConfigResult find(long version) {

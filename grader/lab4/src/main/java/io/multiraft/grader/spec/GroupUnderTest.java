@@ -244,6 +244,10 @@ final class GroupUnderTest {
         simulation.submit(server.address, ScriptedReplica.LEARN_TERM, ByteString.EMPTY, done -> {});
     }
 
+    void forgetLeader(Server follower) {
+        simulation.submit(follower.address, ScriptedReplica.FORGET_LEADER, ByteString.EMPTY, done -> {});
+    }
+
     /** While commits are delayed, new entries stay in the log without being committed. */
     void delayCommits(boolean delayed) {
         commitsDelayed = delayed;

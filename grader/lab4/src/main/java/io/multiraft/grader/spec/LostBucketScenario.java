@@ -154,14 +154,14 @@ public final class LostBucketScenario {
         GroupUnderTest group = boot(earlier, history);
         Server leader = group.leader();
         group.delayCommits(true);
-        if (!storesKey) {
-            group.changeLeader(leader, 0, true); // a new leader executes no read until it can commit
-        }
         ScriptedPeer client = earlier.addScriptedPeer(new Address("client"));
         send(client, leader, 101, KvCommands.command(Operation.PUT, KEY, "v"));
         await(earlier, () -> findClientCommand(group.log()).isPresent());
         ClientRequest put = findClientCommand(group.log())
                 .orElseThrow(() -> new Violation(LIVENESS, Text.of("shard-spec.put-not-submitted", KEY, leader)));
+        if (!storesKey) {
+            group.changeLeader(leader, 0, true); // a new leader executes no read until it can commit
+        }
         send(client, leader, 102, KvCommands.command(Operation.GET, KEY, ""));
         await(earlier, () -> leader.replica().lastRead().isPresent());
         AcceptedCommands accepted = new AcceptedCommands(put, leader.replica().lastRead());

@@ -11,14 +11,19 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.raft.Role;
 import io.multiraft.shard.ShardOptions;
 import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.KeyValue;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.PushReply;
+import io.multiraft.shard.rpc.StatusReply;
+import io.multiraft.shard.rpc.StatusRequest;
 import io.multiraft.shard.rpc.TransferError;
 import io.multiraft.storage.Keys;
 import java.util.ArrayList;
@@ -46,6 +51,7 @@ final class NeighbourGroup {
     }
 
     private List<ScriptedPeer> servers;
+    private Optional<Address> crashedServer = Optional.empty();
 
     /** The current servers, and those that they have replaced. */
     private final Map<Address, ScriptedPeer> allServers = new HashMap<>();
@@ -84,6 +90,20 @@ final class NeighbourGroup {
 
     ScriptedPeer server(Address address) {
         return allServers.get(address);
+    }
+
+    /** From now on, this server neither sends nor receives. It takes the place of one that has crashed before. */
+    void crash(Address server) {
+        crashedServer = Optional.of(server);
+    }
+
+    boolean hasCrashed(Address server) {
+        return crashedServer.equals(Optional.of(server));
+    }
+
+    /** The server that sends the requests of this group. */
+    ScriptedPeer sender() {
+        return servers.get(hasCrashed(servers.get(0).address()) ? 1 : 0);
     }
 
     boolean hasServer(Address address) {
@@ -138,16 +158,36 @@ final class NeighbourGroup {
     // ==== Requests of the group under test ===========================================================================
 
     /**
-     * Handles a request.
+     * Handles a Pull or a Delete request.
      *
      * @param maxItems how many records and sessions a chunk may contain
      */
     MessageLite handle(Message request, int maxItems) {
-        return switch (request.methodName()) {
-            case "Pull" -> pull(request.parse(PullRequest.parser()), maxItems);
-            case "Delete" -> delete(handoverOf(request));
-            default -> PushReply.newBuilder().setError(TransferError.REFUSED).build();
-        };
+        return request.methodName().equals("Pull")
+                ? pull(request.parse(PullRequest.parser()), maxItems)
+                : delete(handoverOf(request));
+    }
+
+    /** The reply to a Status request, in one page. The first server is the leader. */
+    StatusReply status(Message request, List<Config> history) {
+        Address leader = sender().address();
+        int buckets = state.version() == 0 ? 0 : history.get(0).buckets().size();
+        StatusReply.Builder reply = StatusReply.newBuilder()
+                .setGid(gid())
+                .setConfigVersion(state.version())
+                .setBucketCount(buckets)
+                .setRole((request.to().equals(leader) ? Role.LEADER : Role.FOLLOWER).name())
+                .setLeader(leader.text());
+        for (int bucket = request.parse(StatusRequest.parser()).getFirstBucket(); bucket < buckets; bucket++) {
+            BucketStatus status = ShardSpecification.status(state, bucket);
+            if (status != BucketStatus.ABSENT) {
+                reply.addBuckets(BucketState.newBuilder()
+                        .setBucket(bucket)
+                        .setStatus(status)
+                        .setVersion(ShardSpecification.lastChange(history, gid(), state.version(), bucket)));
+            }
+        }
+        return reply.build();
     }
 
     /** The reply of a server that lags, or is not the leader, or could not commit the deletion in time. */

@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 /** A task in which students build the client of lab 4. Its test needs no method of a later task. */
 public enum RoutingTask {
     QUERY,
+    END,
     SEND,
     RETURN_RESULTS,
     FOLLOW_HINT,

@@ -106,6 +106,7 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
         record(Text.of("routing-task.owner", latestVersion, BUCKET, FIRST_OWNER));
         switch (task) {
             case QUERY -> query();
+            case END -> end();
             case SEND -> send();
             case RETURN_RESULTS -> returnResults();
             case FOLLOW_HINT -> followHint();
@@ -116,7 +117,39 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
 
     private void query() {
         submit(PUT);
-        require(await(configClient::hasQueried), LIVENESS, () -> Text.of("routing-task.no-query", CLIENT, WAIT_MILLIS));
+        require(
+                await(() -> configClient.queryCount() > 0),
+                LIVENESS,
+                () -> Text.of("routing-task.no-query", CLIENT, WAIT_MILLIS));
+    }
+
+    /**
+     * A command ends without a configuration, and must leave no timer behind. The client may still repeat its query until
+     * it succeeds, or query at the pace that it had before the command.
+     */
+    private void end() {
+        record(Text.of("shard-spec.config-servers-crash"));
+        configClient.setDown(true);
+        int whileIdle = countQueriesWithin(4 * WAIT_MILLIS);
+        submit(PUT);
+        awaitDeadline();
+        record(Text.of("shard-spec.config-servers-return"));
+        configClient.setDown(false);
+        configClient.tolerateGaps();
+        countQueriesWithin(WAIT_MILLIS);
+        int queries = countQueriesWithin(WAIT_MILLIS);
+        boolean pollsFromStart = whileIdle > 1;
+        require(results.size() == 1, PROTOCOL, () -> Text.of("routing-task.second-result", CLIENT, 1));
+        Efficiency.require(
+                requests.isEmpty() && (pollsFromStart || queries <= 1),
+                Property.RPC_BUDGET,
+                () -> Text.of("routing-task.active-after-result", CLIENT, requests.size(), queries, WAIT_MILLIS));
+    }
+
+    private int countQueriesWithin(long millis) {
+        int before = configClient.queryCount();
+        simulation.runUntil(simulation.nowMicros() + millis * MILLI);
+        return configClient.queryCount() - before;
     }
 
     private void send() {
@@ -184,6 +217,15 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
     private void giveUp() {
         record(Text.of("routing-task.none-replies"));
         submit(PUT);
+        awaitDeadline();
+        require(
+                requests.stream().map(Message::to).distinct().count() > 1,
+                LIVENESS,
+                () -> Text.of("routing-task.no-second-server", CLIENT));
+    }
+
+    /** The only command must be given up. */
+    private void awaitDeadline() {
         long beginEvent = simulation.eventCount();
         long limitMillis = DEADLINE.toMillis() + WAIT_MILLIS;
         require(
@@ -199,10 +241,6 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
                 results.get(0) instanceof KvResult.GaveUp,
                 PROTOCOL,
                 () -> Text.of("kv-spec.client-invents-result", PUT.getOperation(), describe(results.get(0))));
-        require(
-                requests.stream().map(Message::to).distinct().count() > 1,
-                LIVENESS,
-                () -> Text.of("routing-task.no-second-server", CLIENT));
     }
 
     private void submit(KvCommand command) {

@@ -69,7 +69,7 @@ final class ScriptedNeighbours implements Observer {
     private final ScriptedPushes pushes;
     private final RepeatedChunks repeatedChunks = new RepeatedChunks();
     private final FormerAddresses formerAddresses;
-    private List<Address> crashedServers = List.of();
+    private boolean areDown;
     private long requestCount;
     private long deleteCount;
     private long queryCount;
@@ -156,10 +156,15 @@ final class ScriptedNeighbours implements Observer {
 
     /** From now on, the requests to one server of each neighbour are lost; returns these servers. */
     List<Address> crash(Pick server) {
-        crashedServers = neighbours.stream()
+        neighbours.forEach(neighbour -> neighbour.crash(server.from(neighbour.addresses())));
+        return neighbours.stream()
                 .map(neighbour -> server.from(neighbour.addresses()))
                 .toList();
-        return crashedServers;
+    }
+
+    /** While they are down, the neighbours reply to no request by themselves. */
+    void setDown(boolean down) {
+        areDown = down;
     }
 
     /** Hands each request of the group to the neighbour that will reply to it. */
@@ -173,19 +178,43 @@ final class ScriptedNeighbours implements Observer {
         } else if (group.server(message.to()).isEmpty()) {
             requestCount++;
             deleteCount += message.methodName().equals("Delete") ? 1 : 0;
-            if (crashedServers.contains(message.to()) || formerAddresses.isLost(message)) {
-                return;
-            }
-            pushes.observe(message);
-            checkRepeatedDelete(message);
-            neighbours.stream()
-                    .filter(neighbour -> neighbour.hasServer(message.to()))
+            NeighbourGroup neighbour = neighbours.stream()
+                    .filter(each -> each.hasServer(message.to()))
                     .findFirst()
                     .orElseThrow(() -> new Violation(
-                            Property.PROTOCOL, Text.of("shard-spec.unknown-receiver", message.from(), message.to())))
-                    .requests()
-                    .add(message);
+                            Property.PROTOCOL, Text.of("shard-spec.unknown-receiver", message.from(), message.to())));
+            if (!neighbour.hasCrashed(message.to())) {
+                accept(neighbour, message);
+            }
         }
+    }
+
+    /** The test decides when a request of a handover gets its reply. No test is about the other requests. */
+    private void accept(NeighbourGroup neighbour, Message request) {
+        switch (request.methodName()) {
+            case "Pull", "Push", "Delete" -> {
+                if (!formerAddresses.isLost(request)) {
+                    pushes.observe(request);
+                    checkRepeatedDelete(request);
+                    neighbour.requests().add(request);
+                }
+            }
+            case "Status" -> replySoon(neighbour, request, neighbour.status(request, history));
+            default ->
+                throw new Violation(
+                        Property.PROTOCOL,
+                        Text.of("shard-spec.other-request", request.from(), request.methodName(), request.to()));
+        }
+    }
+
+    private void replySoon(NeighbourGroup neighbour, Message request, MessageLite reply) {
+        if (!areDown) {
+            test.simulation().orElseThrow().after(MILLI, () -> send(neighbour.server(request.to()), request, reply));
+        }
+    }
+
+    private static void send(ScriptedPeer server, Message request, MessageLite reply) {
+        server.reply(new ScriptedPeer.Incoming<>(request, null), reply);
     }
 
     /** A leader that has received OK must record this, and not repeat the request. */
@@ -219,12 +248,12 @@ final class ScriptedNeighbours implements Observer {
 
     void pull(NeighbourGroup neighbour, Server server) {
         neighbour.state().awaitedHandovers().values().stream()
-                .filter(this::isFromGroupUnderTest)
+                .filter(handover -> isFromGroupUnderTest(handover) && !pushes.groupRefusesPulls())
                 .findFirst()
                 .ifPresent(handover -> pull(neighbour, server, handover));
     }
 
-    void pull(NeighbourGroup neighbour, Server server, Handover handover) {
+    private void pull(NeighbourGroup neighbour, Server server, Handover handover) {
         PullRequest request = PullRequest.newBuilder()
                 .setGid(neighbour.gid())
                 .setBucket(handover.bucket())
@@ -298,9 +327,7 @@ final class ScriptedNeighbours implements Observer {
     }
 
     private void send(NeighbourGroup neighbour, Server server, MessageLite request) {
-        ScriptedPeer sender = neighbour.server(neighbour
-                .addresses()
-                .get(crashedServers.contains(neighbour.addresses().get(0)) ? 1 : 0));
+        ScriptedPeer sender = neighbour.sender();
         long gid = neighbour.gid();
         Address to = server.address();
         if (request instanceof PullRequest pull) {
@@ -331,6 +358,10 @@ final class ScriptedNeighbours implements Observer {
                 reply.getError() == TransferError.OK
                         ? Text.of("shard-spec.replies-with", message.from(), describe(reply))
                         : Text.of("shard-spec.replies", message.from(), reply.getError()));
+        if (reply.getError() == TransferError.REFUSED
+                && message.from().equals(group.leader().address())) {
+            pushes.notePullRefused();
+        }
         if (omitsRepetitions && reply.getError() == TransferError.NOT_YET) {
             test.removeRepetition(2);
         }
@@ -402,9 +433,7 @@ final class ScriptedNeighbours implements Observer {
     void turnDownRequests(boolean replies) {
         for (NeighbourGroup neighbour : neighbours) {
             for (Message request : replies ? neighbour.requests() : List.<Message>of()) {
-                neighbour
-                        .server(request.to())
-                        .reply(new ScriptedPeer.Incoming<>(request, null), NeighbourGroup.notYet(request));
+                send(neighbour.server(request.to()), request, NeighbourGroup.notYet(request));
             }
             neighbour.requests().clear();
         }
@@ -449,7 +478,7 @@ final class ScriptedNeighbours implements Observer {
         if (isLate && !isRefused) {
             lateReplies.add(new LateReply(server, request, reply, text));
         } else {
-            server.reply(new ScriptedPeer.Incoming<>(request, null), reply);
+            send(server, request, reply);
         }
     }
 
@@ -477,7 +506,7 @@ final class ScriptedNeighbours implements Observer {
         if (!lateReplies.isEmpty()) {
             LateReply late = which.removeFrom(lateReplies);
             test.record(Text.of("shard-spec.late-reply", late.text()));
-            late.peer().reply(new ScriptedPeer.Incoming<>(late.request(), null), late.reply());
+            send(late.peer(), late.request(), late.reply());
             test.run(2 * MILLI);
         }
     }

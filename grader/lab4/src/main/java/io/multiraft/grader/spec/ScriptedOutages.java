@@ -19,7 +19,7 @@ record ScriptedOutages(
         ScriptedConfigServer configServer,
         ScriptedNeighbours neighbours) {
 
-    // The rates of rule 4B 13, for each second.
+    // The rates of rule 4B.20, for each second.
     private static final int REQUESTS = 4;
     private static final int REQUESTS_PER_HANDOVER = 15;
     private static final int QUERIES = 22;
@@ -58,6 +58,7 @@ record ScriptedOutages(
         long queries = neighbours.queryCount();
         long entries = group.log().lastIndex();
         configServer.setDown(outage.what() == Unavailable.CONFIG_SERVER);
+        neighbours.setDown(outage.what() != Unavailable.CHUNKS);
         for (int elapsed = 1; elapsed <= seconds; elapsed++) {
             for (long end = test.nowMicros() + SECOND; test.nowMicros() < end; test.run(20 * MILLI)) {
                 neighbours.turnDownRequests(outage.what() == Unavailable.CHUNKS);
@@ -71,6 +72,7 @@ record ScriptedOutages(
             }
         }
         configServer.setDown(false);
+        neighbours.setDown(false);
         // while commits are delayed, the group may repeat a proposal for each of its handovers
         if (profile.hasMigration() && !group.areCommitsDelayed()) {
             checkEntries(seconds, group.log().lastIndex() - entries);

@@ -4,6 +4,8 @@ package io.multiraft.grader.spec;
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
@@ -36,6 +38,8 @@ final class ScriptedPushes {
     private final Set<Handover> pushedByGroup = new HashSet<>();
     private final Set<PushRequest> sentRequests = new LinkedHashSet<>();
     private boolean groupPulls;
+    private boolean groupRefusesPulls;
+    private boolean hasProposedChunk;
     private Optional<TransferError> lastReply = Optional.empty();
 
     ScriptedPushes(ShardModelTest test, GroupUnderTest group, ShardJudge judge) {
@@ -47,6 +51,15 @@ final class ScriptedPushes {
     /** The group sends a request to a neighbour. */
     void observe(Message request) {
         groupPulls |= request.methodName().equals("Pull");
+    }
+
+    /** The leader of the group has replied REFUSED to a Pull, so the neighbours wait for its Push requests. */
+    void notePullRefused() {
+        groupRefusesPulls = true;
+    }
+
+    boolean groupRefusesPulls() {
+        return groupRefusesPulls;
     }
 
     /**
@@ -84,23 +97,80 @@ final class ScriptedPushes {
     boolean pushFrom(NeighbourGroup neighbour, int maxItems) {
         boolean hasSent = false;
         for (Handover handover : judge.state().awaitedHandovers().values()) {
-            BucketData copy = neighbour.state().copies().get(handover);
-            if (copy != null && !groupPulls) {
-                judge.transfers().learnBucket(handover, copy);
-                PushRequest request = PushRequest.newBuilder()
-                        .setGid(neighbour.gid())
-                        .setConfigVersion(judge.lastChange(judge.state().version(), handover.bucket()))
-                        .setChunk(NeighbourGroup.chunk(
-                                handover,
-                                copy,
-                                nextCursors.getOrDefault(handover, ByteString.EMPTY),
-                                chunkSizes.computeIfAbsent(handover, first -> maxItems)))
-                        .build();
-                send(neighbour, request);
+            if (neighbour.state().copies().containsKey(handover) && !groupPulls) {
+                push(neighbour, handover, judge.lastChange(judge.state().version(), handover.bucket()), maxItems);
                 hasSent = true;
             }
         }
         return hasSent;
+    }
+
+    /** A neighbour pushes the buckets that it has lost to the group, with versions that the group has not adopted. */
+    void pushEarly(NeighbourGroup neighbour) {
+        for (Handover handover : neighbour.state().copies().keySet()) {
+            long owner = ShardSpecification.owner(test.history, handover.version(), handover.bucket());
+            if (owner == GroupUnderTest.GID
+                    && handover.version() > judge.state().version()
+                    && !groupPulls) {
+                push(neighbour, handover, handover.version(), Integer.MAX_VALUE);
+            }
+        }
+        test.run(2 * ShardModelTest.MILLI);
+    }
+
+    private void push(NeighbourGroup neighbour, Handover handover, long versionOfGain, int maxItems) {
+        BucketData copy = neighbour.state().copies().get(handover);
+        judge.transfers().learnBucket(handover, copy);
+        Chunk chunk = NeighbourGroup.chunk(
+                handover,
+                copy,
+                nextCursors.getOrDefault(handover, ByteString.EMPTY),
+                chunkSizes.computeIfAbsent(handover, first -> maxItems));
+        send(
+                neighbour,
+                PushRequest.newBuilder()
+                        .setGid(neighbour.gid())
+                        .setConfigVersion(versionOfGain)
+                        .setChunk(chunk)
+                        .build());
+    }
+
+    /**
+     * Pushes a bucket for which the group waits, until the group proposes the chunk. It then commits no more entries, so
+     * it need not be able to install the chunk. Returns false if the group pulls instead.
+     */
+    boolean isChunkProposed(NeighbourGroup neighbour) {
+        if (groupPulls || hasProposedChunk) {
+            return hasProposedChunk;
+        }
+        group.delayCommits(true);
+        long before = group.log().lastIndex();
+        pushFrom(neighbour, Integer.MAX_VALUE);
+        test.run(2 * ShardModelTest.MILLI);
+        if (!groupPulls) {
+            test.record(Text.of("shard-spec.commits-stop"));
+        }
+        Violation.require(
+                test.repeatUntil(
+                        () -> groupPulls || group.log().lastIndex() > before,
+                        ShardHandoverChecks.SETTLE_TIMEOUT,
+                        200 * ShardModelTest.MILLI,
+                        () -> pushFrom(neighbour, Integer.MAX_VALUE)),
+                Property.LIVENESS,
+                () -> describeMissingProposal(neighbour));
+        hasProposedChunk = !groupPulls;
+        group.delayCommits(hasProposedChunk);
+        return hasProposedChunk;
+    }
+
+    Text describeMissingProposal(NeighbourGroup neighbour) {
+        long seconds = ShardHandoverChecks.SETTLE_TIMEOUT / ShardModelTest.SECOND;
+        return Text.sentences(
+                Text.of("shard-task.chunk-not-proposed", group.leader(), neighbour.gid(), seconds)
+                        .asSentence(),
+                lastReply()
+                        .map(error -> Text.of("shard-spec.push-answered", error))
+                        .orElse(Text.EMPTY));
     }
 
     /** A Push request that a neighbour has sent earlier arrives again. */
@@ -117,9 +187,7 @@ final class ScriptedPushes {
 
     private void send(NeighbourGroup neighbour, PushRequest request) {
         sentRequests.add(request);
-        neighbour
-                .server(neighbour.addresses().get(0))
-                .send(group.leader().address(), ShardKvServiceGrpc.getPushMethod(), request);
+        neighbour.sender().send(group.leader().address(), ShardKvServiceGrpc.getPushMethod(), request);
     }
 
     /** A neighbour receives the reply to a Push request. After an error, it begins again with the first chunk. */

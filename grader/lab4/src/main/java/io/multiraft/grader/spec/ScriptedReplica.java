@@ -45,6 +45,9 @@ final class ScriptedReplica<C> implements ReplicatedService {
     /** Task with which the server hears of the current term and its leader. */
     static final String LEARN_TERM = "learn term";
 
+    /** Task with which a follower loses contact with its leader, until it learns the term again. */
+    static final String FORGET_LEADER = "forget leader";
+
     /** Task that replaces the state by that of another server. */
     static final String INSTALL_SNAPSHOT = "install snapshot";
 
@@ -130,6 +133,7 @@ final class ScriptedReplica<C> implements ReplicatedService {
 
         handleTask(services, APPLY, this::applyNext);
         handleTask(services, LEARN_TERM, this::learnTerm);
+        handleTask(services, FORGET_LEADER, () -> leader = Optional.empty());
         handleTask(services, INSTALL_SNAPSHOT, () -> installSnapshot(snapshotSource.get()));
     }
 
@@ -280,11 +284,11 @@ final class ScriptedReplica<C> implements ReplicatedService {
     // ---- tasks ------------------------------------------------------------------------------------------------------
 
     private void learnTerm() {
+        leader = log.leader();
         if (term == log.term()) {
             return;
         }
         term = log.term();
-        leader = log.leader();
         role = leader.equals(Optional.of(context.self())) ? Role.LEADER : Role.FOLLOWER;
         pendingEntries.clear();
         pendingReads.clear();

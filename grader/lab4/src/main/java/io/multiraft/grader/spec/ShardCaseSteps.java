@@ -7,6 +7,7 @@ import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.spec.ShardModelTest.SECOND;
 
 import com.google.common.collect.Lists;
+import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
@@ -112,6 +113,10 @@ final class ShardCaseSteps {
             extraTime += versions.count() * ShardHandoverChecks.TIME_PER_VERSION;
         } else if (step instanceof ShardStep.Reply || step instanceof ShardStep.ReplyToAll) {
             awaitDueRequest();
+            test.execute(step);
+        } else if (step instanceof ShardStep.ElectLaggingServer && !group.areCommitsDelayed()) {
+            test.await(
+                    INTERVAL, this::isLogCommitted); // an uncommitted entry would need a no-op, which is a later task
             test.execute(step);
         } else {
             test.execute(step);
@@ -233,7 +238,7 @@ final class ShardCaseSteps {
             test.run(MILLI);
         }
         long sent = neighbours.requestCount() - before;
-        require(
+        Efficiency.require(
                 sent <= limit.maxRequests(),
                 Property.RPC_BUDGET,
                 () -> 2 * (neighbours.deleteCount() - deletesBefore) > sent

@@ -61,7 +61,7 @@ final class ShardCases {
     static final List<ShardStep> START = List.of(ALL_JOIN, ADOPT);
     private static final ShardStep ELECT_SERVER = new ChangeLeader(SERVER, Pick.FIRST, true);
     static final ShardStep ELECT_OTHER = new ChangeLeader(new Pick(1), Pick.FIRST, true);
-    private static final ShardStep DEPOSE = new ChangeLeader(new Pick(1), Pick.FIRST, /* previousKnows= */ false);
+    static final ShardStep DEPOSE = new ChangeLeader(new Pick(1), Pick.FIRST, /* previousKnows= */ false);
     static final ShardStep SEND_CHUNKS_ONLY =
             new ReplyToAll(Optional.empty(), /* rounds= */ 3, new Answer(100, /* refusesDelete= */ true));
     static final ShardStep DELETE = new Delete(GROUP_2, SERVER, false);
@@ -107,7 +107,6 @@ final class ShardCases {
                         withLateReplies(profile),
                         withFaultsElsewhere(profile),
                         overlapping(),
-                        withLastingErrors(),
                         withNewAddresses(profile));
         };
     }
@@ -242,13 +241,6 @@ final class ShardCases {
         List<ShardStep> keeps = List.of(toggle, APPEND, new ChangeLeader(SERVER, new Pick(1), true), SETTLE);
         List<ShardStep> loses = List.of(toggle, move(3, 2), Wait.FOR_CONFIG_POLL, ELECT_OTHER, ELECT_SERVER, SETTLE);
         return List.of(Cases.concat(START, keeps, keeps), Cases.concat(START, loses, keeps));
-    }
-
-    /** A leader that has been deposed and does not know it gets GONE, and must pause as rule 4B.13 demands. */
-    private static List<List<ShardStep>> withLastingErrors() {
-        List<ShardStep> successorPulls = List.of(move(1, 1), ADOPT, DEPOSE, SETTLE, new AwaitDeletions(GROUP_2));
-        ShardStep gone = new ShardStep.LimitRequests(Answer.chunksOf(100), 4, 180);
-        return List.of(Cases.concat(START, successorPulls, List.of(gone)));
     }
 
     /** Group 2 joins again with other addresses, while it has a copy that group 1 must pull, or must have deleted. */

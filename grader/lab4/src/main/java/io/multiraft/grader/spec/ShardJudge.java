@@ -72,6 +72,7 @@ final class ShardJudge implements Observer {
         }
     }
 
+    private final ShardTestProfile profile;
     private final GroupUnderTest group;
     private final List<Config> history;
     private final ShardTransferJudge transfers;
@@ -92,6 +93,7 @@ final class ShardJudge implements Observer {
     private final Set<List<Object>> forwardedReplies = new HashSet<>();
 
     ShardJudge(ShardTestProfile profile, GroupUnderTest group, List<Config> history, ToIntFunction<String> bucketOf) {
+        this.profile = profile;
         this.group = group;
         this.history = history;
         this.transfers = new ShardTransferJudge(group, states);
@@ -220,17 +222,7 @@ final class ShardJudge implements Observer {
 
     /** The version with which the group has last gained or lost a bucket; 0 if it has never owned it. */
     long lastChange(long currentVersion, int bucket) {
-        long version = currentVersion;
-        while (version > 0 && !changesOwnership(version, bucket)) {
-            version--;
-        }
-        return version;
-    }
-
-    /** Whether the group under test gains or loses a bucket with this version. */
-    private boolean changesOwnership(long version, int bucket) {
-        boolean owned = ShardSpecification.owner(history, version - 1, bucket) == GroupUnderTest.GID;
-        return owned != (ShardSpecification.owner(history, version, bucket) == GroupUnderTest.GID);
+        return ShardSpecification.lastChange(history, GroupUnderTest.GID, currentVersion, bucket);
     }
 
     /** Finds out what an entry has changed, and checks that this is permitted. */
@@ -295,10 +287,12 @@ final class ShardJudge implements Observer {
         return next;
     }
 
+    /** Before step 4B, a server need not report the version in which its group has gained a bucket. */
     private boolean isPossible(Status status, GroupModel state) {
         return status.serving().stream().allMatch(bucket -> transfers.mayServe(state, bucket))
-                && status.lastChanges().entrySet().stream()
-                        .allMatch(change -> change.getValue() == lastChange(state.version(), change.getKey()));
+                && (!profile.hasMigration()
+                        || status.lastChanges().entrySet().stream()
+                                .allMatch(change -> change.getValue() == lastChange(state.version(), change.getKey())));
     }
 
     // ==== Messages ===================================================================================================
@@ -336,6 +330,7 @@ final class ShardJudge implements Observer {
             switch (message.methodName()) {
                 case "DoCommand" -> commands.checkReply(sender.get(), message);
                 case "Pull" -> transfers.checkPullReply(sender.get(), message, state);
+                case "Push" -> transfers.checkPushReply(sender.get(), message, state);
                 case "Delete" -> transfers.checkDeleteReply(sender.get(), message, state);
                 default -> {}
             }

@@ -287,6 +287,14 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return simulation.runUntil(simulation.nowMicros() + micros, condition);
     }
 
+    /** Repeats {@code round} until {@code isDone}; false if that takes longer than {@code timeout}. */
+    boolean repeatUntil(BooleanSupplier isDone, long timeout, long pause, Runnable round) {
+        for (long end = nowMicros() + timeout; !isDone.getAsBoolean() && nowMicros() < end; run(pause)) {
+            round.run();
+        }
+        return isDone.getAsBoolean();
+    }
+
     void warn(Warning warning) {
         onWarning.accept(warning);
     }

@@ -4,6 +4,7 @@ package io.multiraft.grader.spec;
 import io.multiraft.config.Config;
 import io.multiraft.grader.spec.BucketData.BucketCommand;
 import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +84,27 @@ public final class ShardSpecification {
     /** The gid of a bucket's owner; {@link Config#UNASSIGNED} if there is none. */
     public static long owner(List<Config> history, long version, int bucket) {
         return history.get((int) version).buckets().get(bucket);
+    }
+
+    /** 4B.status: the status of a bucket in a group that has deleted exactly the copies that the model has. */
+    static BucketStatus status(GroupModel group, int bucket) {
+        if (serves(group, bucket)) {
+            return BucketStatus.SERVING;
+        } else if (group.awaitedHandovers().containsKey(bucket)) {
+            return BucketStatus.PULLING;
+        }
+        boolean hasCopy = group.copies().keySet().stream().anyMatch(handover -> handover.bucket() == bucket);
+        return hasCopy ? BucketStatus.FROZEN : BucketStatus.ABSENT;
+    }
+
+    /** 4B.status: the version with which a group has last gained or lost a bucket; 0 if it has never owned it. */
+    static long lastChange(List<Config> history, long gid, long currentVersion, int bucket) {
+        long version = currentVersion;
+        while (version > 0
+                && (owner(history, version - 1, bucket) == gid) == (owner(history, version, bucket) == gid)) {
+            version--;
+        }
+        return version;
     }
 
     /** The group that has the data of a bucket, and the handover with which it lost the bucket. */

@@ -289,10 +289,9 @@ public final class ShardStageInputs {
     private void addSending() {
         addAfterStart(APPEND, TOGGLE_COMMITS, move(0, 2), NEIGHBOUR_ADOPTS, PULL, SETTLE, RESTART, new AskAgain(0));
         addAfterStart(command(Operation.DELETE, 0), move(0, 2), move(3, 2), SETTLE);
-        addAfterStart(APPEND, move(0, 2), move(1, 1), ADOPT, PULL);
-        addAfterStart(APPEND, move(0, 2), move(0, 1), ADOPT, PULL);
-        add(Kind.GROUP_JOINS.step(), ADOPT, Kind.PULL_REPLACED_COPY.step());
-        addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL, SETTLE);
+        addAfterStart(APPEND, move(0, 2), move(1, 1), ADOPT, Kind.AWAIT_SENT_COPIES.step());
+        addAfterStart(APPEND, move(0, 2), move(0, 1), ADOPT, Kind.AWAIT_SENT_COPIES.step());
+        addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL);
         add(
                 USUAL,
                 Cases.concat(
@@ -317,7 +316,9 @@ public final class ShardStageInputs {
         addAfterStart(move(1, 1), ADOPT, requests, ELECT_OTHER, LOSE_REQUESTS, requests);
         addAfterStart(move(1, 3), move(4, 3), new KeepOnly(1), ADOPT, requests);
         addAfterStart(move(1, 1), ADOPT, Kind.ANSWER_NOT_YET.step());
-        addAfterStart(move(1, 1), ADOPT, Kind.ANSWER_GONE.step());
+        addAfterStart(APPEND, move(0, 2), ADOPT, Kind.AWAIT_PUSHES.step());
+        addAfterStart(APPEND, move(0, 2), ADOPT, Kind.ANSWER_PUSHES_NOT_YET.step());
+        addAfterStart(TOGGLE_COMMITS, move(1, 1), NEIGHBOUR_ADOPTS, Kind.PUSH_EARLY.step());
         addAfterStart(move(1, 1), ADOPT, Kind.AWAIT_PROPOSED_CHUNKS.step());
         addAfterStart(move(1, 1), ADOPT, new Outage(Unavailable.CHUNKS, ShardStepGenerator.OUTAGE_SECONDS), requests);
         add(
@@ -340,6 +341,9 @@ public final class ShardStageInputs {
         addAfterStart(fill, move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, outdated, SETTLE);
         addAfterStart(move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, move(1, 3), SETTLE, move(1, 1), ADOPT, outdated, SETTLE);
         addAfterStart(move(0, 2), SETTLE, new Fill(0, 3, 0), move(0, 1), ADOPT, ONE_CHUNK, new AskAgain(0), SETTLE);
+        // a leader that has been deposed and does not know it gets GONE, because the bucket has replaced the copy
+        ShardStep pauses = new ShardStep.LimitRequests(Answer.chunksOf(100), 4, 180);
+        addAfterStart(move(1, 1), ADOPT, ShardCases.DEPOSE, SETTLE, move(1, 2), SETTLE, pauses);
     }
 
     private void addStoring() {
@@ -402,6 +406,7 @@ public final class ShardStageInputs {
         }
         addAfterStart(ALL_LEAVE, ADOPT, new ShardStep.Rejoin(2, 1), ADOPT, Configure.NEXT_JOIN, SETTLE);
         addAfterStart(APPEND, move(0, 2), move(0, 3), ALL_LEAVE, new KeepOnly(1), SETTLE, USE_BUCKETS);
+        addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL, SETTLE);
         addRandom(6, new KeepOnly(1), SETTLE, USE_BUCKETS);
     }
 
@@ -437,6 +442,8 @@ public final class ShardStageInputs {
                 ELECT_OTHER,
                 new ShardStep.AwaitBuckets(new Pick(1)),
                 USE_BUCKETS);
+        // the chunks of a large bucket must not wait for the requests to the silent group
+        addAfterStart(new Fill(1, 30, 0), new KeepOnly(1), ADOPT, new ShardStep.AwaitBuckets(GROUP_2));
         addRandom(6, USE_BUCKETS);
     }
 
@@ -446,6 +453,7 @@ public final class ShardStageInputs {
         inputs.add(ShardModelTest.of(ShardTask.DELETE_COPY, implementations, seed));
         addAfterStart(USE_BUCKETS, move(0, 2), SETTLE, atFollower, deleted, Kind.REPEAT_DELETE.step(), USE_BUCKETS);
         addAfterStart(APPEND, TOGGLE_LAG, move(0, 2), SETTLE, atFollower);
+        addAfterStart(APPEND, move(0, 2), SETTLE, Kind.DELETE_WITHOUT_LEADER.step());
         addAfterStart(APPEND, move(0, 2), SETTLE, TOGGLE_COMMITS, DELETE, Wait.FOR_TIMEOUT, DELETE, ELECT_OTHER);
         List<ShardStep> start = Cases.concat(ShardCases.START, List.of(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT));
         List<ShardStep> end = List.of(DELETE, SETTLE, USE_BUCKETS);

@@ -5,7 +5,6 @@ import static io.multiraft.grader.check.Property.HANDOVER;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Violation.require;
-import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 import static io.multiraft.grader.spec.ShardHandoverChecks.SETTLE_TIMEOUT;
 import static io.multiraft.grader.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.spec.ShardModelTest.SECOND;
@@ -13,10 +12,8 @@ import static io.multiraft.grader.spec.ShardModelTest.SECOND;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.spec.GroupUnderTest.Server;
-import io.multiraft.grader.spec.ShardStep.Answer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.Operation;
@@ -27,7 +24,6 @@ import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.DeleteRequest;
-import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.TransferError;
 import io.multiraft.storage.Cursor;
@@ -36,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -87,19 +82,25 @@ record ShardTaskSteps(
         READ_UNCONFIRMED,
         /** Clients write each key of each served bucket. A scan of a bucket must return only its own records. */
         WRITE_ALL_KEYS,
-        /** The group serves a frozen copy again, and changes it. A Pull for that copy must not get the new data. */
-        PULL_REPLACED_COPY,
-        /** Nobody replies, so the group must ask each server of the previous owner for its buckets. */
+        /** A neighbour must receive its buckets from the group, although the group gets none of its own. */
+        AWAIT_SENT_COPIES,
+        /** The group must ask each server of a silent previous owner for its buckets, or propose a pushed chunk. */
         AWAIT_REQUESTS,
-        /** The same if each reply is NOT_YET, or else GONE. The group must pause after these replies. */
+        /** Each reply is NOT_YET. The group must ask each server, and pause after these replies. */
         ANSWER_NOT_YET,
-        ANSWER_GONE,
+        /** The same two for the requests with which the group hands over a bucket, if it refuses a Pull. */
+        AWAIT_PUSHES,
+        ANSWER_PUSHES_NOT_YET,
+        /** A neighbour pushes a chunk of a version that the group has not adopted. */
+        PUSH_EARLY,
         /** Each bucket is sent in one chunk, which the leader must propose once, although it cannot commit. */
         AWAIT_PROPOSED_CHUNKS,
         /** The group must receive a bucket in many chunks, without pausing between them. */
         AWAIT_MANY_CHUNKS,
         /** The neighbours repeat their Delete requests until they get OK. */
         AWAIT_DELETED_COPIES,
+        /** A Delete request arrives at a follower that knows no leader. */
+        DELETE_WITHOUT_LEADER,
         /** The first Delete request of a neighbour must get OK again. */
         REPEAT_DELETE;
 
@@ -108,19 +109,14 @@ record ShardTaskSteps(
         }
     }
 
-    /** The limit of rule 4B.13 for 30 chunks. */
-    private static final long TIME_FOR_MANY_CHUNKS = 2 * SECOND;
-
-    /** Even a group that chooses servers at random has asked all after this time, almost certainly. */
-    private static final long TIME_FOR_ALL_SERVERS = 60 * SECOND;
-
     private static final String ALL_BYTES =
             IntStream.range(0, 256).mapToObj(Character::toString).collect(Collectors.joining());
 
     void execute(Kind kind) {
+        ShardTransferSteps transfers = new ShardTransferSteps(test, group, judge, neighbours);
+        NeighbourGroup first = neighbours.groups().get(0);
         switch (kind) {
-            case NEIGHBOUR_JOINS ->
-                administrator.join(List.of(neighbours.groups().get(0).gid()));
+            case NEIGHBOUR_JOINS -> administrator.join(List.of(first.gid()));
             case GETS_ONE_BUCKET -> giveOneBucket();
             case GROUP_JOINS -> administrator.join(List.of(GroupUnderTest.GID));
             case NEIGHBOURS_WRITE -> clients.changeBucketsOfNeighbours();
@@ -143,24 +139,18 @@ record ShardTaskSteps(
             case APPEND_IN_OWN_BUCKET -> useOwnBucket(Operation.APPEND);
             case READ_UNCONFIRMED -> readUnconfirmed();
             case WRITE_ALL_KEYS -> writeAllKeys();
-            case PULL_REPLACED_COPY -> pullReplacedCopy();
-            case AWAIT_REQUESTS -> neighbours.groups().forEach(this::awaitRequests);
-            case ANSWER_NOT_YET -> refusePulls(neighbours.groups().get(0), TransferError.NOT_YET);
-            case ANSWER_GONE -> refusePulls(neighbours.groups().get(0), TransferError.GONE);
-            case AWAIT_PROPOSED_CHUNKS ->
-                awaitProposedChunks(neighbours.groups().get(0));
-            case AWAIT_MANY_CHUNKS -> awaitManyChunks(neighbours.groups().get(0));
+            case AWAIT_SENT_COPIES -> transfers.awaitSentCopies(first);
+            case AWAIT_REQUESTS -> neighbours.groups().forEach(transfers::awaitRequests);
+            case ANSWER_NOT_YET -> transfers.answerNotYet(first);
+            case AWAIT_PUSHES -> transfers.awaitPushes(first);
+            case ANSWER_PUSHES_NOT_YET -> transfers.answerPushesNotYet(first);
+            case PUSH_EARLY -> neighbours.pushes().pushEarly(first);
+            case AWAIT_PROPOSED_CHUNKS -> transfers.awaitProposedChunks(first);
+            case AWAIT_MANY_CHUNKS -> transfers.awaitManyChunks(first);
+            case DELETE_WITHOUT_LEADER -> deleteWithoutLeader(first);
             case AWAIT_DELETED_COPIES -> neighbours.groups().forEach(this::awaitDeletedCopies);
             case REPEAT_DELETE -> neighbours.firstRequest(DeleteRequest.class).ifPresent(this::repeatDelete);
         }
-    }
-
-    /** Repeats {@code round} until {@code isDone}; false if that takes longer than {@code timeout}. */
-    private boolean repeatUntil(BooleanSupplier isDone, long timeout, long pause, Runnable round) {
-        for (long end = test.nowMicros() + timeout; !isDone.getAsBoolean() && test.nowMicros() < end; test.run(pause)) {
-            round.run();
-        }
-        return isDone.getAsBoolean();
     }
 
     // ==== 4A =========================================================================================================
@@ -225,15 +215,7 @@ record ShardTaskSteps(
 
     /** Only for a group that has not handed over any bucket. */
     private static Optional<BucketStatus> expectedStatus(GroupModel state, int bucket) {
-        if (ShardSpecification.serves(state, bucket)) {
-            return Optional.of(BucketStatus.SERVING);
-        } else if (state.awaitedHandovers().containsKey(bucket)) {
-            return Optional.of(BucketStatus.PULLING);
-        }
-        return state.copies().keySet().stream()
-                .filter(handover -> handover.bucket() == bucket)
-                .findFirst()
-                .map(copy -> BucketStatus.FROZEN);
+        return Optional.of(ShardSpecification.status(state, bucket)).filter(status -> status != BucketStatus.ABSENT);
     }
 
     private static BucketStatus statusOf(Server server, int bucket) {
@@ -338,132 +320,10 @@ record ShardTaskSteps(
 
     // ==== 4B =========================================================================================================
 
-    /** The bucket is empty while it is unassigned, so the group need not keep track of its data yet. */
-    private void pullReplacedCopy() {
-        if (!ShardSpecification.serves(judge.state(), 0)) {
-            return;
-        }
-        administrator.leaveAll();
-        Handover loss = new Handover(0, administrator.latest().version());
-        administrator.join(List.of(GroupUnderTest.GID));
-        handovers.awaitVersion(administrator.latest().version());
-        test.execute(ShardCases.APPEND);
-        neighbours.pull(neighbours.groups().get(0), group.leader(), loss);
-    }
-
     private void overtakeReply(String method) {
         NeighbourGroup neighbour = neighbours.groups().get(0);
         neighbours.advance(neighbour, Integer.MAX_VALUE);
         new OvertakenReplyScript(test, neighbours, neighbour, method).run();
-    }
-
-    /** The handovers for which the group waits, and for which {@code neighbour} is ready. */
-    private List<Handover> awaitedFrom(NeighbourGroup neighbour) {
-        return judge.state().awaitedHandovers().values().stream()
-                .filter(handover -> neighbour.state().copies().containsKey(handover))
-                .toList();
-    }
-
-    /** A group may pull one bucket at a time. One that expects Push requests gets its buckets instead. */
-    private void awaitRequests(NeighbourGroup neighbour) {
-        Supplier<List<Address>> asked = () -> neighbour.requests().stream()
-                .filter(request -> request.methodName().equals("Pull")
-                        && awaitedFrom(neighbour).contains(handoverOf(request)))
-                .map(Message::to)
-                .distinct()
-                .toList();
-        for (int servers : List.of(1, neighbour.addresses().size())) {
-            long timeout = servers == 1 ? SETTLE_TIMEOUT : TIME_FOR_ALL_SERVERS;
-            require(
-                    repeatUntil(
-                            () -> awaitedFrom(neighbour).isEmpty()
-                                    || asked.get().size() >= servers,
-                            timeout,
-                            20 * MILLI,
-                            () -> neighbours.pushes().pushFrom(neighbour)),
-                    LIVENESS,
-                    () -> Text.of(
-                            "shard-task.servers-not-asked",
-                            awaitedFrom(neighbour).get(0).bucket(),
-                            awaitedFrom(neighbour).get(0).version(),
-                            neighbour.gid(),
-                            timeout / SECOND,
-                            Text.list(asked.get())));
-        }
-    }
-
-    private void refusePulls(NeighbourGroup neighbour, TransferError error) {
-        test.record(Text.of("shard-task.pulls-refused", neighbour.gid(), error));
-        List<Address> asked = new ArrayList<>();
-        Runnable refuse = () -> {
-            neighbour.requests().stream()
-                    .filter(request -> request.methodName().equals("Pull"))
-                    .forEach(request -> {
-                        asked.add(request.to());
-                        neighbour
-                                .server(request.to())
-                                .reply(
-                                        new ScriptedPeer.Incoming<>(request, null),
-                                        PullReply.newBuilder().setError(error).build());
-                    });
-            neighbour.requests().clear();
-        };
-        int limit = 180;
-        require(
-                !repeatUntil(() -> asked.size() > limit, 4 * SECOND, 2 * MILLI, refuse),
-                Property.RPC_BUDGET,
-                () -> Text.of("shard-spec.too-many-requests", asked.size(), 4, limit));
-        // only a deposed leader can get GONE, and no other server would help it
-        require(
-                error == TransferError.GONE
-                        || repeatUntil(
-                                () -> asked.isEmpty() || asked.containsAll(neighbour.addresses()),
-                                TIME_FOR_ALL_SERVERS,
-                                20 * MILLI,
-                                refuse),
-                LIVENESS,
-                () -> Text.of(
-                        "shard-task.stays-with-server",
-                        neighbour.gid(),
-                        TIME_FOR_ALL_SERVERS / SECOND,
-                        Text.list(asked.stream().distinct().toList())));
-    }
-
-    private void awaitProposedChunks(NeighbourGroup neighbour) {
-        if (awaitedFrom(neighbour).isEmpty()) {
-            return;
-        }
-        test.execute(new ShardStep.ToggleCommitDelay());
-        long before = group.log().lastIndex();
-        Runnable reply = () -> neighbours.replyToRequests(neighbour, Answer.chunksOf(Integer.MAX_VALUE));
-        boolean isProposed = repeatUntil(() -> group.log().lastIndex() > before, SETTLE_TIMEOUT, 20 * MILLI, () -> {
-            reply.run();
-            neighbours.pushes().pushFrom(neighbour, Integer.MAX_VALUE);
-        });
-        require(
-                isProposed,
-                LIVENESS,
-                () -> Text.of(
-                        "shard-task.chunk-not-proposed", group.leader(), neighbour.gid(), SETTLE_TIMEOUT / SECOND));
-        long limit = 12; // for one chunk, by rule 4B.13, and a no-op
-        require(
-                !repeatUntil(() -> group.log().lastIndex() - before > limit, 1_900 * MILLI, 20 * MILLI, reply),
-                Property.RPC_BUDGET,
-                () -> Text.of("shard-task.chunk-proposed-again", group.leader(), limit));
-    }
-
-    private void awaitManyChunks(NeighbourGroup neighbour) {
-        Runnable reply = () -> {
-            neighbours.replyToRequests(neighbour, Answer.chunksOf(1));
-            neighbours.pushes().pushFrom(neighbour);
-        };
-        require(
-                repeatUntil(() -> awaitedFrom(neighbour).isEmpty(), TIME_FOR_MANY_CHUNKS, 3 * MILLI, reply),
-                LIVENESS,
-                () -> Text.of(
-                        "shard-task.chunks-too-slow",
-                        awaitedFrom(neighbour).get(0).bucket(),
-                        TIME_FOR_MANY_CHUNKS / SECOND));
     }
 
     // ==== 4D =========================================================================================================
@@ -473,13 +333,26 @@ record ShardTaskSteps(
                 .filter(neighbours.pushes()::needsDelete)
                 .findFirst();
         require(
-                repeatUntil(
+                test.repeatUntil(
                         () -> pending.get().isEmpty(),
                         ShardDeletionChecks.DELETION_TIMEOUT,
                         100 * MILLI,
                         () -> neighbours.delete(neighbour, group.leader())),
                 Property.SIZE_BUDGET,
                 () -> deleteWithoutOk(pending.get().orElseThrow()));
+    }
+
+    private void deleteWithoutLeader(NeighbourGroup neighbour) {
+        group.servers().stream()
+                .filter(server -> !server.replica().isLeader() && !server.isLagging())
+                .findFirst()
+                .ifPresent(follower -> {
+                    test.record(Text.of("shard-task.forgets-leader", follower));
+                    group.forgetLeader(follower);
+                    test.run(MILLI);
+                    neighbours.delete(neighbour, follower);
+                    group.learnTerm(follower);
+                });
     }
 
     private void repeatDelete(DeleteRequest request) {
@@ -502,7 +375,7 @@ record ShardTaskSteps(
             sender.send(leader, ShardKvServiceGrpc.getDeleteMethod(), request);
         };
         require(
-                repeatUntil(
+                test.repeatUntil(
                         () -> replies.contains(TransferError.OK),
                         ShardDeletionChecks.DELETION_TIMEOUT,
                         200 * MILLI,

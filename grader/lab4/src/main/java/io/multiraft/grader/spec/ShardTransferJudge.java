@@ -58,6 +58,9 @@ final class ShardTransferJudge {
      */
     private final Map<Handover, Long> releasedCopies = new HashMap<>();
 
+    /** The commit index at which each chunk first arrived in a Push request. */
+    private final Map<Chunk, Long> pushedChunks = new HashMap<>();
+
     /** {@code states} is the list of {@link ShardJudge}: the state of the group after each entry, by log index. */
     ShardTransferJudge(GroupUnderTest group, List<GroupModel> states) {
         this.group = group;
@@ -215,18 +218,32 @@ final class ShardTransferJudge {
         });
     }
 
+    /** A chunk cannot be installed before the group has committed an entry after its arrival. */
+    void checkPushReply(Server server, Message message, GroupModel state) {
+        PushRequest request = message.request().parse(PushRequest.parser());
+        Handover handover = handoverOf(request.getChunk());
+        boolean isIncomplete = state.version() < request.getConfigVersion()
+                || state.awaitedHandovers().containsValue(handover);
+        require(
+                message.parse(PushReply.parser()).getError() != TransferError.OK
+                        || !isIncomplete
+                        || group.log().commitIndex() > pushedChunks.get(request.getChunk()),
+                HANDOVER,
+                () -> Text.of("shard-spec.push-confirmed-early", server, handover.bucket(), handover.version()));
+    }
+
     void checkDeleteReply(Server server, Message message, GroupModel state) {
         Handover handover = handoverOf(message.request());
         if (message.parse(DeleteReply.parser()).getError() != TransferError.OK) {
             return;
         }
         int bucket = handover.bucket();
-        require(
+        Efficiency.require(
                 ShardSpecification.replyToDelete(state, handover) == TransferError.OK,
                 SIZE_BUDGET,
                 () -> Text.of(
                         "shard-spec.delete-confirmed-early", server, bucket, handover.version(), state.version()));
-        require(
+        Efficiency.require(
                 group.log().commitIndex() > releasedCopies.get(handover) || !keepsCopy(server, handover),
                 SIZE_BUDGET,
                 () -> Text.of("shard-spec.confirmed-without-deletion", server, bucket, handover.version()));
@@ -289,7 +306,9 @@ final class ShardTransferJudge {
                 recordChunk(reply.getChunk());
             }
         } else if (!message.isReply() && message.methodName().equals("Push")) {
-            recordChunk(message.parse(PushRequest.parser()).getChunk());
+            Chunk chunk = message.parse(PushRequest.parser()).getChunk();
+            recordChunk(chunk);
+            pushedChunks.putIfAbsent(chunk, group.log().commitIndex());
         } else if (message.methodName().equals("Push")
                 && message.parse(PushReply.parser()).getError() == TransferError.OK
                 && message.request().parse(PushRequest.parser()).getChunk().getDone()) {

@@ -37,6 +37,9 @@ final class Lab4AvailabilityTests {
     /** A command must get a result within this time if its bucket moves, and both owners are reachable. */
     private static final Duration MOVED_BUCKET_TIMEOUT = Duration.ofSeconds(4);
 
+    /** With one chunk for each key, a bucket is late if each chunk waits for the timeout of another request. */
+    private static final int MORE_KEYS_IN_BUCKET = 5;
+
     /**
      * Appends to a key in each of the selected buckets, with one client per bucket. Fails the run unless all clients
      * get a result within {@code timeout}. {@code why} completes "because …".
@@ -204,7 +207,7 @@ final class Lab4AvailabilityTests {
 
     @Graded(step = "4C", points = 6, rules = "4C.3", runs = 16)
     void anUnreachableGroupDelaysOnlyItsOwnTransfers(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(4);
+        ShardCluster cluster = trial.cluster(List.of(1L, 2L, 3L, 4L), 10, ShardOptions.DEFAULT.withChunkBytes(1));
         long[] joinedGids =
                 LongStream.rangeClosed(1, 3 + trial.random().nextInt(2)).toArray();
         cluster.join(joinedGids);
@@ -213,6 +216,11 @@ final class Lab4AvailabilityTests {
         Config before = cluster.latestConfig();
         long unreachableGid = 1L + trial.random().nextInt(3);
         boolean crashed = trial.random().nextBoolean();
+        IntStream.range(0, 10)
+                .filter(bucket -> cluster.ownerOf(bucket) != unreachableGid)
+                .boxed()
+                .flatMap(bucket -> cluster.keysOf(bucket).skip(1).limit(MORE_KEYS_IN_BUCKET))
+                .forEach(key -> client.put(key, cluster.uniqueValue(key)));
         makeUnreachable(cluster, unreachableGid, crashed);
         moveBucketsFrom(cluster, trial, unreachableGid, joinedGids.length);
         Config after = cluster.latestConfig();

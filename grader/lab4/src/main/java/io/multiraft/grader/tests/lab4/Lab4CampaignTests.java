@@ -35,6 +35,7 @@ final class Lab4CampaignTests {
     @Graded(
             step = "4D",
             points = 2,
+            rules = "4D.6 4D.8",
             runs = 32,
             hasRandomRuns = true,
             requiredCoverage = {"leaders>=3", "faults>=2", "answered>=30", "versions>=5", "handoversDuringFaults>=0.5"})

@@ -35,7 +35,7 @@ final class Lab4GarbageTests {
     /** So long after a deletion, the new owner must have learned of it. */
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
 
-    @Graded(step = "4D", points = 3, rules = "4D.6", runs = 2)
+    @Graded(step = "4D", points = 3, rules = "4D.6 4D.8", runs = 2)
     void theStorageDoesNotGrowHoweverOftenBucketsMove(ShardTrial trial) {
         int keys = 30;
         int valueBytes = 1_000;
@@ -99,7 +99,7 @@ final class Lab4GarbageTests {
                 forMicros, Effect.Delay.ofRequests(List.of("all"), List.of("all"), "Delete", 1_000_000, delayMicros));
     }
 
-    @Graded(step = "4D", points = 3, rules = "4D.2", runs = 16)
+    @Graded(step = "4D", points = 3, rules = "4D.2 4D.6 4D.8", runs = 16)
     void pendingDeletionsSurviveCrashesOfLeadersAndGroups(ShardTrial trial) {
         for (int crash : Cases.positionsOfRun(/* count= */ 3, /* runs= */ 16, trial.seed())) {
             checkCrashAfterLostDeletes(trial.cluster(2), crash);
@@ -131,7 +131,7 @@ final class Lab4GarbageTests {
         appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.keeps-own-buckets"));
     }
 
-    @Graded(step = "4D", points = 4, rules = "4D.3", runs = 6)
+    @Graded(step = "4D", points = 4, rules = "4D.3 4D.6 4D.8", runs = 6)
     void aLateDeleteDoesNotAffectABucketThatHasReturned(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);
@@ -185,7 +185,7 @@ final class Lab4GarbageTests {
         }
     }
 
-    @Graded(step = "4D", points = 2, rules = "4D.7 4D.8", runs = 3)
+    @Graded(step = "4D", points = 2, rules = "4D.7 4D.8 4D.6", runs = 3)
     void aPreviousOwnerThatIsDownDoesNotBlockOthers(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1);
@@ -228,7 +228,7 @@ final class Lab4GarbageTests {
                 Text.of("shard-tests.deletes-never-end", CONFIRMATION_TIMEOUT.toSeconds(), why));
     }
 
-    @Graded(step = "4D", points = 2, rules = "4D.1", runs = 6)
+    @Graded(step = "4D", points = 2, rules = "4D.1 4D.6 4D.8", runs = 6)
     void aBucketIsDeletedOnlyAfterTheNextOwnerHasIt(ShardTrial trial) {
 
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 4, SMALL_CHUNKS_AND_LOGS);

@@ -70,7 +70,7 @@ final class Lab4MigrationTests {
         cluster.require(cluster.handovers() > 0, HANDOVER, Text.of("shard-tests.no-write-after-move"));
     }
 
-    @Graded(step = "4B", points = 2, rules = "4A.2 4B.7 4B.13", runs = 3)
+    @Graded(step = "4B", points = 2, rules = "4A.2 4B.7 4B.13 4B.19 4B.20", runs = 3)
     void aBucketIsTransferredCompletelyInSeveralChunks(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(List.of(1L, 2L), 3, ShardOptions.DEFAULT.withChunkBytes(60));
         cluster.join(1);
@@ -355,7 +355,7 @@ final class Lab4MigrationTests {
         expectBucketsMoved(cluster);
     }
 
-    @Graded(step = "4B", points = 1, rules = "4B.13", runs = 2)
+    @Graded(step = "4B", points = 1, rules = "4B.13 4B.20", runs = 2)
     void leadersLimitTheRateOfPollsAndRetries(ShardTrial trial) {
         ShardCluster cluster = trial.cluster(2);
         cluster.join(1);

@@ -21,7 +21,7 @@ final class Lab4ModelBasedTests {
     @Graded(
             step = "4A",
             points = 1,
-            rules = "4A.2 4A.3 4A.4 4A.5 4A.6 4A.7 4A.8 4A.9 4A.one-query",
+            rules = "4A.2 4A.3 4A.4 4A.5 4A.6 4A.7 4A.8 4A.9 4A.one-query 4A.18 4A.19",
             runs = 128,
             hasRandomRuns = true)
     void aGroupExecutesExactlyTheCommandsOnItsBuckets(ShardTrial trial) {
@@ -42,7 +42,7 @@ final class Lab4ModelBasedTests {
             step = "4B",
             points = 3,
             rules =
-                    "4A.2 4A.8 4B.1 4B.2 4B.3 4B.4 4B.5 4B.6 4B.7 4B.8 4B.9 4B.10 4B.11 4B.12 4B.13 4B.14 4B.15 4B.16 4B.17 4B.18 4B.status 4B.push",
+                    "4A.2 4A.8 4A.19 4B.1 4B.2 4B.3 4B.4 4B.5 4B.6 4B.7 4B.8 4B.9 4B.10 4B.11 4B.12 4B.13 4B.14 4B.15 4B.16 4B.17 4B.18 4B.status 4B.push 4B.19 4B.20",
             runs = 256,
             hasRandomRuns = true)
     void bucketsMoveCompletelyInEveryOrderOfEvents(ShardTrial trial) {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.tests.lab4;
 
 import io.multiraft.grader.spec.ClientStage;
+import io.multiraft.grader.spec.RoutingTask;
 import io.multiraft.grader.spec.ShardStage;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardTrial;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Order;
 /** The model-based tests, restricted to what a task knows. They run only in the checks of the tasks, and have no points. */
 final class Lab4TaskRuleTests {
     @Order(101)
-    @Graded(step = "4A", points = 0, rules = "4A.one-query")
+    @Graded(step = "4A", points = 0, rules = "4A.one-query 4A.18")
     void aLeaderKeepsPollingAfterEachFailure(ShardTrial trial) {
         trial.checkRules(ShardStage.POLLING);
     }
@@ -29,15 +30,16 @@ final class Lab4TaskRuleTests {
     }
 
     @Order(104)
-    @Graded(step = "4A", points = 0, rules = "4A.1 4A.2 4A.8")
+    @Graded(step = "4A", points = 0, rules = "4A.1 4A.2 4A.8 4A.19")
     void theRangeOfABucketHasExactlyItsKeys(ShardTrial trial) {
         trial.checkRules(ShardStage.KEYS);
     }
 
     @Order(105)
-    @Graded(step = "4A", points = 0, rules = "4A.11 4A.12 4A.15")
+    @Graded(step = "4A", points = 0, rules = "4A.11 4A.12 4A.14 4A.15")
     void aRoutingClientKeepsQueryingUntilTheDeadline(ShardTrial trial) {
         trial.checkRules(ClientStage.ROUTING_QUEUE);
+        trial.checkClientTask(RoutingTask.END);
     }
 
     @Order(106)
@@ -66,19 +68,19 @@ final class Lab4TaskRuleTests {
     }
 
     @Order(110)
-    @Graded(step = "4B", points = 0, rules = "4B.5 4B.6 4B.7 4B.8 4B.14")
+    @Graded(step = "4B", points = 0, rules = "4B.5 4B.6 4B.7 4B.8 4B.14 4B.19")
     void anyFrozenCopyIsSentCompletelyAndNotTooEarly(ShardTrial trial) {
         trial.checkRules(ShardStage.SENDING);
     }
 
     @Order(111)
-    @Graded(step = "4B", points = 0, rules = "4B.13")
+    @Graded(step = "4B", points = 0, rules = "4B.13 4B.20 4B.push")
     void aNewOwnerAsksEachServerAndProposesTheChunk(ShardTrial trial) {
         trial.checkRules(ShardStage.REQUESTING);
     }
 
     @Order(112)
-    @Graded(step = "4B", points = 0, rules = "4B.9 4B.10 4B.12 4B.13 4B.14")
+    @Graded(step = "4B", points = 0, rules = "4B.9 4B.10 4B.12 4B.13 4B.14 4B.20")
     void onlyTheNextChunkIsInstalled(ShardTrial trial) {
         trial.checkRules(ShardStage.INSTALLING);
     }
@@ -96,7 +98,7 @@ final class Lab4TaskRuleTests {
     }
 
     @Order(115)
-    @Graded(step = "4B", points = 0, rules = "4B.13 4B.18")
+    @Graded(step = "4B", points = 0, rules = "4B.18 4B.20")
     void aLeaderProposesOneNoOpInEachTerm(ShardTrial trial) {
         trial.checkRules(ShardStage.NO_OP);
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Order;
 final class Lab4TaskTests {
 
     @Order(1)
-    @Graded(step = "4A", points = 1, rules = "4A.one-query")
+    @Graded(step = "4A", points = 1, rules = "4A.one-query 4A.18")
     void aLeaderProposesTheFirstConfiguration(ShardTrial trial) {
         trial.checkTask(ShardTask.PROPOSE_CONFIG);
     }
@@ -35,7 +35,7 @@ final class Lab4TaskTests {
     }
 
     @Order(5)
-    @Graded(step = "4B", points = 1, rules = "4B.3 4B.5 4B.7 4B.8")
+    @Graded(step = "4B", points = 1, rules = "4B.3 4B.5 4B.7 4B.8 4B.19")
     void aPreviousOwnerSendsItsFrozenCopy(ShardTrial trial) {
         trial.checkTask(ShardTask.SEND_CHUNKS);
     }
