@@ -3,6 +3,7 @@ package io.multiraft.grader.course;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.docs.GraderSources;
@@ -12,19 +13,43 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Catalogue;
+import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class HintsTest {
     private static final List<Hint> ALL = Hints.all().toList();
-    private static final Pattern METHOD = Pattern.compile("\\b[A-Z]\\w+\\.[a-z]\\w+\\b");
+    private static final Pattern NAME = Pattern.compile("(?<!\\w)[A-Za-z]\\w*(?:\\.[A-Za-z]\\w*)*");
+    private static final Pattern COMMENT = Pattern.compile("(?s)/\\*.*?\\*/|//[^\\n]*");
+
+    /** A name that cannot be an ordinary word, such as {@code isPaused}, {@code RaftLog} or {@code no_op}. */
+    private static final Pattern CODE = Pattern.compile(".*([a-z][A-Z]|[_.]).*");
+
+    /** Names of the paper, the messages, the tests and Java that the given sources do not use. */
+    private static final Set<String> COMMON_NAMES = Set.of(
+            "currentTerm",
+            "votedFor",
+            "nextIndex",
+            "matchIndex",
+            "Leader",
+            "Follower",
+            "PreVotes",
+            "Get",
+            "Append",
+            "setText",
+            "setCount",
+            "n2");
 
     @Test
     void aFindingWithoutKindAndRuleGetsAHintInEachStep() {
@@ -77,7 +102,8 @@ class HintsTest {
                             "cites",
                             "section",
                             "paper",
-                            "method");
+                            "method",
+                            "words");
             assertThat(hint.kinds())
                     .as(hint.id())
                     .allMatch(kind -> Catalogue.find(kind).isPresent());
@@ -123,35 +149,67 @@ class HintsTest {
         }
         assertThat(GraderSources.catalogue().keySet().stream().filter(key -> key.startsWith("hints")))
                 .as("each hint has a table in hints-labN.toml, and the entries question, rule and check; delete others")
-                .hasSize(ALL.size() * Hint.LEVELS);
+                .hasSize(Hint.LEVELS
+                        * (int) ALL.stream().map(Hint::words).distinct().count());
     }
 
-    private static boolean isGiven(String method) {
-        String[] typeAndName = method.split("\\.", 2);
-        return Stream.of(Layer.values())
-                .flatMap(layer ->
-                        FileAccess.filesIn(GraderSources.HOME.resolve(layer.module() + "/src/main/java")).stream())
-                .filter(file -> file.endsWith(typeAndName[0] + ".java"))
-                .anyMatch(file -> TextFile.read(file).contains(" " + typeAndName[1] + "("));
-    }
-
-    /** Reports and pages show the question as it is. */
     @Test
-    void classesThatStudentsMayDeleteAreKnownAndOccurInNoQuestion() {
-        Set<String> deletable = SourceMethods.typeNames(GraderSources.HOME);
-        Set<String> known = Hints.namedClasses();
-        Function<Text, List<String>> classesIn = text -> METHOD.matcher(text.toString())
-                .results()
-                .map(method -> method.group().split("\\.", 2)[0])
-                .filter(deletable::contains)
-                .toList();
-        for (Hint hint : ALL) {
-            assertThat(classesIn.apply(hint.question())).as(hint.id()).isEmpty();
-            assertThat(classesIn.apply(hint.check())).as(hint.id()).isSubsetOf(known);
-        }
+    void hintsWithTheSameWordsShareThem() {
+        assertThat(ALL.stream()
+                        .filter(hint -> hint.words().equals(hint.id()))
+                        .map(hint -> hint.question() + " " + hint.check()))
+                .as("give one of the tables the key words")
+                .doesNotHaveDuplicates();
     }
 
-    /** The method of a hint is printed only if it is known to belong to the broken rule. */
+    /** The sources of the labs, either those that students write or those that are given. */
+    private static Stream<Path> sources(boolean ofStudents) {
+        return Stream.of(Layer.values())
+                .map(layer -> GraderSources.HOME.resolve(layer.module() + "/src/main"))
+                .distinct()
+                .flatMap(folder -> FileAccess.filesIn(folder).stream())
+                .filter(file -> file.toString().matches(".*\\.(java|proto)"))
+                .filter(file -> file.getParent().getFileName().toString().matches("lab\\d") == ofStudents);
+    }
+
+    private static Stream<String> namesIn(String text) {
+        return NAME.matcher(text).results().map(MatchResult::group);
+    }
+
+    private static Set<String> namesInCode(boolean ofStudents) {
+        return sources(ofStudents)
+                .flatMap(file -> namesIn(COMMENT.matcher(TextFile.read(file)).replaceAll(" ")))
+                .flatMap(name -> Stream.of(name.split("\\.")))
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isMethodOfSkeleton(String name) {
+        return name.contains(".")
+                && SourceMethods.locate(GraderSources.HOME, name).isPresent();
+    }
+
+    /** In Chinese, every Latin word that the skeleton uses is a name, even one such as {@code latest}. */
+    @ParameterizedTest
+    @EnumSource(Language.class)
+    void theWordsOfAHintNameOnlyWhatEveryDesignHas(Language language) {
+        Set<String> known = Sets.union(namesInCode(false), COMMON_NAMES);
+        Set<String> ofSkeleton = namesInCode(true);
+        Predicate<String> isName =
+                word -> CODE.matcher(word).matches() || (language != Language.ENGLISH && ofSkeleton.contains(word));
+        List<String> unknown = ALL.stream()
+                .flatMap(hint -> Stream.of(hint.question(), Text.of(hint.words() + ".rule"), hint.check()))
+                .flatMap(level -> namesIn(level.in(language))
+                        .filter(isName)
+                        .filter(name -> !known.containsAll(List.of(name.split("\\."))) || isMethodOfSkeleton(name))
+                        .map(name -> name + " in " + level.key()))
+                .toList();
+
+        assertThat(unknown)
+                .as("describe what the code does, and put methods of the skeleton into the key method")
+                .isEmpty();
+    }
+
+    /** The methods of a hint are printed only if the student's code has them. */
     @Test
     void theLastLevelIsClearWithoutTheMethodOfItsHint() {
         assertThat(ALL.stream().filter(hint -> hint.method().isPresent()))
@@ -161,19 +219,11 @@ class HintsTest {
     }
 
     @Test
-    void allMethodsMentionedInHintsExist() {
-        ALL.stream()
-                .flatMap(hint -> Stream.of(
-                        hint.question(),
-                        Text.of(hint.id() + ".rule"),
-                        hint.method().orElse(""),
-                        hint.check()))
-                .flatMap(text -> METHOD.matcher(text.toString()).results())
-                .map(MatchResult::group)
-                .distinct()
-                .forEach(method -> assertThat(
-                                SourceMethods.locate(GraderSources.HOME, method).isPresent() || isGiven(method))
-                        .as(method)
-                        .isTrue());
+    void theSkeletonHasAllMethodsOfHints() {
+        assertThat(ALL)
+                .allSatisfy(hint -> assertThat(hint.methods()).as(hint.id()).hasSizeLessThanOrEqualTo(4));
+        assertThat(ALL.stream().flatMap(hint -> hint.methods().stream()).distinct())
+                .filteredOn(method -> !isMethodOfSkeleton(method))
+                .isEmpty();
     }
 }

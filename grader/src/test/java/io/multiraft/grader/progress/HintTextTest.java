@@ -39,7 +39,7 @@ class HintTextTest {
         Path folder = home.resolve("lab2-kv/src/main/java/io/multiraft/lab2");
         Supplier<String> words = () -> lastLevel(home, "hints-lab2.request-completes", "aTest");
         FileAccess.write(folder.resolve("Replica.java"), "class Replica {}");
-        assertThat(words.get()).contains("your code for \"expire\"").doesNotContain("PendingRequests", "Look at");
+        assertThat(words.get()).doesNotContain("PendingRequests", "Look at");
 
         FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {}");
         assertThat(words.get()).doesNotContain("PendingRequests", "Look at");

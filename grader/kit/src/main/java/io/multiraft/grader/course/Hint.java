@@ -2,6 +2,7 @@
 package io.multiraft.grader.course;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
@@ -12,8 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A hint in three levels, from a question to the method that should be examined. It is a table in a file of {@link
- * Hints}. Its words are in the catalogue: {@code ID.question}, {@code ID.rule} and {@code ID.check}.
+ * A hint in three levels, from a question to what should be checked. It is a table in a file of {@link Hints}. Its words
+ * are in the catalogue: {@code ID.question}, {@code ID.rule} and {@code ID.check}. A table with {@code words} shares
+ * those of the hint with that id. The words must hold for every design, so the methods of the skeleton stand only in the
+ * key {@code method}, which has one name or a list.
  *
  * <p>The hint applies to a finding that meets all of the following conditions that the table has:
  *
@@ -99,14 +102,31 @@ public record Hint(String id, JsonNode table) {
         return string("section");
     }
 
-    /** The method to look at, for example {@code RaftNode.requestVote}; empty if the hint knows none. */
+    /** The methods of the skeleton that the hint concerns, for example {@code RaftNode.requestVote}. */
+    List<String> methods() {
+        return table.path("method").isTextual() ? List.of(table.get("method").asText()) : strings("method");
+    }
+
+    /** The first of the {@link #methods}, which is the main one. */
     public Optional<String> method() {
-        return string("method");
+        return methods().stream().findFirst();
+    }
+
+    /** The {@link #methods}, without those that students begin only after the task that {@code test} checks. */
+    public List<String> methodsFor(String test) {
+        List<LabTask> tasks = LabStep.ALL.stream()
+                .flatMap(step -> LabTask.of(step.name()).stream())
+                .toList();
+        int checked = LabTask.checkedBy(test).map(tasks::indexOf).orElse(tasks.size());
+        return methods().stream()
+                .filter(method ->
+                        Iterables.indexOf(tasks, task -> task.methods().contains(method)) <= checked)
+                .toList();
     }
 
     /**
-     * The {@link #method}, if it is known to belong to the rule that a failure of {@code test} has broken. For this, the
-     * hint must cite a single rule, and the method must be one of the checked task, or else of the task with that rule.
+     * The first of the {@link #methods} that is known to belong to the rule that a failure of {@code test} has broken. For
+     * this, the hint must cite a single rule, and the method must be one of the checked task, or else of the task with that rule.
      */
     public Optional<String> methodOfRule(String test) {
         if (cites().size() != 1) {
@@ -117,13 +137,19 @@ public record Hint(String id, JsonNode table) {
                 .or(() -> LabTask.of(rule.split("\\.", 2)[0]).stream()
                         .filter(each -> each.rules().contains(rule))
                         .findFirst());
-        return method().filter(
-                        name -> task.map(each -> each.methods().contains(name)).orElse(true));
+        return methods().stream()
+                .filter(name -> task.map(each -> each.methods().contains(name)).orElse(true))
+                .findFirst();
+    }
+
+    /** The id under which the catalogue has the words. */
+    String words() {
+        return string("words").orElse(id);
     }
 
     /** The first level: a question that makes students think about the cause. */
     public Text question() {
-        return Text.of(id + ".question");
+        return Text.of(words() + ".question");
     }
 
     /** The second level: the rule that the code must follow, and where the paper and the handout explain it. */
@@ -135,7 +161,7 @@ public record Hint(String id, JsonNode table) {
                 .forEach(places::add);
         section().map(Text::page).ifPresent(places::add);
         return Text.sentences(
-                Text.of(id + ".rule"),
+                Text.of(words() + ".rule"),
                 places.isEmpty() ? Text.EMPTY : Text.of("course.see", Text.join("text.join.and", places)));
     }
 
@@ -157,9 +183,9 @@ public record Hint(String id, JsonNode table) {
                 : Text.of("course.rules-in-handout", Text.list(rules), Text.page(step.handout()));
     }
 
-    /** The third level: what students should check. It must be clear without the {@link #method}. */
+    /** The third level: what students should check. It must be clear without the {@link #methods}. */
     public Text check() {
-        return Text.of(id + ".check");
+        return Text.of(words() + ".check");
     }
 
     private Optional<String> string(String key) {
