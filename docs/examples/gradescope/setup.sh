@@ -3,5 +3,5 @@
 # Gradescope runs this script once, when it builds the image in which all submissions are graded.
 set -e
 apt-get update
-# The grader uses bubblewrap if the container permits it, and prints a warning otherwise.
+# The grader uses bubblewrap if the container permits it.
 apt-get install -y openjdk-17-jdk-headless bubblewrap

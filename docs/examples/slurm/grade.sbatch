@@ -4,7 +4,10 @@
 # repository, which all nodes must share:
 #
 #   ./lab --version
-#   LAB=lab1 SUBMISSIONS=submissions sbatch docs/examples/slurm/grade.sbatch
+#   (umask 077; head -c 32 /dev/urandom > seed)
+#   LAB=lab1 SUBMISSIONS=submissions OPTIONS='--seed-file seed' sbatch docs/examples/slurm/grade.sbatch
+#
+# All parts need the same secret. Leave out the seed if the folder "results" has one already.
 #
 # To repeat the third of four parts, put PARTS=4 before sbatch, and --array=3 after it. The parts are numbered from 1,
 # also if the array has begun with task 0.

@@ -2,6 +2,7 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.Points;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
@@ -40,6 +41,14 @@ final class CourseUpdateCommand extends Subcommand {
                 || !Files.isDirectory(repository.resolve("grader"))) {
             throw new IllegalArgumentException(
                     folder + " is not a repository for students; name a folder that ./lab course new has created");
+        }
+        for (String file : List.of(Course.PATH, Points.PROPERTIES)) {
+            if (Files.exists(repository.resolve(file)) && !Files.exists(home.resolve(file))) {
+                throw new IllegalArgumentException(
+                        folder + " has " + file + ", but this clone does not, so nothing was updated;"
+                                + " copy the file into this clone, or delete it in " + folder
+                                + " if the course no longer needs it");
+            }
         }
         new CourseReview(home).requireFeasible().warnings().forEach(this::printLine);
         List<String> labs;

@@ -3,6 +3,7 @@ package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.launcher.ExitCode;
@@ -21,6 +22,7 @@ import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.ProgressLine;
 import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.run.SubmissionFolder;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
@@ -80,6 +82,8 @@ final class GradeCommand extends Subcommand {
         int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
         ProgressLine progress = new ProgressLine(err());
         long startNanos = System.nanoTime();
+        isolation.decideFor(layers.choice(), LabHome.path());
+        Stream.of(json, junitXml).forEach(isolation::requireOtherThanSecret);
         Duration timeLimit = isolation.timeLimit();
         Optional<Sandbox> sandbox = isolation.sandbox(err());
         if (sandbox.isPresent() && tests.stream().anyMatch(TestCase::isScenario)) {
@@ -107,11 +111,19 @@ final class GradeCommand extends Subcommand {
         progress.clear();
         if (report.isEmpty()) {
             err().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
-            return ExitCode.FAILURE;
+            return ExitCode.INTERNAL_ERROR;
         }
-        GradeReport ofCode = report.get().filterTests(test -> !PuzzleGrading.namesOnlyPuzzles(test.step()));
+        if (SubmissionFolder.current().isEmpty()) {
+            saveProgress(savedProgress, report.get(), work, grading, sandbox.isPresent());
+        }
+        return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
+    }
+
+    private void saveProgress(
+            ProgressFile savedProgress, GradeReport report, GradedWork work, Grading grading, boolean isIsolated) {
+        GradeReport ofCode = report.filterTests(test -> !PuzzleGrading.namesOnlyPuzzles(test.step()));
         // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
-        if (sandbox.isEmpty() && !tests.isEmpty()) {
+        if (!isIsolated && !work.tests().isEmpty()) {
             savedProgress.recordFailure(
                     ofCode,
                     PrimaryFailure.of(ofCode)
@@ -131,7 +143,6 @@ final class GradeCommand extends Subcommand {
         if (passedBefore > 0) {
             printLine(Text.format("report.note", Text.of("feedback.passed-with-other-grader", passedBefore)));
         }
-        return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
     }
 
     private GradeReport grade(GradedWork work, Grading grading) {
@@ -142,6 +153,11 @@ final class GradeCommand extends Subcommand {
                     brief,
                     layers.choice().defaultImplementation());
         } catch (ImplementationException e) {
+            if (e.kind() == ImplementationException.Kind.CODE) {
+                SubmissionFolder.current()
+                        .ifPresent(folder -> FileAccess.write(
+                                folder.compilerErrors(), e.text().shown()));
+            }
             if (namedTasks(work).isEmpty() || e.kind() != ImplementationException.Kind.CODE) {
                 throw e;
             }

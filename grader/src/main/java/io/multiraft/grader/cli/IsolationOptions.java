@@ -1,28 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import io.multiraft.grader.classroom.ResultFolder;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.run.SecretFile;
 import io.multiraft.grader.text.Text;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Options for grading untrusted code, which may try to cheat or to do harm. */
 final class IsolationOptions {
-    private static final int MIN_SECRET_BYTES = 16;
+
     private static final int DEFAULT_TIME_LIMIT_MINUTES = 60;
 
-    @Option(names = "--isolated")
-    private boolean isolated;
+    @Option(names = "--isolated", negatable = true)
+    private Boolean requested;
 
-    @Option(names = "--sandbox", paramLabel = "MODE", defaultValue = "auto")
+    @Option(names = "--sandbox", paramLabel = "MODE")
     private String mode;
 
     @Option(names = "--seed-file", paramLabel = "FILE")
@@ -30,6 +37,38 @@ final class IsolationOptions {
 
     @Option(names = "--time-limit", paramLabel = "MINUTES")
     private Long timeLimitMinutes;
+
+    private boolean isolated;
+
+    /** Decides about the isolation. Unless the user has chosen, code from outside of the repository {@code home} is isolated. */
+    void decideFor(ImplementationChoice choice, Path home) {
+        isolated = requested != null
+                ? requested
+                : Stream.of(Layer.values())
+                        .map(choice::of)
+                        .anyMatch(each -> isOutside(each, LabHome.repositoryOf(home)));
+    }
+
+    /** The results of a class are usually within the repository, but their code is that of students. */
+    private static boolean isOutside(String implementation, Path home) {
+        if (List.of("mine", "reference").contains(implementation)) {
+            return false;
+        }
+        Path code = FileAccess.unchecked(() -> Path.of(implementation).toRealPath());
+        Path root = FileAccess.unchecked(home::toRealPath);
+        return !code.startsWith(root) || code.startsWith(root.resolve(ResultFolder.DEFAULT_NAME));
+    }
+
+    /** Refuses to write a {@code report}, which may be null, over the secret. */
+    void requireOtherThanSecret(Path report) {
+        if (report != null
+                && seedFile != null
+                && Files.exists(report)
+                && Files.exists(seedFile)
+                && FileAccess.unchecked(() -> Files.isSameFile(report, seedFile))) {
+            throw new IllegalArgumentException(Text.format("cli.overwrites-secret", report));
+        }
+    }
 
     /** How long an isolated grading may take. */
     Duration timeLimit() {
@@ -50,27 +89,14 @@ final class IsolationOptions {
             if (seed.isPresent()) {
                 throw new IllegalArgumentException(Text.format("cli.two-seeds"));
             }
-            return RunSeeds.from(secret());
+            return RunSeeds.from(SecretFile.read(seedFile));
         }
-        if (seed.isPresent() || !isolated) {
+        if (seed.isPresent() || !Boolean.TRUE.equals(requested)) {
             return RunSeeds.from(seed.orElse(1L));
         }
         byte[] secret = new byte[32];
         new SecureRandom().nextBytes(secret);
         return RunSeeds.from(secret);
-    }
-
-    private byte[] secret() {
-        try {
-            byte[] secret = Files.readAllBytes(seedFile);
-            if (secret.length < MIN_SECRET_BYTES) {
-                throw new IllegalArgumentException(
-                        Text.format("cli.secret-too-short", seedFile, secret.length, MIN_SECRET_BYTES));
-            }
-            return secret;
-        } catch (IOException e) {
-            throw new IllegalArgumentException(Text.format("cli.secret-unreadable", seedFile));
-        }
     }
 
     private void requireIsolated(String option) {
@@ -80,13 +106,13 @@ final class IsolationOptions {
     }
 
     /**
-     * Creates the sandbox that starts the processes of the code under test; empty without {@code --isolated}. Prints a
-     * warning if these processes should be confined with bubblewrap, but bubblewrap does not work.
+     * Creates the sandbox that starts the processes of the code under test; empty without isolation. With {@code
+     * --sandbox auto}, prints a warning if bubblewrap does not work.
      */
     Optional<Sandbox> sandbox(PrintWriter err) {
         Sandbox.Mode chosen = mode();
         if (!isolated) {
-            if (chosen != Sandbox.Mode.AUTO) {
+            if (mode != null && chosen != Sandbox.Mode.AUTO) {
                 requireIsolated("--sandbox");
             }
             return Optional.empty();
@@ -98,7 +124,7 @@ final class IsolationOptions {
 
     private Sandbox.Mode mode() {
         try {
-            return Sandbox.Mode.valueOf(mode.toUpperCase(Locale.ROOT));
+            return mode == null ? Sandbox.Mode.REQUIRE : Sandbox.Mode.valueOf(mode.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(Text.format("cli.unknown-sandbox-mode", mode), e);
         }

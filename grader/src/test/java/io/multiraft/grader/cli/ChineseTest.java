@@ -48,7 +48,14 @@ class ChineseTest {
     private LabCommand grade(String language) {
         String json = folder.resolve(language + ".json").toString();
         return LabCommand.run(
-                "grade", TEST, "--impl=" + folder, "--brief", "--jobs=1", "--json=" + json, "--lang=" + language);
+                "grade",
+                TEST,
+                "--impl=" + folder,
+                "--no-isolated",
+                "--brief",
+                "--jobs=1",
+                "--json=" + json,
+                "--lang=" + language);
     }
 
     private void assertChineseWithTheSameJson(LabCommand chinese, LabCommand english) {

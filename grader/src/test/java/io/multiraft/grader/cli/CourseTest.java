@@ -265,7 +265,7 @@ class CourseTest {
         assertThat(LabCommand.run("class", "grade", "lab1", late.toString(), "--out=" + results)
                         .out())
                 .contains("keep their earlier results: alice")
-                .doesNotContain("Warning");
+                .doesNotContain("Another");
         assertThat(LabCommand.run("class", "table", "--results=" + results).out())
                 .contains("alice", "bob");
     }

@@ -75,8 +75,17 @@ class HostileCodeTest {
     private JsonNode grade() throws IOException {
         Path json = folder.resolve("report.json");
         String repository = folder.resolve("repo").toString();
-        int exit =
-                Lab.run("grade", AFFECTED, UNAFFECTED, "--impl", repository, "--jobs", "1", "--json", json.toString());
+        int exit = Lab.run(
+                "grade",
+                AFFECTED,
+                UNAFFECTED,
+                "--impl",
+                repository,
+                "--no-isolated",
+                "--jobs",
+                "1",
+                "--json",
+                json.toString());
         assertThat(exit).isEqualTo(ExitCode.FAILURE);
         return new ObjectMapper().readTree(json.toFile());
     }
@@ -170,7 +179,7 @@ class HostileCodeTest {
     void codeOutsideTheLabPackageIsRejected() throws IOException {
         Files.writeString(
                 sources.resolve("Worker.java"), "package io.multiraft.grader.run; public final class Worker {}");
-        int exit = Lab.run("grade", UNAFFECTED, "--impl", folder.resolve("repo").toString());
+        int exit = Lab.run("grade", UNAFFECTED, "--impl", folder.resolve("repo").toString(), "--no-isolated");
         assertThat(exit).isEqualTo(ExitCode.FAILURE);
     }
 }

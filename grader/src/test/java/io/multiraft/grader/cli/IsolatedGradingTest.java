@@ -3,6 +3,7 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.HostileSubmission;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class IsolatedGradingTest {
                 sources.resolve("Raft.java"), "package io.multiraft.lab1; class Raft { nothing \u001b[2J here }");
         String repository = folder.resolve("repo").toString();
         LabCommand isolated = LabCommand.run("grade", "1A", "--impl", repository, "--isolated");
-        assertThat(isolated).isEqualTo(LabCommand.run("grade", "1A", "--impl", repository));
+        assertThat(isolated).isEqualTo(LabCommand.run("grade", "1A", "--impl", repository, "--no-isolated"));
         assertThat(isolated.exitCode()).isEqualTo(ExitCode.FAILURE);
         assertThat(isolated.err()).contains("the code does not compile").doesNotContain("\u001b");
     }
@@ -98,6 +99,18 @@ class IsolatedGradingTest {
         LabCommand result = LabCommand.run("grade", "1A", "--isolated", "--seed-file", secret.toString());
         assertThat(result.exitCode()).isEqualTo(ExitCode.CANNOT_START);
         assertThat(result.err()).contains("has 5 bytes, but a secret needs at least 16");
+    }
+
+    @Test
+    void codeFromOutsideOfTheRepositoryIsIsolatedUnlessTheUserObjects() throws IOException {
+        Path repository = folder.resolve("repo");
+        new HostileSubmission("honest", Map.of(), Map.of()).writeTo(repository, folder);
+        String[] needsIsolation = {"grade", "1A", "--raft", repository.toString(), "--time-limit", "0"};
+
+        assertThat(LabCommand.run(needsIsolation).err()).contains("--time-limit must be positive");
+        assertThat(LabCommand.run(ObjectArrays.concat(needsIsolation, "--no-isolated"))
+                        .err())
+                .contains("needs --isolated");
     }
 
     private LabCommand gradeWith(String name, Map<String, String> header, String section, String code)

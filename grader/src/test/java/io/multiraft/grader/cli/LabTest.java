@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,11 +31,10 @@ class LabTest {
 
     private JsonNode grade(int expectedExit, String... arguments) throws IOException {
         Path json = folder.resolve("report.json");
-        String[] all = new String[arguments.length + 3];
-        all[0] = "grade";
-        System.arraycopy(arguments, 0, all, 1, arguments.length);
-        all[arguments.length + 1] = "--json";
-        all[arguments.length + 2] = json.toString();
+        String[] all = Stream.of(
+                        List.of("grade"), List.of(arguments), List.of("--no-isolated", "--json", json.toString()))
+                .flatMap(List::stream)
+                .toArray(String[]::new);
         assertThat(Lab.run(all)).isEqualTo(expectedExit);
         return Files.exists(json) ? new ObjectMapper().readTree(json.toFile()) : null;
     }

@@ -94,16 +94,14 @@ final class Transcript {
         return line.matches("(\\d\\$|show)( .*)?");
     }
 
-    /** A warning has a line of its own, or is an item in the list of warnings about a class. */
     private void noteWarnings(List<String> arguments) {
         commandCount++;
-        boolean isInList = false;
+
         for (String line : output.replaceAll(" +", " ").lines().toList()) {
-            isInList &= line.startsWith(" ");
-            if (isInList || WARNING.matcher(line).find()) {
+
+            if (WARNING.matcher(line).find()) {
                 unexpectedWarnings.add(new Warning(commandCount, String.join(" ", arguments), line));
             }
-            isInList |= line.matches("warnings: \\d+");
         }
     }
 

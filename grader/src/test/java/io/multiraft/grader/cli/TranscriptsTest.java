@@ -128,7 +128,7 @@ class TranscriptsTest {
         return DynamicTest.stream(LabStep.ALL.stream(), LabStep::name, step -> {
             String written = step.name() + "|" + String.join("|", LabStep.namesOf(step.prerequisites()));
             begin().play("solve ~/a " + written + " lab1 lab2 lab3 lab4\n0$ grade " + step.name()
-                    + " --impl ~/a --raft ~/a --kv ~/a --config ~/a --schedules 100");
+                    + " --impl ~/a --raft ~/a --kv ~/a --config ~/a --no-isolated --schedules 100");
         });
     }
 }

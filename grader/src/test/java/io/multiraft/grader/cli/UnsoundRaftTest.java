@@ -58,7 +58,8 @@ class UnsoundRaftTest {
     private JsonNode grade(String... arguments) throws IOException {
         Path json = folder.resolve("report.json");
         String[] all = Stream.concat(
-                        Stream.of("grade", "--impl", repository, "--json", json.toString()), Stream.of(arguments))
+                        Stream.of("grade", "--impl", repository, "--no-isolated", "--json", json.toString()),
+                        Stream.of(arguments))
                 .toArray(String[]::new);
         assertThat(Lab.run(all)).isEqualTo(ExitCode.FAILURE);
         return new ObjectMapper().readTree(json.toFile());

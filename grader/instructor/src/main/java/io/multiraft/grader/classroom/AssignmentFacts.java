@@ -15,6 +15,8 @@ import java.util.TreeSet;
  * @param attempts in the order in which they were first seen
  * @param strays the files without an owner that may contain code
  * @param hiddenTests all tests that were hidden in any grading. A later grader may not know them any more
+ * @param checksUploads whether a doubt about an upload, such as its owner or its time, leaves a grade open. It is false in the
+ *     format without this key, whose grades have been returned despite such doubts
  */
 public record AssignmentFacts(
         LabOptions options,
@@ -23,7 +25,8 @@ public record AssignmentFacts(
         List<Attempt> attempts,
         List<AssignedFile> assignments,
         List<UnownedFile> strays,
-        Set<String> hiddenTests) {
+        Set<String> hiddenTests,
+        boolean checksUploads) {
     /** A file without an owner. Its {@code fingerprint} is empty if it is not known. */
     public record UnownedFile(String download, String name, String fingerprint) {}
 
@@ -33,15 +36,17 @@ public record AssignmentFacts(
 
     /** The facts of a lab that has not been graded. */
     static AssignmentFacts of(LabOptions options) {
-        return new AssignmentFacts(options, null, false, List.of(), List.of(), List.of(), Set.of());
+        return new AssignmentFacts(
+                options, null, false, List.of(), List.of(), List.of(), Set.of(), /* checksUploads= */ true);
     }
 
     /** These facts with another roster. */
     public AssignmentFacts with(Roster other, boolean isOwn) {
-        return new AssignmentFacts(options, other, isOwn, attempts, assignments, strays, hiddenTests);
+        return new AssignmentFacts(options, other, isOwn, attempts, assignments, strays, hiddenTests, checksUploads);
     }
 
     AssignmentFacts with(List<Attempt> others) {
-        return new AssignmentFacts(options, roster, ownsRoster, others, assignments, strays, hiddenTests);
+        return new AssignmentFacts(
+                options, roster, ownsRoster, others, assignments, strays, hiddenTests, checksUploads);
     }
 }

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
-import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
@@ -39,7 +38,7 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
     /** Whether nobody knows yet what it contains. */
     @JsonIgnore
     public boolean isUnread() {
-        return revisions.isEmpty() && (rejection == null || rejection.status() == Status.ERROR);
+        return revisions.isEmpty() && (rejection == null || !rejection.isVerdict());
     }
 
     boolean sharesOwnerWith(Attempt other) {

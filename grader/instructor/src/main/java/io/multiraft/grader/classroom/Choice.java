@@ -25,6 +25,7 @@ public final class Choice {
     private final List<Attempt> all;
     private final List<Attempt> candidates;
     private final Attempt chosen;
+    private final boolean endsUnreadable;
 
     /** {@code canEarnPoints} gets the arrival of an attempt, and that of the student's last one. */
     public Choice(GradedAssignment lab, String submission, BiPredicate<UploadDetails, UploadDetails> canEarnPoints) {
@@ -36,6 +37,8 @@ public final class Choice {
                 .toList();
         candidates = withCode.isEmpty() ? List.of(lastOf(all, Choice::isUnreadable)) : withCode;
         chosen = lastOf(candidates, attempt -> canEarnPoints.test(firstArrival(attempt), lastArrival()));
+        Attempt last = Iterables.getLast(all);
+        endsUnreadable = isUnreadable(last) && canEarnPoints.test(last.arrival(), last.arrival());
     }
 
     /** The last one that is {@code preferred}, or else the last one. */
@@ -89,6 +92,31 @@ public final class Choice {
     /** Whether there were several attempts to choose from. */
     public boolean isRepeated() {
         return !rivals().isEmpty();
+    }
+
+    /** Whether the newest upload would count, but cannot be read. */
+    public boolean endsUnreadable() {
+        return endsUnreadable;
+    }
+
+    /** Whether only the names of the files have put the attempt that counts after one with other code. */
+    public boolean isOrderGuessed() {
+        return chosen.origin().ownership() != Ownership.INSTRUCTOR
+                && rivals().stream()
+                        .anyMatch(other -> !Objects.equals(other.code(), chosen.code())
+                                && other.origin()
+                                        .download()
+                                        .equals(chosen.origin().download())
+                                && !other.arrival()
+                                        .file()
+                                        .equals(chosen.arrival().file())
+                                && !AttemptOrder.isKnown(other, chosen)
+                                && !AttemptOrder.hasOlderFiles(other, chosen));
+    }
+
+    /** Whether the attempt that counts has code without a verdict, or has not been read. */
+    public boolean needsGrading() {
+        return result().filter(SubmissionResult::isVerdict).isEmpty();
     }
 
     /** When the code of the last attempt was first handed in. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Release;
@@ -46,19 +45,17 @@ public final class CodeAndResults {
                 name -> JsonFiles.read(file(revision), SubmissionResult.class).orElse(null)));
     }
 
-    /** Stores a result. A failure of the grader may be temporary, so it replaces no verdict. */
+    /** Stores a result. Only a verdict replaces a verdict. */
     public void add(Revision revision, SubmissionResult result) {
-        if (result.status() != Status.ERROR || !hasVerdict(revision)) {
+        if (result.isVerdict() || !hasVerdict(revision)) {
             JsonFiles.write(file(revision), result);
             results.put(revision.result(), result);
         }
     }
 
-    /** Whether {@code revision} has a result other than a failure of the grader. */
+    /** Whether {@code revision} has a result that says something about the code. */
     public boolean hasVerdict(Revision revision) {
-        return result(revision)
-                .filter(result -> result.status() != Status.ERROR)
-                .isPresent();
+        return result(revision).filter(SubmissionResult::isVerdict).isPresent();
     }
 
     /** Stores how this version of the grader scores the lab, and the first release and commit that had this version. */
@@ -162,10 +159,7 @@ public final class CodeAndResults {
                 .forEach(revision -> {
                     add(source.code(revision.code()));
                     source.result(revision)
-                            .filter(other -> result(revision)
-                                    .map(own -> own.needsAnotherRun(Integer.MAX_VALUE)
-                                            && !other.needsAnotherRun(Integer.MAX_VALUE))
-                                    .orElse(true))
+                            .filter(other -> !hasVerdict(revision))
                             .ifPresent(result -> add(revision, result));
                 });
     }

@@ -4,8 +4,8 @@ package io.multiraft.grader.classroom;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.run.SubmissionFolder;
 import io.multiraft.grader.text.Language;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ public final class FailureDiagrams {
     private final Path home;
     private final ResultFolder results;
     private final Semester semester;
-    private final Map<String, Object> locks = new ConcurrentHashMap<>();
+    private final Map<Path, Object> locks = new ConcurrentHashMap<>();
 
     /** {@code home} is the root of this repository. */
     public FailureDiagrams(Path home, ResultFolder results, Semester semester) {
@@ -57,24 +57,37 @@ public final class FailureDiagrams {
 
     /** The page that shows how {@code test} fails, without seeds; empty if the failure cannot be shown. */
     public Optional<String> page(SubmissionResult result, GradeReport.Test test, Sandbox.Mode sandbox) {
-        // a grading deletes the files of earlier failures of its test
-        synchronized (locks.computeIfAbsent(test.name(), name -> new Object())) {
+        synchronized (locks.computeIfAbsent(file(result), name -> new Object())) { // a team has one diagram
             if (isMissing(result)) {
-                GradedAssignment lab = semester.lab(result.lab());
-                Duration timeLimit = Duration.ofMinutes(lab.facts().options().timeLimitMinutes());
-                new GradingProcess(home, timeLimit, sandbox)
-                        .analyse(test.name(), lab.store().code(result.code()), result.settings())
-                        .report()
-                        .map(report ->
-                                report.labs().get(0).steps().get(0).tests().get(0))
-                        .ifPresent(again -> FileAccess.write(file(result), pageOf(again, test)));
-                new FailurePages(home).delete(test.name()); // they have the student's code, and the seed of the run
+                draw(result, test, sandbox);
             }
         }
         return Optional.of(file(result))
                 .filter(Files::exists)
                 .map(FileAccess::read)
                 .filter(page -> !page.isEmpty());
+    }
+
+    /** The files of the failure have the student's code and the seed of the run. A report names them relative to {@link #home}. */
+    private void draw(SubmissionResult result, GradeReport.Test test, Sandbox.Mode sandbox) {
+        GradedAssignment lab = semester.lab(result.lab());
+        Duration timeLimit = Duration.ofMinutes(lab.facts().options().timeLimitMinutes());
+        Path files = FileAccess.unchecked(
+                () -> Files.createTempDirectory(Files.createDirectories(home.resolve(".lab")), "diagram-"));
+        try {
+            new GradingProcess(home, timeLimit, sandbox)
+                    .analyse(
+                            test.name(),
+                            lab.store().code(result.code()),
+                            result.settings(),
+                            new SubmissionFolder(files))
+                    .report()
+                    .filter(report -> !report.hasErrors())
+                    .map(report -> report.labs().get(0).steps().get(0).tests().get(0))
+                    .ifPresent(again -> FileAccess.write(file(result), pageOf(again, test)));
+        } finally {
+            FileAccess.deleteFolder(files);
+        }
     }
 
     private String pageOf(GradeReport.Test again, GradeReport.Test original) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -8,6 +9,7 @@ import io.multiraft.grader.classroom.download.Label;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.MarkSheets;
+import io.multiraft.grader.classroom.roster.MoodleStatus;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
@@ -24,6 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +36,7 @@ public final class GradedAssignment {
     private final AssignmentFacts facts;
     private final CodeAndResults store;
     private final Set<String> removed;
+    private final Supplier<Map<String, MoodleStatus>> statusesInMoodle;
     private final Map<String, String> teamsByKey;
     private final Map<String, List<Student>> teams;
     private final SortedMap<String, List<Attempt>> attempts = new TreeMap<>();
@@ -42,6 +46,7 @@ public final class GradedAssignment {
         this.name = name;
         this.facts = facts;
         this.store = store;
+        statusesInMoodle = Suppliers.memoize(() -> facts.ownsRoster() ? MoodleStatus.byKey(facts.roster()) : Map.of());
         teamsByKey = roster().map(Roster::teamsByKey).orElse(Map.of());
         teams = roster().map(Roster::teams).orElse(Map.of());
         facts.attempts()
@@ -76,9 +81,19 @@ public final class GradedAssignment {
         return Optional.ofNullable(facts.roster());
     }
 
+    /** What Moodle's worksheet for this lab says about the submission of the student {@code key}. */
+    public MoodleStatus statusInMoodle(String key) {
+        return statusesInMoodle.get().getOrDefault(key, MoodleStatus.NONE);
+    }
+
     /** This lab with other facts, which are not stored yet. */
     public GradedAssignment with(AssignmentFacts other) {
         return with(other, Set.of());
+    }
+
+    /** This lab with the code and the results of another folder. */
+    GradedAssignment in(CodeAndResults otherStore) {
+        return new GradedAssignment(name, facts, otherStore, removed::contains);
     }
 
     /** The same, with the submissions {@code restored} back in the class. */
@@ -94,6 +109,12 @@ public final class GradedAssignment {
     /** The attempts of {@code submission} and its team, the oldest first. */
     public List<Attempt> attemptsOf(String submission) {
         return attempts.getOrDefault(submission, List.of());
+    }
+
+    /** Whether {@code attempt} is stored, and counts for somebody. */
+    public boolean hasOwned(Attempt attempt) {
+        return facts.attempts().stream()
+                .anyMatch(own -> own.isSameAs(attempt) && !Collections.disjoint(membersOf(own), submissions()));
     }
 
     /** The newest file of each submission, by its name. */
@@ -183,8 +204,6 @@ public final class GradedAssignment {
 
     /** Whether {@code revision} has to be graded. */
     public boolean needsGrading(Revision revision) {
-        return store.result(revision)
-                .map(result -> result.needsAnotherRun(facts.options().timeLimitMinutes()))
-                .orElse(true);
+        return !store.hasVerdict(revision);
     }
 }

@@ -8,12 +8,14 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.hunt.search.BugSearch;
+import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.launcher.JavaOptions;
 import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.TemporarySources;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.run.SubmissionFolder;
 import io.multiraft.grader.text.Language;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -49,8 +51,10 @@ final class GradingProcess {
      * @param report empty if the process has written none, or if it timed out
      * @param timedOut whether the process was ended because of the time limit
      * @param messages beginning of what it has printed to standard error
+     * @param compilerErrors present only if the grader has found that the code does not compile
      */
-    record Outcome<T>(Optional<T> report, boolean timedOut, int exitCode, String messages) {}
+    record Outcome<T>(
+            Optional<T> report, boolean timedOut, int exitCode, String messages, Optional<String> compilerErrors) {}
 
     /**
      * Takes the parameters that are the same for all submissions.
@@ -65,12 +69,15 @@ final class GradingProcess {
 
     /** Grades the repository that consists of {@code code}. */
     Outcome<GradeReport> grade(String lab, Map<String, byte[]> code, Settings settings) {
-        return grade(List.of(lab, "--brief"), code, settings, Language.ENGLISH); // its messages are stored
+        try (TemporaryFolder files = new TemporaryFolder("lab-files-")) {
+            // its messages are stored
+            return grade(List.of(lab, "--brief"), code, settings, Language.ENGLISH, new SubmissionFolder(files.path()));
+        }
     }
 
-    /** Runs one test of this repository. If it fails, the report names the page that shows the failure. */
-    Outcome<GradeReport> analyse(String test, Map<String, byte[]> code, Settings settings) {
-        return grade(List.of(test), code, settings, Language.current());
+    /** Runs one test of this repository. If it fails, the report names the page in {@code files} that shows the failure. */
+    Outcome<GradeReport> analyse(String test, Map<String, byte[]> code, Settings settings, SubmissionFolder files) {
+        return grade(List.of(test), code, settings, Language.current(), files);
     }
 
     /** Searches for a bug to plant in this repository. */
@@ -86,7 +93,11 @@ final class GradingProcess {
     }
 
     private Outcome<GradeReport> grade(
-            List<String> target, Map<String, byte[]> code, Settings settings, Language language) {
+            List<String> target,
+            Map<String, byte[]> code,
+            Settings settings,
+            Language language,
+            SubmissionFolder files) {
         try (TemporaryFolder sources = new TemporaryFolder("lab-submission-")) {
             FileAccess.writeAll(sources.path().resolve(SubmissionResult.ANYBODY), code);
             Path reportFile = Files.createTempFile("lab-report-", ".json");
@@ -94,7 +105,9 @@ final class GradingProcess {
             Path seedOption = Files.createTempFile("lab-seed-", ".txt");
             try {
                 Files.writeString(seedOption, "--seed " + settings.seed());
-                List<String> command = JavaCommand.of(javaOptions(settings), "io.multiraft.grader.cli.Lab");
+                List<String> options = javaOptions(settings);
+                options.add(files.javaOption());
+                List<String> command = JavaCommand.of(options, "io.multiraft.grader.cli.Lab");
                 command.add("grade");
                 command.add(LanguageChoice.OPTION + "=" + language.code());
                 command.addAll(target);
@@ -107,8 +120,18 @@ final class GradingProcess {
                     // the child gets a longer time limit, so that timeLimit, which run() enforces, is reached first
                     command.addAll(List.of("--isolated", "--time-limit", Long.toString(timeLimit.toMinutes() + 1)));
                     command.addAll(List.of("--sandbox", sandbox.name()));
+                } else {
+                    command.add("--no-isolated");
                 }
-                return run(command, sources.path(), reportFile, GradeReport.class);
+                Outcome<GradeReport> outcome = run(command, sources.path(), reportFile, GradeReport.class);
+                return Files.exists(files.compilerErrors()) && outcome.exitCode() == ExitCode.FAILURE
+                        ? new Outcome<>(
+                                Optional.empty(),
+                                false,
+                                outcome.exitCode(),
+                                "",
+                                Optional.of(firstBytes(Files.newInputStream(files.compilerErrors()))))
+                        : outcome;
             } finally {
                 Files.deleteIfExists(reportFile);
                 Files.deleteIfExists(seedOption);
@@ -161,12 +184,13 @@ final class GradingProcess {
             if (shuttingDown) {
                 throw new CancellationException("the grading was cancelled"); // so that no result is stored
             }
-            boolean hasReport = ended && Files.size(reportFile) > 0;
+            boolean hasReport = ended && exitCode <= ExitCode.INTERNAL_ERROR && Files.size(reportFile) > 0;
             return new Outcome<>(
                     hasReport ? Optional.of(Json.read(reportFile, type)) : Optional.empty(),
                     !ended,
                     exitCode,
-                    messages.join());
+                    messages.join(),
+                    Optional.empty());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the grading was interrupted", e);

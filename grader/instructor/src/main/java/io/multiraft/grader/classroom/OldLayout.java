@@ -90,7 +90,8 @@ final class OldLayout {
                 attempts,
                 assignments(attempts),
                 strays,
-                state.hiddenTests());
+                state.hiddenTests(),
+                /* checksUploads= */ false);
         return new GradedAssignment(lab, facts, store, name -> false);
     }
 
@@ -204,7 +205,13 @@ final class OldLayout {
 
     private static Origin origin(String name, UploadDetails arrival, String code) {
         return new Origin(
-                "", Map.of(arrival.file(), Objects.toString(code, "")), Ownership.NAME, List.of(name), null, null);
+                "",
+                Map.of(arrival.file(), Objects.toString(code, "")),
+                Ownership.NAME,
+                List.of(name),
+                null,
+                null,
+                null);
     }
 
     private UploadDetails arrival(SubmissionResult result) {

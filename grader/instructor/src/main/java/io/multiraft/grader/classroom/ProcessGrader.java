@@ -104,13 +104,15 @@ public final class ProcessGrader implements CodeGrader {
             return SubmissionResult.graded(lab, hash, settings, outcome.report().get());
         } else if (outcome.timedOut()) {
             return withoutPoints.apply(Status.TIMED_OUT, Text.of("feedback.time-limit-reached"));
-        } else if (outcome.exitCode() != 1) {
+        } else if (outcome.compilerErrors().isEmpty()) {
             return withoutPoints.apply(
                     Status.ERROR,
-                    Text.verbatim("the grader ended with exit code " + outcome.exitCode() + ": " + outcome.messages()));
+                    Text.verbatim("the grader ended with exit code " + outcome.exitCode()
+                            + (outcome.messages().isEmpty()
+                                    ? "; the machine may lack memory"
+                                    : ": " + outcome.messages())));
         }
-        // drop the lines that begin with "lab: ": they are about this machine, for example its missing sandbox
-        String errors = outcome.messages().replaceAll("(?m)^lab: .*\\R", "");
+        String errors = outcome.compilerErrors().get();
         String missing = work.tests().stream()
                 .map(TestCase::lab)
                 .distinct()

@@ -85,8 +85,9 @@ public final class Registration {
         contents.handIns().forEach(handIn -> owned.putAll(handIn.origin().files()));
         List<Attempt> absent =
                 attempts.stream().filter(attempt -> !present.contains(attempt)).toList();
-        attempts.replaceAll(attempt ->
-                present.contains(attempt) ? withTimeOfRoster(attempt, absent) : reconsidered(attempt, owned));
+        attempts.replaceAll(attempt -> present.contains(attempt)
+                ? withTimeOfCommit(withTimeOfRoster(attempt, absent))
+                : reconsidered(attempt, owned));
         if (concernsEverybody && contents.equals(DownloadContents.NONE)) {
             attempts.replaceAll(this::withTodaysRemarks);
         }
@@ -104,7 +105,8 @@ public final class Registration {
                         attempts,
                         assignments,
                         strays(owned),
-                        Sets.union(old.hiddenTests(), grader.hiddenTests())),
+                        Sets.union(old.hiddenTests(), grader.hiddenTests()),
+                        old.checksUploads()),
                 contents.names());
     }
 
@@ -166,12 +168,11 @@ public final class Registration {
                         && !later.isSameAs(seen));
     }
 
-    /** Code that was accepted is not rejected because the instructor has updated the given code since. */
     private static Attempt repeating(Attempt seen, Attempt old) {
         return new Attempt(
                 seen.origin().repeating(old.origin()),
                 seen.arrival().time() == null ? seen.arrival().at(old.arrival().time()) : seen.arrival(),
-                old.code() != null && old.rejection() == null ? null : rejectionOf(seen, old),
+                rejectionOf(seen, old),
                 old.revisions().size() >= seen.revisions().size() ? old.revisions() : seen.revisions());
     }
 
@@ -190,15 +191,10 @@ public final class Registration {
                     : Status.ERROR;
             return new Attempt(handIn.origin(), handIn.arrival(), rejection(status, handIn.problem()), List.of());
         }
-        List<String> changed = handIn.code().changedGivenCode();
         Attempt attempt = new Attempt(
                 handIn.origin(),
                 handIn.arrival(),
-                changed.isEmpty()
-                        ? null
-                        : rejection(
-                                Status.CHANGED_GIVEN_CODE,
-                                Text.of("feedback.given-code-changed", String.join(", ", changed))),
+                null,
                 List.of(Revision.of(handIn.code().hash(), settings, null)));
         return withStoredVerdict(attempt).orElse(attempt);
     }
@@ -245,6 +241,17 @@ public final class Registration {
         return isDescribed ? attempt.at(time) : attempt;
     }
 
+    /** Students can set the date of a commit, so it counts only where no platform says anything. */
+    private static Attempt withTimeOfCommit(Attempt attempt) {
+        Origin origin = attempt.origin();
+        boolean isKnown = attempt.arrival().time() != null
+                || attempt.arrival().markedLate()
+                || origin.label().platform() != Label.Platform.OTHER;
+        return isKnown || origin.commit() == null
+                ? attempt
+                : attempt.at(origin.commit().time());
+    }
+
     /** Decides about a stored attempt that this download does not yield, although it may have its files. */
     private Attempt reconsidered(Attempt attempt, Map<String, String> owned) {
         Origin origin = attempt.origin();
@@ -288,7 +295,7 @@ public final class Registration {
         if (attempt.code() == null || hasOnlyWords) {
             return attempt;
         }
-        StudentCode code = new StudentCode(lab.store().code(attempt.code()), List.of(), List.of());
+        StudentCode code = new StudentCode(lab.store().code(attempt.code()), List.of());
         if (code.files().isEmpty()) {
             return attempt;
         }
@@ -302,7 +309,8 @@ public final class Registration {
 
     /** Today's settings and grader apply to what has no result. They replace a result only if the instructor asks for it. */
     private void applySettings(boolean concernsEverybody) {
-        attempts.replaceAll(attempt -> options.acceptsChangedCode() && attempt.code() != null
+        // all code is tested, also if it is stored with a rejection
+        attempts.replaceAll(attempt -> attempt.code() != null
                 ? new Attempt(attempt.origin(), attempt.arrival(), null, attempt.revisions())
                 : attempt);
         attempts.replaceAll(attempt -> withSettings(attempt, concernsEverybody));

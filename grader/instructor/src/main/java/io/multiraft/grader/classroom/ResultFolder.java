@@ -5,12 +5,14 @@ import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.PrivateFiles;
 import io.multiraft.grader.report.ShellWords;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -29,7 +32,8 @@ import java.util.stream.Stream;
  * roster.json        today's {@link Roster}, if there is one; replaced-rosters has the earlier ones
  * class.toml         the instructor's rules, if there are any
  * assignments.json   the names in the course file, if there is one; each gets a folder like lab1
- * lab1/facts.json    the {@link AssignmentFacts}
+ * inputs.json        the rosters, downloads and secrets that commands have read, and that none may overwrite
+ * lab1/facts.json     the {@link AssignmentFacts}
  * lab1/class.json    the names of all submissions; an instructor removes one by deleting it there
  * lab1/code, graded, scorings, releases
  *                    the {@link CodeAndResults}
@@ -38,7 +42,7 @@ import java.util.stream.Stream;
  *                    the {@link WorkingCopies}
  * </pre>
  *
- * <p>Several processes may use the folder at the same time, also on different machines.
+ * <p>Only its owner can read the folder. Several processes may use the folder at the same time, also on different machines.
  *
  * @param root the folder itself, which does not have to exist
  */
@@ -50,6 +54,7 @@ public record ResultFolder(Path root) {
     public static final String DEFAULT_NAME = "results";
 
     private static final String ORDER = "assignments.json";
+    private static final String INPUTS = "inputs.json";
 
     /** The submissions for a lab, and the name of the folder or archive of each. */
     record ClassList(List<String> submissions, Map<String, String> files) {
@@ -121,6 +126,7 @@ public record ResultFolder(Path root) {
             throw new IllegalArgumentException("there are no results in the folder " + root
                     + "; create them with ./lab class grade, or name the folder with --results");
         }
+        keepPrivate();
         return read();
     }
 
@@ -132,20 +138,23 @@ public record ResultFolder(Path root) {
                 .orElseGet(() -> new OldLayout(this, lab).read());
     }
 
-    /** The lab in {@code semester}; or a new one, with the seed of the last lab that has been graded. */
+    /** The lab in {@code semester}; or a new one, with the secret of the last lab that has been graded, or else with a new secret. */
     public GradedAssignment labOrNew(Semester semester, String lab, long schedules) {
         if (semester.labs().containsKey(lab)) {
             return semester.lab(lab);
         }
-        LabOptions options = semester.labs().isEmpty()
+        LabOptions last = semester.labs().isEmpty()
                 ? LabOptions.defaults(schedules)
-                : semester.lab(semester.labs().lastKey()).facts().options().inheritedWith(schedules);
+                : semester.lab(semester.labs().lastKey()).facts().options();
+        LabOptions options = last.inheritedWith(schedules);
         return new GradedAssignment(
                 lab, AssignmentFacts.of(options), new CodeAndResults(root.resolve(lab)), name -> false);
     }
 
     /** Runs {@code update} while no other process changes the folder. The {@link OldLayout} is migrated. */
     public <T> T update(Supplier<T> update) {
+        FileAccess.runUnchecked(() -> Files.createDirectories(root));
+        keepPrivate();
         hideFromGit();
         synchronized (ResultFolder.class) { // a file lock belongs to the whole process
             return FileAccess.unchecked(() -> {
@@ -155,7 +164,9 @@ public record ResultFolder(Path root) {
                     labs().stream()
                             .filter(lab -> !Files.exists(factsFile(lab)))
                             .forEach(lab -> write(new OldLayout(this, lab).migrate()));
-                    return update.get();
+                    T result = update.get();
+                    keepPrivate();
+                    return result;
                 }
             });
         }
@@ -169,6 +180,61 @@ public record ResultFolder(Path root) {
         }
     }
 
+    /** Once there are results, the owner may share them with a group. A folder such as {@code /tmp} is not ours to close. */
+    private void keepPrivate() {
+        Set<PosixFilePermission> permissions = PrivateFiles.permissionsOf(root);
+        if (permissions.contains(PosixFilePermission.OTHERS_WRITE) && hasForeignFiles()) {
+            ownFiles().forEach(PrivateFiles::restrict);
+        } else if (labs().isEmpty() || permissions.contains(PosixFilePermission.OTHERS_EXECUTE)) {
+            PrivateFiles.restrict(root);
+        }
+    }
+
+    private boolean hasForeignFiles() {
+        List<Path> own = ownFiles();
+        return FileAccess.list(root).stream()
+                .anyMatch(file ->
+                        !own.contains(file) && !file.getFileName().toString().startsWith("."));
+    }
+
+    /** The files and folders from which grades are computed. Some may not exist. */
+    public List<Path> ownFiles() {
+        return Stream.concat(Stream.of(RULES, ORDER, INPUTS, "roster.json", "replaced-rosters"), labs().stream())
+                .map(root::resolve)
+                .toList();
+    }
+
+    /** The files and folders outside of this one that gradings have read. */
+    public List<Path> inputs() {
+        return inputNames().stream()
+                .map(root.toAbsolutePath().resolve("..").normalize()::resolve)
+                .toList();
+    }
+
+    private List<String> inputNames() {
+        return JsonFiles.read(root.resolve(INPUTS), String[].class)
+                .map(Arrays::asList)
+                .orElse(List.of());
+    }
+
+    /** Adds to the {@link #inputs}. */
+    public void addInputs(List<Path> files) {
+        Set<String> names = new TreeSet<>(inputNames());
+        files.stream()
+                .filter(file -> Files.isRegularFile(file) || Files.isDirectory(file))
+                .map(this::nameOf)
+                .forEach(names::add);
+        JsonFiles.write(root.resolve(INPUTS), names);
+    }
+
+    /** Creates the folder of {@code lab}, and hides it from Git. */
+    public void createFolderOf(String lab) {
+        FileAccess.runUnchecked(() -> Files.createDirectories(root.resolve(lab)));
+        if (LabDescription.find(lab).isEmpty()) {
+            FileAccess.write(root.resolve(lab).resolve(".gitignore"), "*\n");
+        }
+    }
+
     private void hideFromGit() {
         Path ignored = root.resolve(".gitignore");
         if (!Files.exists(ignored)) {
@@ -179,6 +245,7 @@ public record ResultFolder(Path root) {
                     /lab[0-9]/
                     /roster.json
                     /assignments.json
+                    /inputs.json
                     /replaced-rosters/
                     /class.toml
                     /exports/
@@ -189,9 +256,7 @@ public record ResultFolder(Path root) {
 
     /** Stores the facts of {@code lab}. The names come first, because a name that is missing counts as removed. */
     public void write(GradedAssignment lab) {
-        if (LabDescription.find(lab.name()).isEmpty()) {
-            FileAccess.write(root.resolve(lab.name()).resolve(".gitignore"), "*\n");
-        }
+        createFolderOf(lab.name());
         if (!Files.exists(classFile(lab.name()))) { // names without facts would look like the OldLayout
             JsonFiles.write(factsFile(lab.name()), lab.facts());
         }

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.files.FileAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -39,19 +41,17 @@ public final class ResultMerge {
         return otherOptions;
     }
 
-    /** Adds the facts {@code theirs}, which were read from {@code source}. */
-    public void add(ResultFolder source, Semester theirs) {
-        Semester stored = target.read();
+    /** The facts {@code stored} together with {@code theirs} from {@code source}. Only code and results are copied yet. */
+    public Semester united(Semester stored, ResultFolder source, Semester theirs) {
         Semester ours = stored.order().containsAll(theirs.order()) ? stored : stored.inOrder(theirs.order());
-        target.writeOrder(ours);
-        addRules(source);
         boolean hasLaterLab = ours.labs().isEmpty()
                 || ours.isBefore(ours.labs().lastKey(), theirs.labs().lastKey());
-        theirs.roster()
-                .map(roster -> ours.roster()
-                        .map(own -> hasLaterLab ? roster.including(own) : own)
-                        .orElse(roster))
-                .ifPresent(target::writeRoster);
+        Optional<Roster> roster = theirs.roster()
+                .map(other -> ours.roster()
+                        .map(own -> hasLaterLab ? other.including(own) : own)
+                        .orElse(other))
+                .or(ours::roster);
+        Semester all = new Semester(roster, ours.labs(), ours.order());
         for (GradedAssignment lab : theirs.labs().values()) {
             GradedAssignment own =
                     target.labOrNew(ours, lab.name(), lab.facts().options().schedules());
@@ -59,15 +59,29 @@ public final class ResultMerge {
                     .filter(attempt -> attempt.origin().owners().isEmpty()
                             || !Collections.disjoint(lab.membersOf(attempt), lab.submissions()))
                     .toList();
+            target.createFolderOf(lab.name());
             own.store().addAll(lab.store(), lab.facts().attempts());
-            addHunts(lab, own);
             if (ours.labs().containsKey(lab.name())) {
                 compareOptions(source, own, lab);
-                target.write(own.with(united(own.facts(), lab.facts(), united(own, lab.store(), attempts))));
+                all = all.with(own.with(united(own.facts(), lab.facts(), united(own, lab.store(), attempts))));
             } else {
-                target.write(lab);
+                all = all.with(lab.in(own.store()));
             }
         }
+        return all;
+    }
+
+    /** Stores the {@link #united} facts, and the rules and the hunts of the {@code sources}. */
+    public void store(Semester united, Map<ResultFolder, Semester> sources) {
+        target.writeOrder(united);
+        united.roster().ifPresent(target::writeRoster);
+        sources.forEach((source, theirs) -> {
+            addRules(source);
+            for (GradedAssignment lab : theirs.labs().values()) {
+                addHunts(lab, united.lab(lab.name()));
+                target.write(united.lab(lab.name()));
+            }
+        });
     }
 
     /** Copies the keys, from which {@code class hunt} restores the folders, and each sheet that the target lacks. */
@@ -133,7 +147,8 @@ public final class ResultMerge {
                 attempts,
                 assignments,
                 strays,
-                Sets.union(ours.hiddenTests(), theirs.hiddenTests()));
+                Sets.union(ours.hiddenTests(), theirs.hiddenTests()),
+                ours.checksUploads());
     }
 
     private List<Attempt> united(GradedAssignment lab, CodeAndResults source, List<Attempt> theirs) {
@@ -182,7 +197,7 @@ public final class ResultMerge {
                 && !AttemptOrder.hasOlderFiles(second, first);
     }
 
-    /** The instructor's decisions in either folder count: an owner, accepted code, and regrades. */
+    /** The instructor's decisions in either folder count: an owner, and regrades. */
     private Attempt united(GradedAssignment lab, CodeAndResults source, Attempt ours, Attempt theirs) {
         if (ours.isUnread()) {
             return theirs;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -13,6 +14,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The result of one submission, which is stored as JSON. Unless the grader fails or the time limit is reached, the
@@ -50,6 +52,11 @@ public record SubmissionResult(
     /** The name under which code is graded. Equal code is graded once, so a report must name no student. */
     static final String ANYBODY = "submission";
 
+    /** The reasons with which stored results blame a submission for a process that has failed, or for a slow machine. */
+    private static final Pattern FAILURE_OF_MACHINE = Pattern.compile(
+            "(?s)reading the archive takes too long|the code does not compile: "
+                    + "(|Error: Could not create the Java.*|Exception in thread .*|(OpenJDK|Java HotSpot).*|#.*|Picked up \\w+: [^\\n]*)");
+
     /** Whether a submission was graded, or why not. */
     public enum Status {
         GRADED,
@@ -57,13 +64,13 @@ public record SubmissionResult(
         DOES_NOT_COMPILE,
         /** The submission contains no code of the lab, or it does not compile because files are missing. */
         MISSING_FILES,
-        /** The submission changes code that students are given. */
+        /** Occurs only in stored results: the code was not tested, because the submission also changed given code. */
         CHANGED_GIVEN_CODE,
         /** The submission contains no source files. */
         EMPTY,
         /** The submission cannot be read, or it is not clear which of its files to grade. */
         UNREADABLE,
-        /** The time limit was reached. */
+        /** The time limit was reached. The next grading tries again. */
         TIMED_OUT,
         /** The grader itself failed. The next grading tries again. */
         ERROR;
@@ -140,10 +147,12 @@ public record SubmissionResult(
                 new StoredText(reason));
     }
 
-    /** Whether the same code and settings deserve another run: the grader has failed, or there is more time now. */
-    boolean needsAnotherRun(int currentLimitMinutes) {
-        return status == Status.ERROR
-                || (status == Status.TIMED_OUT && (timeLimitMinutes == null || timeLimitMinutes < currentLimitMinutes));
+    /** Whether this result says anything about the submission. If not, its score means nothing, and the grading is repeated. */
+    @JsonIgnore
+    public boolean isVerdict() {
+        return !EnumSet.of(Status.ERROR, Status.TIMED_OUT, Status.CHANGED_GIVEN_CODE)
+                        .contains(status)
+                && (reason == null || !FAILURE_OF_MACHINE.matcher(reason).matches());
     }
 
     /** This outcome as the result of the submission {@code name}. */
@@ -184,7 +193,8 @@ public record SubmissionResult(
     /** Whether the grader has run on code and has come to a verdict, which other settings could change. */
     public boolean dependsOnSettings() {
         return code != null
-                && EnumSet.of(Status.GRADED, Status.DOES_NOT_COMPILE, Status.MISSING_FILES, Status.TIMED_OUT)
+                && isVerdict()
+                && EnumSet.of(Status.GRADED, Status.DOES_NOT_COMPILE, Status.MISSING_FILES)
                         .contains(status);
     }
 
@@ -200,7 +210,7 @@ public record SubmissionResult(
 
     /** The points in one line; if the submission was not graded, also the reason. */
     public String summary() {
-        return score + "/" + max
+        return (isVerdict() ? score + "/" + max : Text.english("feedback.open"))
                 + (status == Status.GRADED
                         ? ""
                         : "  "

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * Copies of what counts for each student in a lab, for people and scripts. No grade is computed from them.
  *
  * <pre>
- * results/NAME.json      a {@link SubmissionResult}; missing while the code is not graded
+ * results/NAME.json      a {@link SubmissionResult}; missing while the code has no verdict
  * sources/NAME/          the code, as a repository, which an instructor corrects for a regrade
  * copied/NAME.json       the hash that this code had before such a correction
  * replaced/NAME/1.json   a result that no longer counts; the folder 1 beside it has its code
@@ -67,7 +67,7 @@ public record WorkingCopies(Path folder) {
     /** Brings the copies of one student up to date. A correction stays until other code counts. */
     public void update(Choice choice, CodeAndResults store) {
         String name = choice.submission();
-        Optional<SubmissionResult> result = choice.result();
+        Optional<SubmissionResult> result = choice.result().filter(SubmissionResult::isVerdict);
         Optional<SubmissionResult> old = result(name).map(SubmissionResult::anonymous);
         boolean isKept = result.stream()
                 .flatMap(each -> Stream.concat(Stream.of(each), each.earlier().stream()))

@@ -78,7 +78,7 @@ public final class GivenFiles {
 
     /**
      * The given source files among {@code submitted} files that differ from the original in the repository {@code
-     * home}, and from those of all releases. The submission may contain the student's repository in any folder.
+     * home}. The submission may contain the student's repository in any folder.
      *
      * @param labs the labs whose given code is compared
      */
@@ -145,7 +145,7 @@ public final class GivenFiles {
     }
 
     /** A source file without its comments and its layout, which includes the order of the imports. */
-    static String codeOf(byte[] source) {
+    private static String codeOf(byte[] source) {
         String tokens = JavaTokens.of(TextFile.decode(source).text()).stream()
                 .filter(token -> !token.isComment() && !token.text().isEmpty())
                 .map(token -> token.text().stripIndent()) // a text block has several lines

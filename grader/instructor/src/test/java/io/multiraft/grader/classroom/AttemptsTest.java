@@ -32,9 +32,10 @@ class AttemptsTest {
         you.put("second/1001.zip", 0);
         you.put("second/1002.zip", 100);
         you.run("grade lab3 first --roster roster.csv");
-        assertThat(you.run("grade lab3 second --part 1/2")).contains("1002 Ben Okoro, lab3: 0 -> not graded yet");
+        assertThat(you.run("grade lab3 second --part 1/2 --accept-changes"))
+                .contains("1002 Ben Okoro, lab3: 0 -> open");
         assertThat(you.run(1, "merge")).contains("no result: lab3: 1002");
-        assertThat(you.run("table --gradebook book.csv")).contains("lab3 is not graded yet for 1002");
+        assertThat(you.run("table --gradebook book.csv")).contains("lab3 is open for 1002");
         assertThat(you.lines("book.csv"))
                 .containsExactly("ID,Name,lab3,total", "1001,Ada Voss,0,0", "1002,Ben Okoro,,");
         assertThat(you.path("results/lab3/results/1002.json")).doesNotExist();
@@ -73,13 +74,13 @@ class AttemptsTest {
         you.put("in/1001.zip", 40);
         you.put("mail/x.zip", 100);
         you.run("grade lab3 in --roster roster.csv");
-        you.run("grade lab3 mail --assign x.zip=1001");
+        you.run("grade lab3 mail --assign x.zip=1001 --accept-changes");
         assertThat(you.run("grade lab3 mail --assign x.zip=1002 --dry-run"))
                 .contains("100 -> 40 (x.zip no longer belongs");
         assertThat(you.grades("lab3")).isEqualTo("100,0");
-        you.run("grade lab3 mail --assign x.zip=1002");
+        you.run("grade lab3 mail --assign x.zip=1002 --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("40,100");
-        you.run("grade lab3 mail --assign x.zip=nobody");
+        you.run("grade lab3 mail --assign x.zip=nobody --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("40,0");
     }
 
@@ -101,7 +102,7 @@ class AttemptsTest {
         you.run("grade lab3 new --roster roster.csv");
         assertThat(you.run("grade lab3 old")).contains("an attempt from another download counts: 2");
         assertThat(you.grades("lab3")).isEqualTo("100,90");
-        you.run("grade lab3 old --assign 1002.zip=1002");
+        you.run("grade lab3 old --assign 1002.zip=1002 --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("100,10");
     }
 
@@ -109,7 +110,7 @@ class AttemptsTest {
     void aStudentCanGoBackToEarlierCode() {
         for (int points : List.of(80, 20, 80, 20)) {
             you.put("in/ada", points);
-            you.run("grade lab3 in");
+            you.run("grade lab3 in --accept-changes");
             assertThat(you.grades("lab3")).isEqualTo("" + points);
         }
         assertThat(you.gradings).hasSize(2);
@@ -120,7 +121,8 @@ class AttemptsTest {
         you.put("in/1001.zip", 80);
         you.put("lab4", "wrong/1001.zip", 10, 0);
         you.run("grade lab3 in --roster roster.csv");
-        assertThat(you.run("grade lab3 wrong")).contains("1001.zip contains no code of lab3");
+        you.run("grade lab3 wrong");
+        assertThat(you.run("table")).contains("1001.zip contains no code of lab3");
         assertThat(you.grades("lab3")).isEqualTo("80,0");
     }
 
@@ -129,7 +131,8 @@ class AttemptsTest {
         you.put("in/Lab 3_1001_attempt_2027-03-01-10-00-00_a.zip", 100);
         you.put("in/Lab 3_1001_attempt_2027-03-09-10-00-00_a.zip", 30);
         you.rules(DEADLINE, "late.max-days = 5");
-        assertThat(you.run("grade lab3 in --roster roster.csv")).contains("came too late for any points");
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run("table")).contains("came too late for any points");
         assertThat(you.grades("lab3")).isEqualTo("100,0");
         you.rules(DEADLINE, "late.percent-per-day = 20");
         assertThat(you.grades("lab3")).isEqualTo("100,0");
@@ -176,7 +179,7 @@ class AttemptsTest {
         assertThat(you.lines("table.csv")).contains("1002,Ben Okoro,EX,80,80,lab3: excused: ill");
         you.rules("[excused.lab3]", "1002 = false");
         assertThat(you.run(2, "table")).contains("class.toml:2: give the reason");
-        assertThat(you.run("grade lab3 in")).contains("does not use your rules");
+        assertThat(you.run(2, "grade lab3 in")).contains("class.toml:2: give the reason");
     }
 
     @Test
@@ -250,21 +253,21 @@ class AttemptsTest {
     void mergingBringsNewAttemptsAndRegradesButNothingThatWasWithdrawn() {
         you.put("in/1001.zip", 10);
         you.put("in/1002.zip", 20);
-        you.run("grade lab3 in --roster roster.csv --part 1/2 --results a");
-        you.run("grade lab3 in --roster roster.csv --part 2/2 --results b");
+        you.run("grade lab3 in --roster roster.csv --part 1/2 --seed 1 --results a");
+        you.run("grade lab3 in --roster roster.csv --part 2/2 --seed 1 --results b");
         assertThat(you.run(1, "merge a")).contains("no result: lab3: 1002");
         you.run("merge b");
         you.correct("lab3", "1001", 90);
         you.run("regrade 1001 --why typo");
-        you.run("grade lab3 in --assign 1002.zip=nobody");
+        you.run("grade lab3 in --assign 1002.zip=nobody --accept-changes");
         you.run("merge a b");
         assertThat(you.grades("lab3")).isEqualTo("90,0");
-        assertThat(you.run("merge results --results a")).contains("10 -> 90 (graded again: typo)");
+        assertThat(you.run("merge results --results a --accept-changes")).contains("10 -> 90 (graded again: typo)");
         you.put("late/1001.zip", 60);
-        you.run("grade lab3 late --results b");
-        assertThat(you.run("merge b")).contains("90 -> 60");
+        you.run("grade lab3 late --results b --accept-changes");
+        assertThat(you.run("merge b --accept-changes")).contains("90 -> 60");
         you.put("other/1001.zip", 5);
-        you.run("grade lab3 other --results a");
+        you.run("grade lab3 other --results a --accept-changes");
         assertThat(you.run(1, "merge a")).contains("the first one was kept: lab3: 1001");
         assertThat(you.grades("lab3")).isEqualTo("60,0");
     }
@@ -278,9 +281,10 @@ class AttemptsTest {
     }
 
     @Test
-    void aLab2WithoutLab1GetsAWarningAndARemark() {
+    void aLab2WithoutLab1GetsARemark() {
         you.put("lab2", "in/ada", 10, 0);
-        assertThat(you.run("grade lab2 in")).contains("warnings: 1");
+        assertThat(you.run("grade lab2 in --dry-run")).contains("remarks: 1");
+        you.run("grade lab2 in");
         assertThat(you.run("table")).contains("step 2D needs lab 1, which is not in the submission");
     }
 
@@ -303,16 +307,18 @@ class AttemptsTest {
         you.put("in/okoroben_LATE_1002_2_a.zip", 70);
         you.rules(DEADLINE, "late.percent-per-day = 10");
         you.run("grade lab3 late --roster roster.csv");
-        assertThat(you.run("grade lab3 in")).contains("64 -> 80");
+        assertThat(you.run("grade lab3 in --accept-changes")).contains("64 -> 80");
         assertThat(you.run("table")).contains("handed in twice").doesNotContain("marked");
     }
 
     @Test
     @Tag("ci")
-    void anUploadThatCannotBeOpenedIsNamedAndReplacesNothing() {
+    void anUploadThatCannotBeOpenedIsNamedAndLeavesTheGradeOpen() {
         you.put("in/vossada_1001_1_a.zip", 80);
         you.write("in/vossada_1001_2_a.rar", "Rar!");
-        assertThat(you.run("grade lab3 in --roster roster.csv")).contains("vossada_1001_2_a.rar was not graded");
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run("table")).contains("vossada_1001_2_a.rar was not graded", "is open for 1001");
+        you.run("grade lab3 in --assign vossada_1001_2_a.rar=nobody");
         assertThat(you.grades("lab3")).isEqualTo("80,0");
     }
 
@@ -321,8 +327,8 @@ class AttemptsTest {
         you.put("in/1001.zip", 80);
         you.put("late/1001-v2.zip", 10);
         you.run("grade lab3 in --roster roster.csv");
-        you.run("grade lab3 late");
-        you.run("grade lab3 in --assign 1001-v2.zip=nobody");
+        you.run("grade lab3 late --accept-changes");
+        you.run("grade lab3 in --assign 1001-v2.zip=nobody --accept-changes");
         you.run("grade lab3 late");
         assertThat(you.grades("lab3")).isEqualTo("80,0");
     }
@@ -331,15 +337,15 @@ class AttemptsTest {
     void withoutARosterDeletingANameMakesRoomForAnOlderAttempt() {
         you.put("in/ada", 80);
         you.put("wrong/ada", 10);
-        you.run("grade lab3 in");
-        you.run("grade lab3 wrong");
-        you.run("grade lab3 in");
+        you.run("grade lab3 in --accept-changes");
+        you.run("grade lab3 wrong --accept-changes");
+        you.run("grade lab3 in --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("10");
         you.write("results/lab3/class.json", "{\"submissions\": []}");
-        you.run("grade lab3 in");
+        you.run("grade lab3 in --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("80");
         you.put("lab3", "in/ada", 90, 5);
-        you.run("grade lab3 in");
+        you.run("grade lab3 in --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("90");
     }
 
@@ -353,22 +359,39 @@ class AttemptsTest {
         you.gradingsLeft = 1;
         you.run(2, "grade lab3 in --change-settings");
         assertThat(you.grades("lab3")).isEqualTo("70,");
-        assertThat(you.run("export --format csv --to out")).contains("not graded yet for 1002");
+        assertThat(you.run("export --format csv --to out")).contains("is open for 1002");
         assertThat(you.files("out")).containsOnlyKeys("lab3/1001.csv");
         you.gradingsLeft = 1;
         assertThat(you.run("grade lab3 in")).contains("80 -> 70", "70 -> 60");
     }
 
     @Test
-    void changedGivenCodeCountsOnceItIsAccepted() {
+    void changedGivenCodeCostsNoPoints() {
         you.put("in/1001", 80);
         you.write(
                 "in/1001/lab1-raft/src/main/java/io/multiraft/raft/Raft.java",
                 "package io.multiraft.raft; interface Raft {}");
-        assertThat(you.run("grade lab3 in --roster roster.csv")).contains("changes given code");
-        assertThat(you.run("grade lab3 in --accept-changed-code"))
-                .contains("0 -> 80 (the changed given code is accepted)");
-        you.run("grade lab3 in --no-accept-changed-code");
+        you.run("grade lab3 in --roster roster.csv");
+
+        assertThat(you.run("table")).contains("the given code differs in Raft.java");
+        assertThat(you.grades("lab3")).isEqualTo("80,0");
+    }
+
+    @Test
+    void codeThatIsStoredWithARejectionForItsGivenCodeIsOpenUntilItIsGraded() {
+        you.put("in/1001", 80);
+        you.gradingsLeft = 0;
+        you.run(2, "grade lab3 in --roster roster.csv");
+        you.gradingsLeft = 1;
+        String rejection =
+                "'rejection': {'lab': 'lab3', 'status': 'changed-given-code', 'reason': 'changed', 'max': 100, 'earlier': []},";
+        you.write(
+                "results/lab3/facts.json",
+                String.join("\n", you.lines("results/lab3/facts.json"))
+                        .replace("\"revisions\"", rejection.replace('\'', '"') + "\"revisions\""));
+
+        assertThat(you.run("table")).contains("lab3 is open for 1001");
+        you.run("grade lab3");
         assertThat(you.grades("lab3")).isEqualTo("80,0");
     }
 }

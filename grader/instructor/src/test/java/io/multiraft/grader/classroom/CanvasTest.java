@@ -46,19 +46,18 @@ class CanvasTest {
     }
 
     @Test
-    void aGradeOfAStudentWithoutAnUploadIsKeptAndALowerGradeIsNamed() {
-        export("Lab 3 (77)", "100.00", "95.00", "17.00");
+    void aDifferentGradeIsKeptAndTheAdvisedCorrectionGivesTheSameGrade() {
+        export("Lab 3 (77)", "20.00", "0.00", "17.00");
         you.run("grade lab3 in --roster roster.csv");
-        assertThat(you.run("table --gradebook book.csv"))
-                .contains("Ben has handed in nothing for lab3, so the gradebook keeps the existing grade 17.00")
-                .containsPattern("lowers the grade of .*Ada in lab3 from 95.00 to 90");
-        assertThat(you.lines("book.csv")).endsWith(ADA + "90", BEN + "17.00");
 
-        you.rules("[[corrections]]", "student = '1002'", "assignment = 'lab3'", "points = 0", "why = 'withdrawn'");
         assertThat(you.run("table --gradebook book.csv"))
-                .contains("from 17.00 to 0")
+                .contains("grade 0.00 of 1001", "as 85 of 100 points", "percent = 85");
+        assertThat(you.lines("book.csv")).endsWith(ADA + "0.00", BEN + "17.00");
+        you.rules("[[corrections]]", "student = '1002'", "assignment = 'lab3'", "percent = 85", "why = 'oral exam'");
+        assertThat(you.run("table --gradebook book.csv --accept-changes"))
+                .containsOnlyOnce("the gradebook changes")
                 .doesNotContain("keeps");
-        assertThat(you.lines("book.csv")).endsWith(BEN + "0");
+        assertThat(you.lines("book.csv")).endsWith(ADA + "18", BEN + "17");
     }
 
     @Test
@@ -66,13 +65,13 @@ class CanvasTest {
         export("Lab 3 (77),Lab 4 (78)", "100,100", ",", ",");
         you.run("grade lab3 in --roster roster.csv");
         export("Lab 3 (77),Lab 4 (78)", "100,100", "90,", "B+,0.00");
-        assertThat(you.run("table --gradebook book.csv --roster roster.csv")).contains("keeps the existing grade B+");
+        assertThat(you.run("table --gradebook book.csv --roster roster.csv")).contains("keeps the platform's grade B+");
 
         you.put("lab4", "next/vossada_1001_50002_lab4.zip", 50, 0);
         you.run("grade lab4 next --roster roster.csv");
         assertThat(you.run("table --gradebook book.csv"))
                 .containsOnlyOnce("keeps")
-                .doesNotContain("lowers");
+                .doesNotContain("the gradebook changes");
         assertThat(you.lines("book.csv")).endsWith(ADA + "90,50", BEN + "B+,0");
         you.run("table --gradebook book.csv --lab lab3");
         assertThat(you.lines("book.csv")).endsWith(BEN + "B+");
@@ -109,7 +108,7 @@ class CanvasTest {
         you.write("list.csv", "Login,Name", "avoss,Ada Voss", "bokoro,Ben Okoro");
         you.put("in/bokoro.zip", 10);
         you.put("lab4", "next/avoss.zip", 10, 0);
-        you.run("grade lab3 in --roster list.csv --part 1/2");
+        you.run("grade lab3 in --roster list.csv --part 1/2 --seed 1");
         you.run("grade lab4 next");
         export("Lab 3 (77),Lab 4 (78)", "10,10", ",", "7,");
         assertThat(you.run(2, "table --gradebook book.csv --out-of 10")).contains("--lab lab3 or --lab lab4");
@@ -122,7 +121,7 @@ class CanvasTest {
     void theFileOfAGroupAsksForTeams() {
         export("Lab 3 (77)", "100", "", "");
         you.put("groups/projectgroup1_1001_50001_lab3.zip", 80);
-        assertThat(you.run("grade lab3 groups --roster roster.csv")).contains("the roster names no team");
+        assertThat(you.run("grade lab3 groups --roster roster.csv")).contains("is open for 1002");
         assertThat(you.run("table")).contains("a roster that has a column Team");
         export("Team", "", "1", "1");
         you.run("grade lab3 groups --roster roster.csv");

@@ -77,7 +77,7 @@ final class ChangingSemester {
         switch (action) {
             case CHANGE_COURSE -> changeCourse();
             case CHANGE_SEED -> changeSeed(lab);
-            case HAND_IN -> you.run("grade " + lab + " " + upload(lab, student));
+            case HAND_IN -> you.run("grade " + lab + " " + upload(lab, student) + " --accept-changes");
             case ENTER_MARKS -> marks.row(lab).putIfAbsent(student, student + ",2,1," + random.nextInt(3));
             case GRADE_AGAIN -> gradeAgain(lab);
             case REPLACE_DOWNLOAD -> replaceDownload(lab);
@@ -186,6 +186,7 @@ final class ChangingSemester {
         GradeTable table = tableWithMarks("results");
         String output = you.run("table");
         String context = log + "\n" + output;
+        String explanations = you.run("explain 1001") + you.run("explain 1002");
 
         assertThat(table.columns()).as(context).contains("first-hunt").isEqualTo(fresh.columns());
         for (String column : table.columns()) {
@@ -201,7 +202,9 @@ final class ChangingSemester {
                     .isEqualTo(Lists.transform(fresh.rows(), GradeTable.Row::totalText));
         }
         for (String lab : NAMES) {
-            assertThat(output.contains(lab + "-hunt: the marks of")).as(context).isEqualTo(withOldMarks.contains(lab));
+            assertThat(explanations.contains(lab + "-hunt: the marks of"))
+                    .as(context)
+                    .isEqualTo(withOldMarks.contains(lab));
         }
         for (GradeTable.Row row : table.rows()) {
             assertThat(countedSteps(table, row)).as(context).doesNotHaveDuplicates();
@@ -219,7 +222,7 @@ final class ChangingSemester {
         List<String> steps = new ArrayList<>();
         for (String lab : NAMES) {
             LabGrade grade = row.grades().get(lab);
-            if (!grade.isPending()) {
+            if (!grade.isOpen()) {
                 steps.addAll(table.semester()
                         .lab(lab)
                         .store()

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.classroom.export.ExportFormat;
 import io.multiraft.grader.classroom.submission.DownloadArchive;
+import io.multiraft.grader.classroom.table.LabGrade;
+import io.multiraft.grader.classroom.table.Numbers;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.hunt.HuntFolder;
@@ -56,11 +58,36 @@ class EarlierResultsTest {
     }
 
     private void assertSameAsInRelease(String results) {
-        assertThat(you.run("table --csv now.csv --results " + results))
-                .isEqualTo(FileAccess.read(you.path("table.txt")));
+        assertThat(withoutNotes(you.run("table --csv now.csv --results " + results)))
+                .isEqualTo(withoutNotes(FileAccess.read(you.path("table.txt"))));
         assertThat(you.lines("now.csv")).isEqualTo(you.lines("table.csv"));
+        assertExportsAreSameUnlessRulesApply(results);
+    }
+
+    private static String withoutNotes(String output) {
+        return output.replaceAll("(?m)^(lab: |the gradebook |\\S+ does not count for the total).*\n", "")
+                .strip();
+    }
+
+    /** The stored exports have the points of the tests. Today's have the grade, and none exists for an excused student. */
+    private void assertExportsAreSameUnlessRulesApply(String results) {
         you.run("export --format gradescope --to now --results " + results);
-        assertThat(you.files("now")).isEqualTo(you.files("exports"));
+        Map<String, String> now = you.files("now");
+        you.files("exports").forEach((file, stored) -> {
+            String[] names = file.replace(".json", "").split("/", -1);
+            LabGrade grade = you.table(results)
+                    .named(names[1], Semester.assignmentOf(names[0]))
+                    .get(0)
+                    .grades()
+                    .get(names[0]);
+            if (grade.state() == LabGrade.State.EXCUSED) {
+                assertThat(now).doesNotContainKey(file);
+            } else if (grade.result() == null || grade.result().score() == grade.points()) {
+                assertThat(now).containsEntry(file, stored);
+            } else {
+                assertThat(now.get(file)).startsWith("{\n  \"score\" : " + Numbers.exact(grade.points()) + ",");
+            }
+        });
     }
 
     @Test
@@ -68,9 +95,11 @@ class EarlierResultsTest {
         open("15bfc1c8");
         assertThat(you.run(2, "export --format classroom50")).contains("has several");
         you.write("roster.csv", "id,login,name", "1,alice,Alice Ames", "2,bob,Bob Berg", "3,,王小明");
-        assertThat(you.run("grade lab3 submissions --roster roster.csv --change-settings"))
-                .contains("with a secret seed", "1 Alice Ames, lab3: 24 -> 0");
-        assertThat(you.run("table")).contains("graded again: asked for it", "+5");
+        String command = "grade lab3 submissions --roster roster.csv --change-settings";
+        assertThat(you.run(2, command)).contains("a correction in points", "percent = 5 keeps");
+        you.rules(FileAccess.read(you.path("results/class.toml")).replace("points = 5", "percent = 5"));
+        assertThat(you.run(command)).contains("with a secret seed", "1 Alice Ames, lab3: 24 -> 0");
+        assertThat(you.run("table")).contains("graded again: asked for it", "set to 5%");
         assertThat(you.grades("lab3")).isEqualTo("0,5,0");
         assertThat(you.path("results/lab3/replaced/alice/1.json")).content().contains("\"score\" : 30");
     }
@@ -128,19 +157,17 @@ class EarlierResultsTest {
         Map<String, String> untouched = you.files("results");
         you.run("merge results --results merged");
 
-        // release 1.5.0 complained about files that it had written itself
-        String expected = FileAccess.read(you.path("table.txt")).replaceAll(".*-tests.json is not read.*\n", "");
+        String expected = withoutNotes(FileAccess.read(you.path("table.txt")));
 
         for (String results : List.of("results", "merged")) {
             String table = you.run("table --csv now.csv --gradebook book.csv --results " + results);
-            assertThat(table.replace(you.path(results).toString(), "results").replace('\\', '/'))
-                    .isEqualTo(expected);
+            assertThat(withoutNotes(table)).isEqualTo(expected);
             assertThat(you.lines("now.csv")).isEqualTo(you.lines("table.csv"));
             assertThat(you.lines("book.csv")).isEqualTo(you.lines("gradebook.csv"));
             assertThat(you.run("explain 1001 --results " + results))
-                    .isEqualTo(FileAccess.read(you.path("explain.txt")));
-            you.run("export --format gradescope --to now --results " + results);
-            assertThat(you.files("now/config")).hasSize(exports).isEqualTo(you.files("exports/config"));
+                    .startsWith(FileAccess.read(you.path("explain.txt")));
+            assertExportsAreSameUnlessRulesApply(results);
+            assertThat(you.files("now/config")).hasSize(exports);
         }
         assertThat(you.files("results")).isEqualTo(untouched);
     }
@@ -216,7 +243,7 @@ class EarlierResultsTest {
         List<String> printed = changedLines("keys/1002-first.html");
         you.put("config", "late/" + late, 10, 0);
 
-        assertThat(you.run("grade config late" + options))
+        assertThat(you.run("grade config late --accept-changes" + options))
                 .contains("the prepared meetings of 1002 are outdated, because " + reason
                         + "; run ./lab class hunt config");
         assertThat(you.run("hunt config"))
@@ -229,14 +256,15 @@ class EarlierResultsTest {
     @Test
     void theBonusOfA337116fStaysWithinTheLimitsOfClassroom50() {
         openWithCourse();
-        SubmissionResult result =
-                you.table().rows().get(0).grades().get("config").result();
+        LabGrade grade = you.table().rows().get(0).grades().get("config");
         Map<String, String> environment = Map.of("CLASSROOM", "c", "SUBMISSION_TAG", "submit/a", "COMMIT_URL", "u");
 
-        assertThat(result.score()).isEqualTo(33);
+        assertThat(grade.points()).isEqualTo(33);
         assertThat(ExportFormat.CLASSROOM50
                         .convert(
-                                result,
+                                "1001",
+                                "config",
+                                grade,
                                 Optional.empty(),
                                 new ExportFormat.Context(Set.of(), environment, Instant.EPOCH))
                         .replaceAll("[\"\\s]", ""))

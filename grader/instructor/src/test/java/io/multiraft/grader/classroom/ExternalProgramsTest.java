@@ -64,4 +64,43 @@ class ExternalProgramsTest {
         you.run("grade lab3 in");
         assertThat(you.run("table")).contains("were not graded: work\n", "were not graded: origin/work\n");
     }
+
+    /** Commits the folder {@code in/ada}, whose code earns these {@code points}, on this day of March. */
+    private void commit(int points, int day) throws Exception {
+        you.put("in/ada", points);
+        shell("cd in/ada; git init -q; date >>README; git add .; GIT_COMMITTER_DATE=2027-03-%02dT12:00:00Z"
+                        .formatted(day)
+                + " git -c user.name=A -c user.email=a@example.org -c commit.gpgsign=false commit -qm x");
+        you.rules("deadlines.lab3 = '2027-03-08 UTC'", "late = { percent-per-day = 10, max-days = 3 }");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80, 14, 80", "90, 10, 72", "90, 14, ''"})
+    void theLastCommitThatChangesTheCodeGivesTheTime(int points, int day, String grade) throws Exception {
+        commit(80, 7);
+        commit(points, day);
+        shell("git clone -q --bare in/ada in/bare.git; git clone -q --depth 2 file://$PWD/in/ada in/shallow");
+        you.run("grade lab3 in");
+
+        assertThat(you.grades("lab3").split(",", -1)).hasSize(3).containsOnly(grade);
+    }
+
+    @Test
+    void aCommitThatIsTooLateReplacesNothing() throws Exception {
+        commit(80, 7);
+        you.run("grade lab3 in");
+        commit(0, 14);
+
+        you.run("grade lab3 in");
+        assertThat(you.run("table")).contains("came too late");
+        assertThat(you.grades("lab3")).isEqualTo("80");
+    }
+
+    @Test
+    void codeThatIsNotCommittedHasNoTime() throws Exception {
+        commit(80, 7);
+        you.put("in/ada", 90);
+
+        assertThat(you.run("grade lab3 in")).contains("the time of submission is unknown");
+    }
 }

@@ -31,11 +31,12 @@ class FallbackNotesTest {
     }
 
     @Test
-    void aResultOfTheWiderFallbackKeepsItsRowAndCausesANote() {
+    void aResultOfTheWiderFallbackKeepsItsRowAndIsExplained() {
         you.notes = List.of(Text.of("run.passes-on-reference", "lab3", 1, "a", "raft", "lab1"));
-        for (String command : List.of("grade lab3 in", "table --csv table.csv", "explain ada")) {
-            assertThat(you.run(command)).as(command).contains("has graded ada on the reference's lower layers");
-        }
+        you.run("grade lab3 in");
+        you.run("table --csv table.csv");
+
+        assertThat(you.run("explain ada")).contains("was graded on the reference's lower layers");
         assertThat(you.lines("table.csv")).contains("ada,80,80,");
     }
 

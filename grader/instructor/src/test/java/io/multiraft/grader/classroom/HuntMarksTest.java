@@ -57,12 +57,22 @@ class HuntMarksTest {
     void marksSurviveANewStudentAndAMerge() {
         instructor.write(SHEET, TITLES + ",room", "007,2,2,1,B12");
         instructor.run("hunt lab3");
-        assertThat(instructor.lines(SHEET)).containsExactly(TITLES + ",room", "007,2,2,1,B12", "008,,,,");
+        assertThat(instructor.lines(SHEET)).containsExactly(TITLES + ",room", "007,2,2,1,B12");
+        assertThat(instructor.lines(SHEET.replace(".csv", "-2.csv"))).endsWith("008,Ben,,,,");
         Map<String, String> before = instructor.files("results");
         instructor.run("hunt lab3");
         assertThat(instructor.files("results")).isEqualTo(before);
         instructor.run("merge results --results all");
         assertThat(gradebook(" --results all")).contains("007,Ada,80,5,80");
+    }
+
+    @Test
+    void anotherSheetWithOtherMarksLeavesTheGradeOpen() {
+        instructor.write(SHEET, TITLES, "007,2,2,2");
+        instructor.write("results/lab3/hunt/backup.csv", TITLES, "007,0,0,0");
+
+        assertThat(instructor.run("table")).contains("have different marks for 007");
+        assertThat(instructor.grades("lab3-hunt")).isEqualTo(",");
     }
 
     @ParameterizedTest
@@ -96,7 +106,6 @@ class HuntMarksTest {
             monday/marks.csv    | TITLES/008,1,1,1           | marks.csv is not read
             first/008/marks.csv | TITLES/008,2,2,2           | marks.csv is not read
             rooms.csv           | time,room/10:00,B12        | nothing in rooms.csv counts
-            backup.csv          | TITLES/007,0,0,0           | only the former count
             marks-2.csv         | 008,1,1,1/TITLES           | it is above the titles
             marks-2.csv         | TITLES,total/008,,,,5      | these columns are not read: total
             marks-2.csv         | TITLES,remark/008,,,,ill   | beside the remark "ill"
@@ -168,7 +177,9 @@ class HuntMarksTest {
         String command = "grade lab3 next --roster roster.csv --seed 2";
 
         assertThat(instructor.run(2, command)).contains("to begin a new class");
-        assertThat(instructor.run(command + " --change-settings")).contains("2 new students", "to begin a new class");
-        assertThat(instructor.run("table")).contains("the marks of 007 still count, but may be outdated");
+        assertThat(instructor.run(2, command + " --change-settings"))
+                .contains("2 new students", "to begin a new class");
+        instructor.run(command + " --change-settings --accept-changes");
+        assertThat(instructor.run("explain 007")).contains("the marks of 007 still count, but may be outdated");
     }
 }

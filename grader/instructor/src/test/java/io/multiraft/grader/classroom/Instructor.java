@@ -43,12 +43,13 @@ import picocli.CommandLine;
 
 /**
  * Enters {@code ./lab class} commands in a folder, with a stand-in for the grading: code earns the points that a
- * comment in it names, minus {@code seed - 1} and minus {@link #strictness}.
+ * comment in it names, minus {@code seed - 1} unless the seed is a secret, and minus {@link #strictness}.
  */
 final class Instructor {
     private static final Pattern POINTS = Pattern.compile("// (\\d+) points");
     private static final Pattern PRINTED_COMMAND = Pattern.compile("(?m)\\./lab class (grade .*)$");
-    private static final Set<String> PATH_OPTIONS = Set.of("--roster", "--results", "--to", "--csv", "--gradebook");
+    private static final Set<String> PATH_OPTIONS =
+            Set.of("--roster", "--results", "--to", "--csv", "--gradebook", "--html", "--seed-file");
     private static final Instant NOW = Instant.parse("2027-03-10T00:00:00Z");
 
     private final Path folder;
@@ -70,6 +71,9 @@ final class Instructor {
 
     /** If it is set, each report has one test, which passes if the code earns at least these points. */
     Integer pointsToPass;
+
+    /** If it is set, each grading ends with this status instead of a verdict. */
+    SubmissionResult.Status failure;
 
     int exitCode;
 
@@ -281,8 +285,19 @@ final class Instructor {
             Matcher points =
                     POINTS.matcher(code.values().stream().map(SampleFiles::text).collect(Collectors.joining()));
             int named = points.find() ? Integer.parseInt(points.group(1)) : 0;
-            gradings.add(List.of(named, (int) options.seed()));
-            long score = Math.max(0, named - (options.seed() - 1) - strictness);
+            int seed = options.hasSecretSeed() ? 1 : (int) options.seed();
+            gradings.add(List.of(named, seed));
+            if (failure != null) {
+                return SubmissionResult.withoutPoints(
+                        lab,
+                        failure,
+                        Text.of("feedback.time-limit-reached"),
+                        max,
+                        StudentCode.hash(code),
+                        options.settings(version()),
+                        null);
+            }
+            long score = Math.max(0, named - (seed - 1) - strictness);
             if (earnsPercentage) {
                 score = score * (max + scoring.bonus()) / 100;
             }

@@ -38,10 +38,11 @@ class MoodleTest {
     @CsvSource(delimiter = '|', textBlock = """
             Wednesday, 3 March 2027, 9:15 PM     | 70
             Wednesday, March 3, 2027, 12:15 AM   | 80
-            Mittwoch, 3. März 2027, 21:15        | 70
-            miércoles, 3 de marzo de 2027, 09:15 | 80
+            Mittwoch, 3. März 2027, 21:15        | ''
+            2027-03-03 09:15                     | 80
+            2027年3月3日 星期三 下午 9:15          | 70
             2027年03月3日 星期三 21:15             | 70
-            03/04/2027 21:15                     | 100
+            03/04/2027 21:15                     | ''
             """)
     void theTimeInTheWorksheetCountsIfItIsClear(String time, String grade) {
         worksheet(71, time);
@@ -68,7 +69,7 @@ class MoodleTest {
         you.write("roster.csv", titles, "Participant 9" + ada, "Participant 9" + dov.formatted(""));
         you.run("grade lab4 next --roster roster.csv");
 
-        assertThat(you.run("table --gradebook book.csv --lab lab3")).contains("keeps the existing grade 17,50");
+        assertThat(you.run("table --gradebook book.csv --lab lab3")).contains("keeps the platform's grade 17,50");
         assertThat(you.lines("book.csv")).endsWith("Participant 72,Dov Lin,dl@example.org,\"17,50\",-");
         assertThat(you.run("table --gradebook book.csv --lab lab4")).doesNotContain("keeps");
         assertThat(you.lines("book.csv")).endsWith("Participant 92,Dov Lin,dl@example.org,0,-");
@@ -137,9 +138,11 @@ class MoodleTest {
         you.write(
                 "roster.csv",
                 "Identifiant;Nom complet;Courriel;Statut;Note;Note maximale;Modifié (travail);Modifié (note)",
-                "Participant71;Ada Voss;k7@example.org;Remis;20,00;20,00;mercredi 3 mars 2027, 19:15;-");
+                "Participant71;Ada Voss;k7@example.org;Remis;;20,00;mercredi 3 mars 2027, 19:15;-");
         you.run("grade lab3 in --roster roster.csv");
         you.rules(RULES);
+        assertThat(you.run("table")).contains("worksheet in English");
+        you.rules(RULES, "days-late.lab3.'Ada Voss' = 2");
         you.run("table --gradebook book.csv");
         assertThat(you.lines("book.csv"))
                 .containsExactly(
@@ -160,10 +163,10 @@ class MoodleTest {
         you.rules(RULES);
         you.run("grade lab3 in --roster roster.csv");
         you.put("late" + UPLOAD, 50);
-        you.run("grade lab3 late");
-        assertThat(you.run("table")).contains("the deadline is not applied");
+        you.run("grade lab3 late --accept-changes");
+        assertThat(you.run("table")).contains("the time of submission is unknown");
         worksheet(71, "Friday, 5 March 2027, 7:15 PM");
-        assertThat(you.run("grade lab3 late --roster roster.csv")).contains("50 -> 30", "4 days late");
+        assertThat(you.run("grade lab3 late --roster roster.csv")).contains("80 -> 30");
         you.run("grade lab3 in");
         assertThat(you.grades("lab3")).isEqualTo("30");
     }

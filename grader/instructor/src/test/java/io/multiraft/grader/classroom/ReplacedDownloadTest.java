@@ -97,11 +97,11 @@ class ReplacedDownloadTest {
     void theInstructorCanAcceptSuchUploadsOnceAndLeaveThemOutLater() {
         String file = "vossada_1001_6001_raft-log-submission.zip";
         upload(file, 100);
-        you.run("grade raft in --accept-other-names");
+        you.run("grade raft in --accept-other-names --accept-changes");
         you.run("grade raft in");
         assertThat(you.grades("raft")).isEqualTo("30,0,0");
 
-        you.run("grade raft in --assign " + file + "=nobody");
+        you.run("grade raft in --assign " + file + "=nobody --accept-changes");
         assertThat(you.grades("raft")).isEqualTo("3,0,0");
     }
 
@@ -117,13 +117,13 @@ class ReplacedDownloadTest {
 
     @Test
     void repositoriesServeSeveralAssignments() {
-        upload("raft-log-1001", 50);
+        you.put("raft", "in/raft-log-1001", 50, -1);
         upload("raft-log-1002.zip", 60);
         you.write("in/raft-log-1002.zip/lab1-raft/src/main/java/io/multiraft/raft/Raft.java", "interface Raft {}");
         upload("1003/lab1-raft/src/main/java/io/multiraft/lab1", 70);
         upload("1003/raft-log-submission.zip", 70);
 
-        assertThat(you.run("grade raft in")).doesNotContain("named for");
+        assertThat(you.run("grade raft in --accept-changes")).doesNotContain("named for");
         assertThat(you.grades("raft")).isEqualTo("15,18,21");
     }
 
@@ -144,7 +144,7 @@ class ReplacedDownloadTest {
         you.run("grade raft in");
         you.run("grade raft --change-settings");
 
-        assertThat(you.run("table")).contains("belong to nobody, and are not graded: final.zip");
+        assertThat(you.run("table")).contains("for each of final.zip");
     }
 
     @Test

@@ -6,22 +6,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A result stays valid until something changes that could change it. */
+/** Only a verdict says something about a submission. */
 class SubmissionResultTest {
     private static final Settings SETTINGS = new Settings(1, true, 10, "grader");
 
-    private static SubmissionResult result(Status status, Integer limitMinutes) {
-        return new SubmissionResult(
-                "lab1", "a", status, null, 0, 100, "code", SETTINGS, null, null, List.of(), null, limitMinutes, null);
-    }
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            GRADED             |                                                                              | true
+            DOES_NOT_COMPILE   | the code does not compile: A.java:1: error: class expected                   | true
+            DOES_NOT_COMPILE   | 'the code does not compile: '                                                | false
+            DOES_NOT_COMPILE   | the code does not compile: Error: Could not create the Java Virtual Machine. | false
+            UNREADABLE         | reading the archive takes too long                                           | false
+            TIMED_OUT          | the tests reached the time limit                                             | false
+            ERROR              | the grader failed in some tests                                              | false
+            CHANGED_GIVEN_CODE | the submission changes given code                                            | false
+            """)
+    void aStoredFailureOfTheMachineIsNoVerdict(Status status, String reason, boolean isVerdict) {
+        SubmissionResult result = new SubmissionResult(
+                "lab1", "a", status, reason, 0, 100, "code", SETTINGS, null, null, List.of(), null, null, null);
 
-    @Test
-    void onlyAHigherTimeLimitGivesASlowSubmissionAnotherChance() {
-        assertThat(result(Status.TIMED_OUT, 20).needsAnotherRun(20)).isFalse();
-        assertThat(result(Status.TIMED_OUT, 20).needsAnotherRun(30)).isTrue();
-        assertThat(result(Status.TIMED_OUT, null).needsAnotherRun(20)).isTrue();
-        assertThat(result(Status.GRADED, null).needsAnotherRun(30)).isFalse();
+        assertThat(result.isVerdict()).isEqualTo(isVerdict);
     }
 }

@@ -37,7 +37,7 @@ class TeamsTest {
         assertThat(you.run("grade lab3 in --roster later.csv")).contains("lab3 keeps its teams");
         assertThat(you.grades("lab3")).isEqualTo("70,70,100,100");
         assertThat(you.grades("lab4")).isEqualTo("50,0,50,0");
-        assertThat(you.run("grade lab3 in --roster later.csv --teams Team"))
+        assertThat(you.run("grade lab3 in --roster later.csv --teams Team --accept-changes"))
                 .contains("1002, lab3: 70 -> 100 (in the team Blue");
     }
 
@@ -45,7 +45,7 @@ class TeamsTest {
     void correctedTeamsApplyToAllDownloadsOfTheLab() {
         you.put("late/Blue.zip", 60);
         you.run("grade lab3 late --roster roster.csv");
-        you.run("grade lab3 in --roster later.csv");
+        you.run("grade lab3 in --roster later.csv --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("100,60,100,60");
     }
 
@@ -55,7 +55,7 @@ class TeamsTest {
         you.run("grade lab3 in --roster roster.csv");
         assertThat(you.run("grade lab3 in --roster plain.csv")).contains("no longer in the roster: 1003");
         assertThat(you.grades("lab3")).isEqualTo("100,100,0");
-        assertThat(you.run("grade lab3 in --teams none")).contains("1002, lab3: 100 -> 0");
+        assertThat(you.run("grade lab3 in --teams none --accept-changes")).contains("1002, lab3: 100 -> 0");
     }
 
     @Test
@@ -73,7 +73,7 @@ class TeamsTest {
         you.write("later.csv", "ID", "1001");
         you.run("grade lab3 in --roster roster.csv");
         you.run("grade lab4 next --roster later.csv");
-        you.run("grade lab4 next --roster roster.csv");
+        you.run("grade lab4 next --roster roster.csv --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("100,100,0,0");
     }
 

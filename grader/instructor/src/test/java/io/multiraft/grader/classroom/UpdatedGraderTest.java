@@ -29,14 +29,14 @@ class UpdatedGraderTest {
         for (String command : List.of("grade lab3 in --dry-run", "grade lab3 in")) {
             assertThat(you.run(command))
                     .contains(
-                            "another version of the grader",
+                            "Another version of the grader",
                             "grade lab3 --change-settings",
                             "as the others were graded",
                             "release 2.0.0 (commit c0ffee0)")
                     .doesNotContain("80 ->");
         }
         assertThat(you.grades("lab3")).isEqualTo("80,60");
-        assertThat(you.run("table")).contains("versions of the grader");
+        assertThat(you.run("explain 1002")).contains("versions of the grader");
     }
 
     @Test
@@ -53,7 +53,7 @@ class UpdatedGraderTest {
         you.put("in/1002.zip", 70);
         you.run("grade lab3 in");
         you.strictness = 0;
-        assertThat(you.run("grade lab3 in --change-settings")).doesNotContain("Warning");
+        assertThat(you.run("grade lab3 in --change-settings")).doesNotContain("Another");
         assertThat(you.grades("lab3")).isEqualTo("80,70");
         assertThat(you.gradings).containsOnly(List.of(70, 1));
     }
@@ -97,7 +97,7 @@ class UpdatedGraderTest {
         assertThat(you.path("results/feedback/1002.html")).content().doesNotContain("another version");
 
         you.put("late/1001.zip", 79);
-        you.run("grade lab3 late");
+        you.run("grade lab3 late --accept-changes");
         you.run("grade lab3 --change-settings --seed 11");
         you.run("feedback --no-diagrams");
         assertThat(you.path("results/feedback/1001.html"))

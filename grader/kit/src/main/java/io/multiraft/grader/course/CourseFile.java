@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads {@link Course#PATH}, and explains each mistake with its line. {@link Points} checks the table of points. */
@@ -172,7 +174,23 @@ public final class CourseFile {
             } else {
                 key = isOwn ? "course.needs-left-out" : "course.needs-given";
             }
-            throw places.get(step.name()).mistake(Text.format(key, step.name(), needed.name()));
+            throw places.get(step.name())
+                    .mistake(
+                            key.equals("course.needs-given")
+                                    ? Text.format(key, step.name(), needed.name(), stepsToGive(course))
+                                    : Text.format(key, step.name(), needed.name()));
         }
+    }
+
+    /** The items of a list {@code given} that has the present ones, and all steps that are needed and left out. */
+    private static String stepsToGive(Course course) {
+        Set<LabStep> steps = new HashSet<>(course.given());
+        course.assignments()
+                .forEach(assignment -> assignment.steps().forEach(step -> steps.addAll(step.prerequisites())));
+        return LabStep.ALL.stream()
+                .filter(step ->
+                        steps.contains(step) && course.assignmentOf(step.name()).isEmpty())
+                .map(step -> '"' + step.name() + '"')
+                .collect(Collectors.joining(", "));
     }
 }

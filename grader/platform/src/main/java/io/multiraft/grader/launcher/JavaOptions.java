@@ -56,7 +56,9 @@ public final class JavaOptions {
         }
 
         static Workload of(List<String> arguments) {
-            if (arguments.contains("--isolated")) {
+            // the code of another folder is isolated by default
+            if ((String.join(" ", arguments) + " ")
+                    .matches("(?s).*--isolated .*|grade .*--impl[ =](?!reference |mine ).*")) {
                 return SIMULATION;
             }
             return !arguments.isEmpty() && arguments.get(0).matches("server|cluster|bench|live") ? SERVER : SHORT;

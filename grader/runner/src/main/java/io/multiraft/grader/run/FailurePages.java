@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** The pages that show failed runs and the files that belong to them, in the repository {@code home}. */
 public record FailurePages(Path home) {
     public Path folder() {
-        return home.resolve(".lab/failures");
+        return SubmissionFolder.current().map(SubmissionFolder::failures).orElse(home.resolve(".lab/failures"));
     }
 
     /** The files whose names begin with {@code prefix}. The name of a file begins with the name of its test. */

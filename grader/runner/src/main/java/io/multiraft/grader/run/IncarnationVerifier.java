@@ -139,6 +139,7 @@ final class IncarnationVerifier implements AutoCloseable {
                     TestMethod test = remaining.get(passed).test();
                     boolean getsSecondAttempt = current.wasKilledFromOutside() && retried.add(test);
                     if (!getsSecondAttempt) {
+                        current.requireFaultOfCode();
                         failed.add(test);
                     }
                     endProcess();

@@ -89,7 +89,9 @@ final class IsolatedWorkers implements Workers {
             process.close();
             return recordAndJudge(request, startProcess(kind), /* mayRetry= */ false);
         } else {
-            process.close();
+            try (process) {
+                process.requireFaultOfCode();
+            }
         }
         if (outcome.hasPassed() && request instanceof RunRequest.Runs) {
             verifier.add(request, submission.incarnations());

@@ -37,7 +37,7 @@ public interface RunSeeds {
 
     /**
      * Derives all seeds from a number. A number with more than 48 bits counts as a secret, and the seed of a run does
-     * not reveal it. {@code ./lab class grade --seed-file} uses such a number.
+     * not reveal it. {@code ./lab class grade} uses such a number.
      */
     static RunSeeds from(long base) {
         RunSeeds secret = from(ByteBuffer.allocate(Long.BYTES).putLong(base).array());

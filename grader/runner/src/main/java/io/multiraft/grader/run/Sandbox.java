@@ -53,7 +53,7 @@ public final class Sandbox {
 
     /** Limits for a compiler: it may write files of limited size, and has a minute of processor time. */
     private static final String COMPILER_LIMITS =
-            "ulimit -c 0; ulimit -f 50000; ulimit -n 512; ulimit -t 60; exec \"$@\"";
+            "ulimit -c 0; ulimit -f 50000; ulimit -n 512; ulimit -t 70; ulimit -S -t 60; exec \"$@\"";
 
     private static final int CLEANUP_SECONDS = 2;
 
@@ -83,12 +83,17 @@ public final class Sandbox {
      * @throws IllegalArgumentException if bubblewrap is required and does not work
      */
     public static Sandbox create(Mode mode) {
+        return create(mode, "--sandbox off");
+    }
+
+    /** The same for a command in which the user goes on without bubblewrap by {@code option}. */
+    public static Sandbox create(Mode mode, String option) {
         if (mode == Mode.OFF) {
             return new Sandbox(false, null);
         }
         Optional<String> reason = reasonNotWorking();
         if (reason.isPresent() && mode == Mode.REQUIRE) {
-            throw new IllegalArgumentException(reason.get());
+            throw new IllegalArgumentException(Text.format("run.sandbox-required", reason.get(), option));
         }
         return new Sandbox(reason.isEmpty(), reason.orElse(null));
     }

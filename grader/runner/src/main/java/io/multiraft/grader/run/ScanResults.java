@@ -61,4 +61,14 @@ final class ScanResults {
                 findings(classes).flatMap(each -> each.exitCalls().stream()).toList();
         return exits.isEmpty() ? Text.EMPTY : Text.of("run.possible-exits", Text.list(exits));
     }
+
+    /**
+     * Whether a process with {@code classes} has ended for a reason other than their code: it has not filled its heap, and
+     * they have no call that ends a process. Java may have been killed, or may have got no memory from the system.
+     */
+    boolean isFailureOfMachine(CompiledLayers classes, int exitCode) {
+        return exitCode != 0
+                && exitCode != Worker.EXIT_OUT_OF_MEMORY
+                && possibleExits(classes).isEmpty();
+    }
 }

@@ -6,16 +6,19 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
+import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -33,6 +36,7 @@ final class SubmissionProcess implements AutoCloseable {
     private static final int EXIT_CODE_OF_SIGKILL = 137;
 
     private final Process process;
+    private final CompiledLayers classes;
     private final DataOutputStream requests;
     private final DataInputStream replies;
     private volatile Duration processorTimeAtRequest = Duration.ZERO;
@@ -43,6 +47,7 @@ final class SubmissionProcess implements AutoCloseable {
     private volatile List<ProcessHandle> descendants = List.of();
 
     SubmissionProcess(Sandbox sandbox, String role, CompiledLayers classes, List<String> options) {
+        this.classes = classes;
         List<String> allOptions = new ArrayList<>(List.of(
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
@@ -66,6 +71,21 @@ final class SubmissionProcess implements AutoCloseable {
         guard.setDaemon(true);
         guard.start();
         send(ByteString.copyFromUtf8(Json.toSingleLine(classes)));
+        awaitStart();
+    }
+
+    /** A process that cannot start says nothing about the code, so it must not fail a test. */
+    private void awaitStart() {
+        flush();
+        try {
+            if (replies.readInt() != SubmissionWorker.STARTED) {
+                throw new EOFException();
+            }
+        } catch (IOException e) {
+            close();
+            throw new UncheckedIOException(new IOException(Text.format("run.worker-not-started", "")));
+        }
+        requestCompleted();
     }
 
     /** Sends bytes; {@link #flush} must follow. If the process has ended, reading the next reply fails. */
@@ -103,13 +123,30 @@ final class SubmissionProcess implements AutoCloseable {
      * memory. Another submission may be the cause. Call this only after the replies have ended.
      */
     boolean wasKilledFromOutside() {
+        return ownExitCode().equals(OptionalInt.of(EXIT_CODE_OF_SIGKILL));
+    }
+
+    /**
+     * Call this before an incomplete reply fails a test.
+     *
+     * @throws UncheckedIOException if the machine has ended the process
+     */
+    void requireFaultOfCode() {
+        OptionalInt exitCode = ownExitCode();
+        if (exitCode.isPresent() && new ScanResults().isFailureOfMachine(classes, exitCode.getAsInt())) {
+            throw new UncheckedIOException(new IOException(Text.format("run.java-failed", exitCode.getAsInt())));
+        }
+    }
+
+    /** Empty if the process is still running, or if the grader has ended it. */
+    private OptionalInt ownExitCode() {
         try {
-            return !isClosed
-                    && RunningTime.clock().await(process::waitFor, Duration.ofSeconds(1))
-                    && process.exitValue() == EXIT_CODE_OF_SIGKILL;
+            return !isClosed && RunningTime.clock().await(process::waitFor, Duration.ofSeconds(1))
+                    ? OptionalInt.of(process.exitValue())
+                    : OptionalInt.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false;
+            return OptionalInt.empty();
         }
     }
 

@@ -36,6 +36,9 @@ final class SubmissionWorker {
     /** Sent instead of the length of the next block: the process ends, and the reason follows. */
     static final int FAILURE = -1;
 
+    /** The first thing that the process sends, before it has loaded any code under test. */
+    static final int STARTED = -2;
+
     private static final OutputMeter OUTPUT = new OutputMeter();
 
     private final DataInputStream requests = new DataInputStream(new BufferedInputStream(System.in, 1 << 16));
@@ -45,7 +48,10 @@ final class SubmissionWorker {
     private final Supplier<Object[]> factories;
 
     private SubmissionWorker() throws IOException {
-        submission = new Implementations(Json.parse(readText(), CompiledLayers.class));
+        CompiledLayers classes = Json.parse(readText(), CompiledLayers.class);
+        replies.writeInt(STARTED);
+        replies.flush();
+        submission = new Implementations(classes);
         factories = Suppliers.memoize(() -> RepeatedIncarnation.factories(submission));
     }
 
@@ -117,7 +123,7 @@ final class SubmissionWorker {
 
     private void fail(Text facts) {
         sendText(FAILURE, Json.toSingleLine(facts));
-        Runtime.getRuntime().halt(1);
+        Runtime.getRuntime().halt(0);
     }
 
     private void repeatAll() throws IOException {

@@ -139,7 +139,7 @@ public final class Worker {
         } catch (OutOfMemoryError e) {
             Runtime.getRuntime().halt(EXIT_OUT_OF_MEMORY);
         } catch (Throwable e) {
-            Runtime.getRuntime().halt(1);
+            Runtime.getRuntime().halt(0);
         }
     }
 

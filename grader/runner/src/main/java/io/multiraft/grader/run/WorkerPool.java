@@ -121,6 +121,8 @@ public final class WorkerPool implements Workers {
             } else if (outcome == null && process.startFailure().isPresent()) {
                 return new RunOutcome.GraderError(
                         RunTotals.NONE, process.startFailure().orElseThrow());
+            } else if (outcome == null && scanResults.isFailureOfMachine(request.classes(), process.exitCode())) {
+                return new RunOutcome.GraderError(RunTotals.NONE, Text.of("run.java-failed", process.exitCode()));
             }
             crashes.incrementAndGet();
             return outcome != null

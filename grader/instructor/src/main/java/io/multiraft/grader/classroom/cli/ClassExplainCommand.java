@@ -6,7 +6,6 @@ import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules;
 import io.multiraft.grader.classroom.table.OutdatedWork;
-import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
@@ -31,7 +30,7 @@ final class ClassExplainCommand extends Subcommand {
     @Override
     public Integer call() {
         GradingRules rules = rulesOptions.rules(options.results());
-        GradeTable table = GradeTable.of(options.results().readGraded(), rules, Course.of(LabHome.path()));
+        GradeTable table = rulesOptions.table(options.results());
         List<Row> rows = table.labs().stream()
                 .flatMap(lab -> table.named(who, lab).stream())
                 .distinct()

@@ -1,32 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.ResultFolder;
-import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.UpdateNote;
 import io.multiraft.grader.classroom.export.ExportFormat;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.hunt.Rubric;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Converts the results of a class for a learning platform. */
+/** Converts the grades of a class and their results for a learning platform. */
 @Command(name = "export")
 final class ClassExportCommand extends Subcommand {
     @Option(names = "--format", paramLabel = "FORMAT", required = true)
@@ -35,6 +33,9 @@ final class ClassExportCommand extends Subcommand {
     @Mixin
     private ClassOptions options;
 
+    @Mixin
+    private RulesOptions rules;
+
     @Option(names = "--to", paramLabel = "DIR")
     private Path target;
 
@@ -42,79 +43,65 @@ final class ClassExportCommand extends Subcommand {
     public Integer call() {
         ResultFolder results = options.results();
         Path folder = target == null ? results.root().resolve("exports").resolve(format.toString()) : target;
-        ClassState state = new ClassState(results, this::printNotice);
-        GradeTable table = state.table(results.readGraded());
-        state.printOutdated(table);
-        ExportFormat.Context context =
-                new ExportFormat.Context(ClassOptions.hiddenTests(table.semester()), System.getenv(), Instant.now());
-        List<SubmissionResult> all = new ArrayList<>();
-        for (String lab : table.labs()) {
-            Set<String> heldBack = new HashSet<>();
-            for (GradeTable.Row row : table.rows()) {
-                LabGrade grade = row.grades().get(lab);
-                if (grade.isPending() && grade.result() == null) {
-                    heldBack.add(row.choices().get(lab).submission());
-                }
-            }
-            table.choices(lab).forEach((name, choice) -> {
-                if (choice.result().isPresent() && !heldBack.contains(name)) {
-                    all.add(choice.result().get());
-                } else {
-                    FileAccess.runUnchecked(() -> Files.deleteIfExists(file(folder, lab, name)));
-                    printNotice(lab + " is not graded yet for " + name + ", who therefore has no file");
-                }
-            });
-        }
+        GradeTable table = rules.table(results);
+        table.notes().forEach(this::printNotice);
         if (format == ExportFormat.CLASSROOM50
-                && all.stream().map(SubmissionResult::submission).distinct().count() > 1) {
+                && table.rows().stream().filter(row -> !row.choices().isEmpty()).count() > 1) {
             throw new IllegalArgumentException(
                     "Classroom 50 describes one submission in its environment variables, but " + results.root()
                             + " has several; use this format in its autograder, or choose another one");
         }
-        for (SubmissionResult result : all) {
-            FileAccess.write(
-                    file(folder, result.lab(), result.submission()),
-                    format.convert(result, UpdateNote.of(results, result), context));
-            if (!format.allowsExtraCredit() && result.max() > 0 && result.score() > result.max()) {
-                printNotice(result.submission() + " gets " + result.max() + " instead of " + result.score()
-                        + " points in " + result.lab() + ", because " + format + " takes no score above the maximum");
+        ExportFormat.Context context =
+                new ExportFormat.Context(ClassOptions.hiddenTests(table.semester()), System.getenv(), Instant.now());
+        OutputFiles files = new OutputFiles(results, rules.file());
+        int count = 0;
+        for (String name : table.columns()) {
+            Map<String, MarkSheets.Marks> marks = Semester.isHunt(name)
+                    ? table.semester().lab(Semester.assignmentOf(name)).marks().byStudent(table.names(), note -> {})
+                    : Map.of();
+            for (Row row : table.rows()) {
+                Path file = file(folder, name, submissionOf(row, name));
+                files.requireFree(file);
+                if (hasFile(row, name)) {
+                    files.write(file, convert(row, name, marks.get(row.name()), context));
+                    count++;
+                } else {
+                    FileAccess.runUnchecked(() -> Files.deleteIfExists(file));
+                }
             }
         }
-        int files = all.size();
-        for (GradedAssignment lab : table.semester().labs().values()) {
-            files += exportMarks(lab, table, folder, context);
-        }
-        printLine(files + (files == 1 ? " file is in " : " files are in ") + folder);
+        printLine(count + (count == 1 ? " file is in " : " files are in ") + folder);
         return ExitCode.OK;
     }
 
-    /** Writes a file for each student who has all marks of the hunt about {@code lab}, and returns their number. */
-    private int exportMarks(GradedAssignment lab, GradeTable table, Path folder, ExportFormat.Context context) {
-        String hunt = lab.name() + MarkSheets.SUFFIX;
-        Map<String, MarkSheets.Marks> byStudent = Map.of();
-        try {
-            byStudent = lab.marks().byStudent(table.names(), this::printNotice);
-        } catch (IllegalArgumentException e) {
-            printNotice(hunt + " is not exported: " + e.getMessage());
+    private static String submissionOf(Row row, String name) {
+        return row.choices().containsKey(name) ? row.choices().get(name).submission() : row.name();
+    }
+
+    /** A file is about an upload, about marks, or about a correction. Classroom 50 always needs an upload. */
+    private boolean hasFile(Row row, String name) {
+        LabGrade grade = row.grades().get(name);
+        return grade.state() == LabGrade.State.FINAL
+                && (row.choices().containsKey(name)
+                        || Semester.isHunt(name)
+                        || !grade.corrections().isEmpty())
+                && (format != ExportFormat.CLASSROOM50 || !row.choices().isEmpty());
+    }
+
+    private String convert(Row row, String name, MarkSheets.Marks marks, ExportFormat.Context context) {
+        LabGrade grade = row.grades().get(name);
+        String submission = submissionOf(row, name);
+        if (!format.allowsExtraCredit() && grade.points() > grade.outOf()) {
+            printLine(submission + " gets " + grade.outOf() + " instead of " + grade.text() + " points in " + name
+                    + ", because " + format + " takes no score above the maximum");
         }
-        int files = 0;
-        for (GradeTable.Row row : table.rows()) {
-            MarkSheets.Marks marks = byStudent.get(row.name());
-            Path file = file(folder, hunt, row.name());
-            FileAccess.runUnchecked(() -> Files.deleteIfExists(file));
-            if (marks == null) {
-                continue;
-            }
-            if (marks.points().size() < Rubric.PARTS.size()) {
-                printNotice(hunt + " lacks a mark for " + row.name() + ", who therefore has no file");
-            } else if (format == ExportFormat.CLASSROOM50 && row.choices().isEmpty()) {
-                printNotice(hunt + " has no file for " + row.name() + ", because Classroom 50 needs a submission");
-            } else {
-                FileAccess.write(file, format.convert(row.name(), hunt, marks, context));
-                files++;
-            }
+        if (Semester.isHunt(name)) {
+            boolean isComplete = marks != null && marks.points().size() == Rubric.PARTS.size();
+            return format.convert(submission, name, grade, isComplete ? marks : null, context);
         }
-        return files;
+        Optional<Text> note =
+                Optional.ofNullable(grade.result()).flatMap(result -> UpdateNote.of(options.results(), result));
+        return format.convert(submission, name, grade, note, context);
     }
 
     private Path file(Path folder, String lab, String submission) {

@@ -10,7 +10,6 @@ import io.multiraft.grader.classroom.export.FeedbackPage;
 import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
@@ -54,6 +53,7 @@ final class ClassFeedbackCommand extends Subcommand {
     private Semester semester;
     private FailureDiagrams diagrams;
     private Set<String> hiddenTests;
+    private OutputFiles files;
 
     @Override
     public Integer call() {
@@ -64,17 +64,19 @@ final class ClassFeedbackCommand extends Subcommand {
         GradeTable table = rules.table(results);
         table.notes().forEach(this::printNotice);
         semester = table.semester();
+        files = new OutputFiles(results, rules.file());
         Optional<String> onlyLab = Optional.ofNullable(lab).map(table::column);
         hiddenTests = ClassOptions.hiddenTests(semester);
         diagrams = new FailureDiagrams(LabHome.path(), results, semester);
         Path folder = target == null ? results.root().resolve("feedback") : target;
         if (folder.toString().toLowerCase(Locale.ROOT).endsWith(".zip") && !Files.isDirectory(folder)) {
+            files.requireFree(target);
             writeArchive(table);
         } else {
             Jobs.forEach(
                     table.rows(),
                     jobs,
-                    row -> FileAccess.write(
+                    row -> files.write(
                             folder.resolve(FileNames.portable(row.name()) + ".html"),
                             FeedbackPage.of(options.results(), row, onlyLab, hiddenTests, this::diagram)));
             printLine("wrote " + Quantity.of(table.rows().size(), "page") + " to " + folder);
@@ -94,9 +96,8 @@ final class ClassFeedbackCommand extends Subcommand {
         for (Row row : table.rows()) {
             // the page for a group has only the result of the tests
             boolean hasContent = !archive.isShared(row)
-                    || (!Semester.isHunt(chosen)
-                            && row.choices().get(chosen).result().isPresent());
-            if (archive.has(row) && !row.grades().get(chosen).isPending() && hasContent) {
+                    || (!Semester.isHunt(chosen) && !row.choices().get(chosen).needsGrading());
+            if (archive.has(row) && !row.grades().get(chosen).isOpen() && hasContent) {
                 rows.add(row);
             }
         }
@@ -117,8 +118,8 @@ final class ClassFeedbackCommand extends Subcommand {
                                         this::diagram)
                                 : FeedbackPage.of(
                                         options.results(), row, Optional.of(chosen), hiddenTests, this::diagram)));
-        FileAccess.write(target.toAbsolutePath(), archive.bytes());
-        archive.notes().forEach(this::printNotice);
+        files.write(target, archive.bytes());
+        archive.notes().forEach(this::printLine);
         printLine("wrote " + Quantity.of(rows.size(), "page") + " about " + chosen + " to " + target);
     }
 
@@ -126,7 +127,7 @@ final class ClassFeedbackCommand extends Subcommand {
         return FeedbackPage.testWithDiagram(result, hiddenTests)
                 .filter(test -> !omitsDiagrams)
                 .flatMap(test -> {
-                    Sandbox.Mode sandbox = Sandbox.Mode.AUTO;
+                    Sandbox.Mode sandbox = Sandbox.Mode.REQUIRE;
                     if (diagrams.isMissing(result)) {
                         printLine("drawing the first failure of " + result.submission() + " in " + result.lab());
                         sandbox = sandboxes.computeIfAbsent(
@@ -136,11 +137,11 @@ final class ClassFeedbackCommand extends Subcommand {
                                                 .facts()
                                                 .options()
                                                 .with(result.settings()),
-                                        err()));
+                                        semester.lab(result.lab())));
                     }
                     Optional<String> page = diagrams.page(result, test, sandbox);
                     if (page.isEmpty()) {
-                        printNotice("the page of " + result.submission() + " describes the failure in " + result.lab()
+                        printLine("the page of " + result.submission() + " describes the failure in " + result.lab()
                                 + " without a diagram, because no single run shows it");
                     }
                     return page;

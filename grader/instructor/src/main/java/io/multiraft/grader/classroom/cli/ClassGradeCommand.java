@@ -22,8 +22,10 @@ import io.multiraft.grader.classroom.download.UploadReader;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.Scope;
+import io.multiraft.grader.classroom.table.ChangeGuard;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
@@ -34,14 +36,19 @@ import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.sim.UntrustedText;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -81,8 +88,8 @@ final class ClassGradeCommand extends Subcommand {
     @Option(names = "--jobs", paramLabel = "N")
     private Integer jobs;
 
-    @Option(names = "--accept-changed-code", negatable = true)
-    private Boolean acceptsChangedCode;
+    @Mixin
+    private AcceptOption accepted;
 
     @Option(names = "--accept-other-names")
     private boolean acceptsOtherNames;
@@ -101,6 +108,18 @@ final class ClassGradeCommand extends Subcommand {
     private DownloadContents contents;
     private List<AssignedFile> assignments = List.of();
     private GradeChanges changes;
+
+    /** Whether today's settings apply to all stored code. */
+    private boolean concernsEverybody;
+
+    /**
+     * What one attempt to store the download has come to.
+     *
+     * @param wanted the table with all of the download and the roster
+     * @param stored the part of it that counts now; empty if nothing was stored
+     * @param unasked a line for each grade that {@code wanted} would change
+     */
+    private record Update(GradeTable wanted, Optional<GradeTable> stored, List<String> unasked) {}
 
     @Override
     public Integer call() {
@@ -121,13 +140,17 @@ final class ClassGradeCommand extends Subcommand {
         if (submissions == null) {
             requireStoredCode(stored);
         }
+        if (!part.endsWith("/1") && options.namedSeed().isEmpty() && !hasSharedSeed(semester)) {
+            throw new IllegalArgumentException(
+                    "all parts need the same secret seed; create one with (umask 077; head -c 32 /dev/urandom > seed), and add --seed-file seed on each machine");
+        }
         chosen = chosenOptions(stored);
         roster = rosterOptions.roster(semester, lab, this::printLine);
-        roster.ifPresent(each -> warnOfAnotherClass(semester, each));
+        roster.ifPresent(each -> requireSameClass(semester, each));
         contents = submissions == null
                 ? DownloadContents.NONE
                 : read(rosterOptions.apply(semester, stored, roster).lab(lab));
-        GradeTable preview = withDownload(semester);
+        GradeTable preview = withDownload(semester, stored, Set.of());
         if (submissions == null) {
             printLine("No download is named, so only the code that is stored in " + resultsPath + " is graded.");
         } else {
@@ -146,6 +169,16 @@ final class ClassGradeCommand extends Subcommand {
         return grade(results.update(this::store), chosenPart, stored);
     }
 
+    /** Otherwise, each machine would create a secret of its own. */
+    private boolean hasSharedSeed(Semester semester) {
+        return semester.labs().containsKey(lab)
+                || (!semester.labs().isEmpty()
+                        && semester.lab(semester.labs().lastKey())
+                                .facts()
+                                .options()
+                                .hasSecretSeed());
+    }
+
     private void requireStoredCode(GradedAssignment stored) {
         String advice = "name the download of " + lab + " after the assignment";
         if (stored.submissions().isEmpty()) {
@@ -153,6 +186,8 @@ final class ClassGradeCommand extends Subcommand {
         } else if (rosterOptions.isUsed()) {
             throw new IllegalArgumentException(
                     "--roster, --roster-column, --teams and --assign match files to students; " + advice);
+        } else if (accepted.isUsed()) {
+            throw new IllegalArgumentException(AcceptOption.NAME + " accepts the changes of a download; " + advice);
         } else if (changesSettings && stored.lacksLastLabOf(scope)) {
             throw new IllegalArgumentException("the code of " + lab + " was stored without " + scope.lastLab()
                     + ", which belongs to it now; " + advice);
@@ -163,7 +198,7 @@ final class ClassGradeCommand extends Subcommand {
     private void checkDownload(GradedAssignment stored, GradeTable preview) {
         MisnamedUploads misnamed = new MisnamedUploads(
                 contents, lab, Lists.transform(stored.facts().attempts(), Attempt::origin));
-        new DownloadReport(contents, misnamed, preview, lab).lines().forEach(this::printLine);
+        new DownloadReport(contents, misnamed, preview, lab).lines(isDryRun).forEach(this::printLine);
         if (contents.groups().isEmpty()
                 && contents.strays().stream().noneMatch(DownloadContents.UnownedFile::isLeftOut)) {
             throw new IllegalArgumentException("no file in " + submissions + " belongs to a student of the roster");
@@ -178,7 +213,7 @@ final class ClassGradeCommand extends Subcommand {
     }
 
     private LabOptions chosenOptions(GradedAssignment stored) {
-        LabOptions wanted = options.over(stored.facts().options(), acceptsChangedCode);
+        LabOptions wanted = options.over(stored.facts().options());
         List<String> differences = stored.facts().options().differencesTo(wanted);
         if (!differences.isEmpty()
                 && !changesSettings
@@ -190,23 +225,38 @@ final class ClassGradeCommand extends Subcommand {
                     + "; leave these options out to keep this, or add --change-settings to grade everybody again; "
                     + newClassAdvice());
         }
-        changesSettings |= !differences.isEmpty();
+        concernsEverybody = changesSettings || !differences.isEmpty();
         return wanted;
     }
 
-    /** A student who repeats the course would keep last year's attempts and marks. */
-    private void warnOfAnotherClass(Semester semester, Roster given) {
-        if (semester.roster().isEmpty()) {
+    /** A student who repeats the course would keep last year's attempts and marks, and all would get last year's rules. */
+    private void requireSameClass(Semester semester, Roster given) {
+        Set<String> known = Stream.concat(
+                        semester.roster().stream(),
+                        semester.labs().values().stream().flatMap(each -> each.roster().stream()))
+                .flatMap(old -> old.byKey().keySet().stream())
+                .collect(Collectors.toSet());
+        int newcomers = given.without(known).students().size();
+        int others = given.students().size() - newcomers;
+        boolean isAnother = newcomers > others || (newcomers == others && others < known.size());
+        if (known.isEmpty() || !isAnother || accepted.isUsed()) {
             return;
         }
-        int newcomers = given.without(semester.roster().get().byKey().keySet())
-                .students()
-                .size();
-        if (2 * newcomers >= given.students().size()) {
-            printNotice("the roster has " + Quantity.of(newcomers, "new student") + " among "
-                    + given.students().size() + ", and all earlier attempts and marks in " + resultsPath
-                    + " still count; " + newClassAdvice());
+        List<String> carried = new ArrayList<>();
+        for (Row row : state.table(semester).rows()) {
+            row.grades().forEach((name, grade) -> {
+                if (given.byKey().containsKey(row.name()) && row.choices().containsKey(name)) {
+                    carried.add("  " + row.who() + ", " + name + ": " + (grade.isOpen() ? "open" : grade.text()));
+                }
+            });
         }
+        if (!carried.isEmpty()) {
+            printLine("grades that would be carried into this class: " + carried.size());
+            carried.forEach(this::printLine);
+        }
+        throw new IllegalArgumentException("the roster has " + Quantity.of(newcomers, "new student") + " among "
+                + given.students().size() + ", so nothing was graded; " + newClassAdvice()
+                + "; if it is the same class, add " + AcceptOption.NAME);
     }
 
     private String newClassAdvice() {
@@ -215,7 +265,8 @@ final class ClassGradeCommand extends Subcommand {
     }
 
     private Sandbox.Mode sandbox(LabOptions wanted) {
-        return sandboxes.computeIfAbsent(wanted.isolated(), any -> ClassGradingOptions.checkSandbox(wanted, err()));
+        return sandboxes.computeIfAbsent(
+                wanted.isolated(), any -> ClassGradingOptions.checkSandbox(wanted, ClassGradingOptions.NO_SANDBOX));
     }
 
     private DownloadContents read(GradedAssignment record) {
@@ -237,42 +288,94 @@ final class ClassGradeCommand extends Subcommand {
         }
     }
 
-    private GradeTable withDownload(Semester stored) {
-        Semester semester = rosterOptions.apply(
-                stored.inOrder(course.namesInFile()), results.labOrNew(stored, lab, chosen.schedules()), roster);
-        return state.table(semester.with(new Registration(semester.lab(lab), contents, chosen, grader, scope)
-                .result(assignments, changesSettings)));
+    /** The table with the download and the roster, in which nothing is new for the students {@code keptBack}. */
+    private GradeTable withDownload(Semester stored, GradedAssignment record, Set<String> keptBack) {
+        Semester semester = rosterOptions.apply(stored.inOrder(course.namesInFile()), record, roster);
+        GradedAssignment updated = semester.lab(lab);
+        if (updated.roster().isPresent() && record.roster().isPresent()) {
+            Roster mixed =
+                    updated.roster().get().keeping(keptBack, record.roster().get());
+            updated = updated.with(updated.facts().with(mixed, updated.facts().ownsRoster()));
+        }
+        return state.table(semester.with(new Registration(updated, contents.without(keptBack), chosen, grader, scope)
+                .result(assignments, concernsEverybody)));
     }
 
-    /** All facts are stored before the first test runs, so an interruption leaves gaps and no outdated grades. */
-    private GradeTable store() {
+    /** A team has one upload, so a change that is accepted for one member is accepted for all. */
+    private Predicate<Row> askedRows(GradeTable wanted) {
+        Set<String> keys = wanted.rows().stream()
+                .filter(accepted.rowsIn(wanted, lab))
+                .map(Row::name)
+                .collect(Collectors.toCollection(HashSet::new));
+        contents.groups().stream()
+                .filter(group -> !Collections.disjoint(group.names(), keys))
+                .forEach(group -> keys.addAll(group.names()));
+        return row -> changesSettings || keys.contains(row.name());
+    }
+
+    /**
+     * Stores all code, and all facts that change no grade unasked. This happens before the first test runs, so an
+     * interruption leaves gaps and no outdated grades.
+     */
+    private Update store() {
         Semester stored = results.read(); // another process may have added to it
-        changes = new GradeChanges(results, state.beforeChange(stored, List.of(lab)));
-        GradeTable table = withDownload(stored);
-        GradedAssignment record = table.semester().lab(lab);
+        GradedAssignment old = results.labOrNew(stored, lab, chosen.schedules());
+        boolean isFirstTime = changes == null;
+        if (isFirstTime && stored.labs().containsKey(lab)) {
+            chosen = chosenOptions(old);
+        }
+        GradeTable before = state.beforeChange(stored, List.of(lab));
+        changes = isFirstTime ? new GradeChanges(results, before) : changes;
+        GradeTable wanted = withDownload(stored, old, Set.of());
+        ChangeGuard guard = new ChangeGuard(before);
+        Predicate<Row> isAsked = askedRows(wanted);
+        Optional<GradeTable> allowed =
+                guard.allowedPart(wanted, isAsked, keptBack -> withDownload(stored, old, keptBack));
+        if (isFirstTime) {
+            guard.requireSameResults(allowed.orElse(before), Map.of(lab, changesSettings ? grader.maxPoints() : 0));
+        }
+        results.createFolderOf(lab);
+        results.addInputs(Stream.of(Optional.ofNullable(submissions), rosterOptions.file(), options.seedFile())
+                .flatMap(Optional::stream)
+                .toList());
         contents.handIns()
                 .filter(handIn -> handIn.code() != null)
-                .forEach(handIn -> record.store().add(handIn.code().files()));
-        record.store().addGrader(grader);
+                .forEach(handIn -> old.store().add(handIn.code().files()));
+        old.store().addGrader(grader);
+        allowed.ifPresent(this::write);
+        return new Update(wanted, allowed, guard.lines(wanted, isAsked));
+    }
+
+    private void write(GradeTable table) {
         changes.remember(table);
         table.roster().ifPresent(results::writeRoster);
         results.writeOrder(table.semester());
-        results.write(record);
+        results.write(table.semester().lab(lab));
         state.updateCopies(table, lab);
-        return table;
     }
 
     /** The parts do not depend on which results exist, so all machines agree on them. */
-    private int grade(GradeTable table, Part chosenPart, GradedAssignment before) {
+    private int grade(Update update, Part chosenPart, GradedAssignment before) {
+        GradeTable table = update.wanted();
         Map<String, Choice> choices = table.choices(lab);
-        ClassGrading grading = new ClassGrading(results, table.semester().lab(lab), grader, this::printLine);
+        Map<String, Choice> counting = update.stored()
+                .<Map<String, Choice>>map(each -> each.choices(lab))
+                .orElse(Map.of());
+        ClassGrading grading = new ClassGrading(results, table.semester().lab(lab), counting, grader, this::printLine);
+        Set<Choice> givenUp = givenUp(table);
         List<Choice> handled = new ArrayList<>();
         int known = 0;
         for (DownloadContents.Group group : chosenPart.of(contents.groups())) {
             Choice choice = choices.get(group.names().get(0));
+            List<Choice> members = group.names().stream()
+                    .map(choices::get)
+                    .filter(member -> !givenUp.contains(member))
+                    .toList();
+            if (members.isEmpty()) {
+                continue;
+            }
             handled.add(choice);
-            boolean needsGrading =
-                    grading.add(group.names().stream().map(choices::get).toList());
+            boolean needsGrading = grading.add(members);
             boolean isNewlyRejected = choice.attempt().graded().isEmpty()
                     && !before.facts().attempts().contains(choice.attempt());
             known += needsGrading || isNewlyRejected ? 0 : 1;
@@ -281,10 +384,9 @@ final class ClassGradeCommand extends Subcommand {
                 .map(choices::get)
                 .toList());
         chosenPart.of(others).stream()
-                .filter(other -> grading.add(List.of(other)))
+                .filter(other -> !givenUp.contains(other) && grading.add(List.of(other)))
                 .forEach(handled::add);
-        others.removeIf(other ->
-                changesSettings || submissions == null || other.result().isEmpty());
+        others.removeIf(other -> concernsEverybody || submissions == null || other.needsGrading());
         grading.run(jobs == null ? Runtime.getRuntime().availableProcessors() : jobs, this::sandbox);
         printLine("");
         if (known > 0) {
@@ -297,9 +399,28 @@ final class ClassGradeCommand extends Subcommand {
                         Collectors.counting()));
         byStatus.forEach(
                 (status, number) -> printLine(String.format(Locale.ROOT, "%5d %s", number, status.description())));
-        state.finish(List.of(lab), changes, this::printLine);
-        printSummary(table, others);
-        return byStatus.containsKey(Status.ERROR) ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
+        // new code that has earned the same points changes no grade, so it can count now
+        Update last = update.unasked().isEmpty() ? update : results.update(this::store);
+        if (last.stored().isPresent()) {
+            printSummary(state.finish(List.of(lab), changes, this::printLine), others);
+        }
+        if (!last.unasked().isEmpty()) {
+            printLine("");
+            AcceptOption.report(last.unasked(), last.stored().isPresent()).forEach(this::printLine);
+        }
+        if (handled.stream().anyMatch(Choice::needsGrading)) {
+            return ExitCode.INTERNAL_ERROR;
+        }
+        return last.unasked().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
+    }
+
+    /** The code whose grading has come to no verdict, and whose grade the instructor has set instead. It is not tried again. */
+    private Set<Choice> givenUp(GradeTable table) {
+        return table.rows().stream()
+                .filter(row -> row.grades().get(lab).isSet())
+                .flatMap(row -> Stream.ofNullable(row.choices().get(lab)))
+                .filter(choice -> choice.result().isPresent() && choice.needsGrading())
+                .collect(Collectors.toSet());
     }
 
     private void printSummary(GradeTable table, List<Choice> others) {

@@ -10,13 +10,13 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.publish.Quantity;
-import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,11 +28,19 @@ final class ClassGrading {
     private final GradedAssignment lab;
     private final CodeGrader grader;
     private final Consumer<String> out;
+    private final Map<String, Choice> stored;
     private final Map<Revision, List<Choice>> work = new LinkedHashMap<>();
     private int completed;
     private long startNanos;
 
-    ClassGrading(ResultFolder results, GradedAssignment lab, CodeGrader grader, Consumer<String> out) {
+    /** {@code stored} has what counts for each submission. Code is also graded if it may not count yet. */
+    ClassGrading(
+            ResultFolder results,
+            GradedAssignment lab,
+            Map<String, Choice> stored,
+            CodeGrader grader,
+            Consumer<String> out) {
+        this.stored = stored;
         this.results = results;
         this.lab = lab;
         this.grader = grader;
@@ -57,19 +65,19 @@ final class ClassGrading {
     }
 
     void run(int jobs, Function<LabOptions, Sandbox.Mode> sandbox) {
+        LabOptions options = lab.facts().options();
         out.accept("grading " + Quantity.of(work.size(), "submission")
                 + (work.size() < 2 ? "" : ", " + Math.min(work.size(), jobs) + " at a time")
-                + (RunSeeds.from(lab.facts().options().seed()).isSecret()
-                        ? ", with a secret seed"
-                        : ", with a seed that students know"));
+                + (options.hasSecretSeed() ? ", with a secret seed" : ", with a seed that students know")
+                + (options.isolated() && sandbox.apply(options) == Sandbox.Mode.OFF ? ", without a sandbox" : ""));
         startNanos = System.nanoTime();
         Jobs.forEach(List.copyOf(work.keySet()), jobs, revision -> {
             SortedMap<String, byte[]> code = lab.store().code(revision.code());
-            LabOptions options = lab.facts().options().with(revision.settings());
+            LabOptions own = options.with(revision.settings());
             if (code.isEmpty()) {
                 report(revision, "the stored code was changed or deleted; grade its download again");
             } else {
-                store(revision, grader.grade(code, options, sandbox.apply(options)));
+                store(revision, grader.grade(code, own, sandbox.apply(own)));
             }
         });
     }
@@ -77,7 +85,10 @@ final class ClassGrading {
     private void store(Revision revision, SubmissionResult result) {
         report(revision, results.update(() -> {
             lab.store().add(revision, result);
-            work.get(revision).forEach(choice -> results.copies(lab.name()).update(choice, lab.store()));
+            work.get(revision).stream()
+                    .map(choice -> stored.get(choice.submission()))
+                    .filter(Objects::nonNull)
+                    .forEach(choice -> results.copies(lab.name()).update(choice, lab.store()));
             return result.summaryWithLayers();
         }));
     }

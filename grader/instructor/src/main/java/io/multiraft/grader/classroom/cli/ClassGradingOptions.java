@@ -2,13 +2,11 @@
 package io.multiraft.grader.classroom.cli;
 
 import com.google.common.hash.Hashing;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.LabOptions;
-import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.run.Sandbox;
-import java.io.IOException;
-import java.io.PrintWriter;
+import io.multiraft.grader.run.SecretFile;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** How a submission is graded. An option that is not given keeps the value that the results folder has. */
 final class ClassGradingOptions {
-    private static final int MIN_SECRET_BYTES = 16;
+    static final String NO_SANDBOX = "--no-require-sandbox";
 
     @Option(names = "--seed", paramLabel = "N", descriptionKey = "seed-of-class")
     private Long seed;
@@ -36,67 +34,62 @@ final class ClassGradingOptions {
     @Option(names = "--time-limit", paramLabel = "MINUTES")
     private Integer timeLimitMinutes;
 
-    /**
-     * The options of the command line. Each that is missing there has its {@code stored} value.
-     *
-     * @param acceptsChangedCode the value of {@code --accept-changed-code}; null if it is missing
-     */
-    LabOptions over(LabOptions stored, Boolean acceptsChangedCode) {
+    private Long seedOfFile;
+
+    /** The options of the command line. Each that is missing there has its {@code stored} value. */
+    LabOptions over(LabOptions stored) {
         if (schedules != null && schedules < 1) {
             throw new IllegalArgumentException("--schedules must be positive");
         } else if (timeLimitMinutes != null && timeLimitMinutes < 1) {
             throw new IllegalArgumentException("--time-limit must be positive");
         }
         boolean isIsolated = Objects.requireNonNullElse(isolated, stored.isolated());
+        if (Boolean.TRUE.equals(requiresSandbox) && !isIsolated) {
+            throw new IllegalArgumentException("--require-sandbox needs --isolated");
+        }
         return new LabOptions(
-                seed(stored.seed()),
+                namedSeed().orElse(stored.seed()),
                 isIsolated,
                 schedules == null ? stored.schedules() : schedules,
                 Objects.requireNonNullElse(timeLimitMinutes, stored.timeLimitMinutes()),
-                Objects.requireNonNullElse(requiresSandbox, stored.requiresSandbox() && isIsolated),
-                Objects.requireNonNullElse(acceptsChangedCode, stored.acceptsChangedCode()));
+                requiresSandbox == null ? stored.allowsNoSandbox() : !requiresSandbox);
     }
 
-    private long seed(long defaultSeed) {
-        if (seedFile == null) {
-            return seed == null ? defaultSeed : seed;
-        } else if (seed != null) {
+    /** The seed of the command line. Its file is read only once, because it may be a pipe. */
+    Optional<Long> namedSeed() {
+        if (seedFile != null && seed != null) {
             throw new IllegalArgumentException("use only one of --seed and --seed-file");
+        } else if (seedFile != null && seedOfFile == null) {
+            seedOfFile = ByteBuffer.wrap(Hashing.sha256()
+                                    .hashBytes(SecretFile.read(seedFile))
+                                    .asBytes())
+                            .getLong()
+                    & Long.MAX_VALUE;
         }
-        try {
-            byte[] secret = Files.readAllBytes(seedFile);
-            if (secret.length >= MIN_SECRET_BYTES) {
-                return ByteBuffer.wrap(Hashing.sha256().hashBytes(secret).asBytes())
-                                .getLong()
-                        & Long.MAX_VALUE;
-            }
-        } catch (IOException e) {
-            // the message below says how to create the file
-        }
-        throw new IllegalArgumentException("the file " + seedFile + " must contain at least " + MIN_SECRET_BYTES
-                + " random bytes; "
-                + (Files.exists(seedFile)
-                        ? "name another file, which you can create with: head -c 32 /dev/urandom > FILE"
-                        : "create it with: head -c 32 /dev/urandom > " + ShellWords.quoted(seedFile.toString())));
+        return Optional.ofNullable(seedFile == null ? seed : seedOfFile);
+    }
+
+    Optional<Path> seedFile() {
+        return Optional.ofNullable(seedFile);
     }
 
     /**
-     * Prints a warning if isolated code is going to run without a sandbox. Returns the sandbox mode for all
-     * submissions. If the sandbox works now, this mode requires it, because nobody would see the warning if the sandbox
-     * failed later.
+     * Returns the sandbox mode for all submissions. If the sandbox works now, this mode requires it, so that it cannot
+     * fail unnoticed later.
      *
-     * @throws IllegalArgumentException if a sandbox is required, but would not be used
+     * @param way what the instructor enters to go on without a sandbox
+     * @throws IllegalArgumentException if it does not work, and the instructor has not allowed this
      */
-    static Sandbox.Mode checkSandbox(LabOptions options, PrintWriter err) {
-        if (options.isolated()) {
-            Optional<String> warning = Sandbox.create(
-                            options.requiresSandbox() ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO)
-                    .warning();
-            warning.ifPresent(text -> err.println("lab: " + text));
-            return warning.isEmpty() ? Sandbox.Mode.REQUIRE : Sandbox.Mode.AUTO;
-        } else if (options.requiresSandbox()) {
-            throw new IllegalArgumentException("--require-sandbox needs --isolated");
+    static Sandbox.Mode checkSandbox(LabOptions options, String way) {
+        if (!options.isolated()) {
+            return Sandbox.Mode.OFF;
         }
-        return Sandbox.Mode.OFF;
+        Sandbox sandbox = Sandbox.create(options.allowsNoSandbox() ? Sandbox.Mode.AUTO : Sandbox.Mode.REQUIRE, way);
+        return sandbox.warning().isEmpty() ? Sandbox.Mode.REQUIRE : Sandbox.Mode.OFF;
+    }
+
+    /** The same for a command that takes the choice from the results of {@code lab}. */
+    static Sandbox.Mode checkSandbox(LabOptions options, GradedAssignment lab) {
+        return checkSandbox(options, lab.commandToFinish() + " " + NO_SANDBOX);
     }
 }

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multimaps;
+import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Jobs;
 import io.multiraft.grader.classroom.MeetingKeys;
@@ -15,6 +16,7 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.Csv;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.hunt.MeetingPage;
 import io.multiraft.grader.hunt.PlantedBug;
@@ -22,7 +24,6 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.publish.Quantity;
-import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
@@ -75,12 +76,12 @@ final class ClassHuntCommand extends Subcommand {
         ClassState state = new ClassState(results, this::printNotice);
         GradeTable table = results.update(() -> state.beforeChange(results.read(), List.of(name)));
         List<Row> rows = table.rows();
-        if (!RunSeeds.from(lab.facts().options().seed()).isSecret()) {
+        if (!lab.facts().options().hasSecretSeed()) {
             printNotice(name
                     + " was graded with a seed that students know, so they can work out their bugs;"
-                    + " to prevent this, grade it with --seed-file first");
+                    + " to prevent this, grade it with --seed-file and --change-settings first");
         }
-        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(lab.facts().options(), err());
+        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(lab.facts().options(), lab);
         Set<String> marked = completeSheet(lab.marks(), rows);
         for (Row row : rows) {
             if (!marked.contains(row.name())) {
@@ -208,17 +209,27 @@ final class ClassHuntCommand extends Subcommand {
         }
     }
 
-    /** Adds the missing students to the sheet, and returns the keys of those who have marks. */
+    /** Writes a sheet for the students whom none has, and returns the keys of those who have marks. */
     private Set<String> completeSheet(MarkSheets sheets, List<Row> rows) {
         Map<String, String> names = new LinkedHashMap<>();
         rows.forEach(
                 row -> names.put(row.name(), row.student().map(Student::name).orElse("")));
-        sheets.completed(names).ifPresent(cells -> FileAccess.writeDurably(sheets.first(), Csv.file(cells)));
+        sheets.forMissing(names).ifPresent(cells -> {
+            Path file = sheets.unused();
+            FileAccess.writeDurably(file, Csv.file(cells));
+            if (!file.equals(sheets.first())) {
+                printLine("the rows of new students are in " + file);
+            }
+        });
         return sheets.byStudent(names.keySet(), this::printNotice).keySet();
     }
 
     private SubmissionResult resultOf(Row row) {
-        return row.grades().get(name).result();
+        return Optional.ofNullable(row.choices().get(name))
+                .filter(choice -> row.grades().get(name).state() != LabGrade.State.EXCUSED)
+                .flatMap(Choice::result)
+                .filter(SubmissionResult::isVerdict)
+                .orElse(null);
     }
 
     private boolean canHunt(Row row) {

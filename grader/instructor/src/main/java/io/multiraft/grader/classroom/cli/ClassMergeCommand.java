@@ -1,17 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.ResultMerge;
 import io.multiraft.grader.classroom.Semester;
+import io.multiraft.grader.classroom.table.ChangeGuard;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,18 +29,26 @@ final class ClassMergeCommand extends Subcommand {
     @Mixin
     private ClassOptions options;
 
+    @Mixin
+    private AcceptOption accepted;
+
     @Override
     public Integer call() {
         ResultFolder results = options.results();
         ClassState state = new ClassState(results, this::printNotice);
         ResultMerge merge = new ResultMerge(results);
-        GradeTable table = sources.isEmpty() ? state.table(results.readGraded()) : merge(merge, results, state);
+        Optional<GradeTable> merged =
+                sources.isEmpty() ? Optional.of(state.table(results.readGraded())) : merge(merge, results, state);
+        if (merged.isEmpty()) {
+            return ExitCode.FAILURE;
+        }
+        GradeTable table = merged.get();
         if (sources.isEmpty()) {
             state.printOutdated(table);
         }
         List<String> missing = table.labs().stream()
                 .flatMap(lab -> table.rows().stream()
-                        .filter(row -> row.grades().get(lab).isPending())
+                        .filter(row -> lacksResult(row, lab))
                         .map(row -> lab + ": " + row.name()))
                 .toList();
         merge.conflicts().forEach(each -> printLine("different results, the first one was kept: " + each));
@@ -47,8 +59,7 @@ final class ClassMergeCommand extends Subcommand {
                         ? "All submissions have a result."
                         : "Submissions that are not graded yet: " + missing.size() + ". To grade them, run:");
         table.labs().stream()
-                .filter(lab -> table.rows().stream()
-                        .anyMatch(row -> row.grades().get(lab).isPending()))
+                .filter(lab -> table.rows().stream().anyMatch(row -> lacksResult(row, lab)))
                 .forEach(lab -> printLine("  " + table.semester().lab(lab).commandToFinish()));
         return missing.isEmpty()
                         && merge.conflicts().isEmpty()
@@ -57,19 +68,38 @@ final class ClassMergeCommand extends Subcommand {
                 : ExitCode.FAILURE;
     }
 
-    private GradeTable merge(ResultMerge merge, ResultFolder results, ClassState state) {
+    private static boolean lacksResult(Row row, String lab) {
+        return row.grades().get(lab).isOpen()
+                && row.choices().containsKey(lab)
+                && row.choices().get(lab).needsGrading();
+    }
+
+    /** Empty if nothing was merged, because grades would have changed unasked. */
+    private Optional<GradeTable> merge(ResultMerge merge, ResultFolder results, ClassState state) {
         Map<ResultFolder, Semester> semesters =
                 Maps.toMap(sources.stream().map(ResultFolder::new).toList(), ResultFolder::readGraded);
         List<String> labs = semesters.values().stream()
                 .flatMap(semester -> semester.labs().keySet().stream())
                 .distinct()
                 .toList();
-        GradeChanges changes = results.update(() -> {
-            Semester stored = results.read();
-            GradeChanges before = new GradeChanges(results, state.beforeChange(stored, labs));
-            semesters.forEach(merge::add);
-            return before;
+        Optional<GradeChanges> changes = results.update(() -> {
+            Semester united = results.read();
+            GradeTable before = state.beforeChange(united, labs);
+            GradeChanges reported = new GradeChanges(results, before);
+            ChangeGuard guard = new ChangeGuard(before);
+            for (Map.Entry<ResultFolder, Semester> source : semesters.entrySet()) {
+                united = merge.united(united, source.getKey(), source.getValue());
+            }
+            GradeTable after = state.table(united);
+            List<String> unasked = guard.lines(after, accepted.rowsIn(after, Iterables.getLast(labs)));
+            if (!unasked.isEmpty()) {
+                AcceptOption.report(unasked, /* hasStoredRest= */ false).forEach(this::printLine);
+                return Optional.empty();
+            }
+            guard.requireSameResults(after, Map.of());
+            merge.store(united, semesters);
+            return Optional.of(reported);
         });
-        return state.finish(labs, changes, this::printLine);
+        return changes.map(each -> state.finish(labs, each, this::printLine));
     }
 }

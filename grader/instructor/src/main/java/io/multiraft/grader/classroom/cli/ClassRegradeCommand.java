@@ -11,8 +11,8 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.WorkingCopies;
+import io.multiraft.grader.classroom.table.ChangeGuard;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.launcher.ExitCode;
@@ -65,26 +65,29 @@ final class ClassRegradeCommand extends Subcommand {
         List<Choice> team = team(record.name());
         Choice choice = team.get(0);
         SortedMap<String, byte[]> code = code(record, team);
-        LabOptions chosen = gradingOptions.over(
-                record.facts()
-                        .options()
-                        .with(Iterables.getLast(choice.attempt().revisions()).settings()),
-                null);
-        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, err());
+        LabOptions chosen = gradingOptions.over(record.facts()
+                .options()
+                .with(Iterables.getLast(choice.attempt().revisions()).settings()));
+        new ChangeGuard(table)
+                .requireNoPoints(
+                        record.name(), team.stream().map(Choice::submission).collect(Collectors.toSet()));
+        Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, ClassGradingOptions.NO_SANDBOX);
         printLine("grading " + record.name() + " of "
                 + team.stream().map(Choice::submission).collect(Collectors.joining(" + ")) + " again");
         grader = parent.grader(record.name());
         if (choice.result()
                 .filter(old -> old.isOfAnotherGrader(grader.version()))
                 .isPresent()) {
-            printNotice(
+            printLine(
                     "the grader or the course has changed since this submission was graded, and the regrade uses today's;"
                             + " to grade as then, repeat this command in a clone of that time, with --results");
         }
         SubmissionResult result = grader.grade(code, chosen, sandbox);
         printLine("before  " + choice.result().map(SubmissionResult::summary).orElse("not graded yet"));
         printLine("now     " + result.summaryWithLayers());
-        if (result.status() == Status.ERROR) {
+        if (!result.isVerdict()) {
+            printNotice(
+                    "the regrade has come to no verdict, so nothing has changed; repeat it, perhaps with a higher --time-limit");
             return ExitCode.INTERNAL_ERROR;
         }
         state.finish(List.of(record.name()), results.update(() -> store(result, code, team, state)), this::printLine);
@@ -103,7 +106,7 @@ final class ClassRegradeCommand extends Subcommand {
         return changes;
     }
 
-    /** The lab whose code was corrected. Without a correction, it is the last one. */
+    /** The lab whose code was corrected. Without a correction, the student must have only one. */
     private String onlyLab() {
         List<String> labs =
                 table.labs().stream().filter(each -> choice(each).isPresent()).toList();
@@ -114,8 +117,8 @@ final class ClassRegradeCommand extends Subcommand {
             throw new IllegalArgumentException("the code of " + who
                     + " was corrected in several labs; choose one with --lab " + String.join(" or --lab ", corrected));
         } else if (corrected.isEmpty() && labs.size() > 1) {
-            printNotice(
-                    "no code of " + who + " was corrected, so the last lab is graded; choose another one with --lab");
+            throw new IllegalArgumentException("no code of " + who + " was corrected; choose the assignment with --lab "
+                    + String.join(" or --lab ", labs));
         }
         return Iterables.getLast(
                 corrected.isEmpty() ? labs : corrected, table.semester().labs().lastKey());

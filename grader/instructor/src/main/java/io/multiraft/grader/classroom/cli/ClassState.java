@@ -8,7 +8,7 @@ import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
-import io.multiraft.grader.classroom.table.GradingRules;
+import io.multiraft.grader.classroom.table.OpenGrades;
 import io.multiraft.grader.classroom.table.OutdatedWork;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.LabHome;
@@ -17,12 +17,11 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Computes grades for the commands that change or export results. These go on if the rules have a mistake. */
+/** Computes grades for the commands that change results. For these, the rules may name students who are not known yet. */
 final class ClassState {
     private final ResultFolder results;
     private final Consumer<String> notices;
     private final Course course = Course.of(LabHome.path());
-    private boolean hasValidRules = true;
 
     ClassState(ResultFolder results, Consumer<String> notices) {
         this.results = results;
@@ -30,15 +29,7 @@ final class ClassState {
     }
 
     GradeTable table(Semester semester) {
-        try {
-            return GradeTable.provisional(
-                    semester, hasValidRules ? RulesOptions.stored(results) : GradingRules.NONE, course);
-        } catch (IllegalArgumentException e) {
-            GradeTable table = GradeTable.provisional(semester, GradingRules.NONE, course);
-            hasValidRules = false;
-            notices.accept("this command does not use your rules: " + e.getMessage());
-            return table;
-        }
+        return GradeTable.provisional(semester, RulesOptions.stored(results), course);
     }
 
     /** The table of the stored {@code semester}. Remembers what the marks of {@code labs} belong to, before these change. */
@@ -67,13 +58,14 @@ final class ClassState {
         OutdatedWork.notes(LabHome.path(), results, table).forEach(notices);
     }
 
-    /** Brings the working copies of {@code labs} up to date, and prints what has changed and what is outdated. */
+    /** Brings the working copies of {@code labs} up to date, and prints what has changed, and what is open or outdated. */
     GradeTable finish(Collection<String> labs, GradeChanges changes, Consumer<String> out) {
         return results.update(() -> {
             GradeTable table = table(results.read());
             labs.forEach(lab -> updateCopies(table, lab));
             changes.lines("changed grades", table).forEach(out);
             changes.markAsReported(table);
+            labs.forEach(lab -> OpenGrades.notes(lab, table.rows()).forEach(notices));
             printOutdated(table);
             OutdatedWork.uncheckedMeetings(results, table).forEach(notices);
             return table;

@@ -10,7 +10,6 @@ import io.multiraft.grader.classroom.table.GradebookRequest;
 import io.multiraft.grader.classroom.table.HtmlTable;
 import io.multiraft.grader.classroom.table.TextTable;
 import io.multiraft.grader.classroom.table.XlsxTable;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
@@ -55,41 +54,51 @@ final class ClassTableCommand extends Subcommand {
     @Option(names = "--xlsx", paramLabel = "FILE")
     private Path xlsx;
 
+    @Mixin
+    private AcceptOption accepted;
+
     @Override
     public Integer call() {
         GradeTable table = rules.table(options.results());
+        OutputFiles files = new OutputFiles(options.results(), roster, rules.file());
+        files.requireFree(gradebook, csv, html, xlsx);
+        List<String> lines = new ArrayList<>(TextTable.lines(table));
         List<String> notes = new ArrayList<>(table.notes());
-
         if (gradebook != null && gradebook.toString().toLowerCase(Locale.ROOT).endsWith(".xlsx")) {
             throw new IllegalArgumentException("--gradebook writes CSV; for " + gradebook + ", use --xlsx");
         } else if (gradebook != null) {
-            FileAccess.write(gradebook, Gradebook.csv(table, request(table.semester()), notes::add));
-        } else if (lab != null || column != null || outOf != null || roster != null) {
+            List<String> choices = new ArrayList<>();
+            files.write(gradebook, Gradebook.csv(table, request(table), choices::add, notes::add));
+            lines.addAll(choices.isEmpty() ? List.of() : List.of(""));
+            lines.addAll(choices);
+        } else if (lab != null || column != null || outOf != null || roster != null || accepted.isUsed()) {
             throw new IllegalArgumentException(
-                    "--lab, --column, --out-of and --roster describe the file for the platform; add --gradebook FILE");
+                    "--lab, --column, --out-of, --roster and --accept-changes describe the file for the platform; add --gradebook FILE");
         }
-        TextTable.lines(table).forEach(this::printLine);
+        lines.forEach(this::printLine);
         out().flush();
         notes.forEach(this::printNotice);
         if (csv != null) {
-            FileAccess.write(csv, TextTable.csv(table));
+            files.write(csv, TextTable.csv(table));
         }
         if (html != null) {
-            FileAccess.write(html, HtmlTable.page(table));
+            files.write(html, HtmlTable.page(table));
         }
         if (xlsx != null) {
-            FileAccess.write(xlsx.toAbsolutePath(), XlsxTable.of(table));
+            files.write(xlsx, XlsxTable.of(table));
         }
         return ExitCode.OK;
     }
 
-    private GradebookRequest request(Semester semester) {
+    private GradebookRequest request(GradeTable table) {
+        Semester semester = table.semester();
+        String assignment = lab == null ? semester.labs().lastKey() : Semester.assignmentOf(table.column(lab));
         Roster export = null;
         if (roster != null && semester.roster().isPresent()) {
             export = semester.recognised(
-                    RosterReader.read(roster, semester.roster().get().namedColumns(), this::printNotice),
-                    Objects.requireNonNullElse(lab, semester.labs().lastKey()));
+                    RosterReader.read(roster, semester.roster().get().namedColumns(), this::printLine),
+                    Objects.requireNonNullElse(lab, assignment));
         }
-        return new GradebookRequest(lab, column, outOf, export);
+        return new GradebookRequest(lab, column, outOf, export, accepted.rowsIn(table, assignment));
     }
 }

@@ -40,7 +40,8 @@ final class DownloadReport {
         choices = table.choices(lab);
     }
 
-    List<String> lines() {
+    /** The remarks need no decision. The table has them too, so only a dry run lists them. */
+    List<String> lines(boolean withRemarks) {
         section(students.isEmpty() ? "found" : "matched", DownloadReport::files);
         section(
                 "missing, nothing handed in",
@@ -56,7 +57,7 @@ final class DownloadReport {
                 (group, choice) -> choice.attempt().graded().isPresent()
                         ? ""
                         : choice.result().map(SubmissionResult::reason).orElse(""));
-        section("warnings", (group, choice) -> choice.isRepeated() ? "" : remarks(choice));
+        section("remarks", (group, choice) -> choice.isRepeated() || !withRemarks ? "" : remarks(choice));
         section(
                 "named for another assignment",
                 (group, choice) -> misnamed.of(group).stream()

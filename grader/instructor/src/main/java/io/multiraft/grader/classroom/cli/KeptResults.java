@@ -27,16 +27,16 @@ record KeptResults(ResultFolder results, GradeTable table, String lab, Settings 
         if (!ofOtherGrader.isEmpty()) {
             return choices(ofOtherGrader, isDryRun);
         } else if (withOtherOptions > 0) {
-            return List.of("Warning: another seed or other options were used for "
-                    + Quantity.of(withOtherOptions, "result") + ". To grade all alike, add --change-settings.");
+            return List.of("Another seed or other options were used for " + Quantity.of(withOtherOptions, "result")
+                    + ". To grade all alike, add --change-settings.");
         }
         return List.of();
     }
 
     private List<String> choices(List<SubmissionResult> ofOtherGrader, boolean isDryRun) {
         List<String> lines = new ArrayList<>(List.of(
-                "Warning: another version of the grader or of the course has made "
-                        + Quantity.of(ofOtherGrader.size(), "result") + " of " + lab + ".",
+                "Another version of the grader or of the course has made " + Quantity.of(ofOtherGrader.size(), "result")
+                        + " of " + lab + ".",
                 "Stored results stay as they are, and only new code is graded with today's version. "
                         + (isDryRun ? "After the grading, you can:" : "You can:"),
                 "  - leave it so;",

@@ -41,6 +41,10 @@ final class RosterOptions {
         return file != null || teams != null || !columns.isEmpty() || !assignments.isEmpty();
     }
 
+    Optional<Path> file() {
+        return Optional.ofNullable(file);
+    }
+
     /** The roster of this grading, which is not stored yet. {@code out} receives what the instructor should check. */
     Optional<Roster> roster(Semester semester, String lab, Consumer<String> out) {
         Optional<Roster> roster = file == null ? semester.rosterOf(lab) : Optional.of(read(semester, lab, out));

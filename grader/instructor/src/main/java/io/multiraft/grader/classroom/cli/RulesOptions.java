@@ -21,6 +21,11 @@ final class RulesOptions {
         return file == null ? stored(results) : read(file, results);
     }
 
+    /** The file of {@code --rules}; null if there is none. */
+    Path file() {
+        return file;
+    }
+
     static GradingRules stored(ResultFolder results) {
         return Files.exists(results.rulesFile()) ? read(results.rulesFile(), results) : GradingRules.NONE;
     }
@@ -32,6 +37,6 @@ final class RulesOptions {
     /** The grades of the class in {@code results}. */
     GradeTable table(ResultFolder results) {
         GradeTable table = GradeTable.of(results.readGraded(), rules(results), Course.of(LabHome.path()));
-        return table.withNotes(OutdatedWork.notes(LabHome.path(), results, table));
+        return OutdatedWork.addedTo(table, LabHome.path(), results);
     }
 }

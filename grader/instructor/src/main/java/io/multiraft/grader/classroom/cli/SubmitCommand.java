@@ -77,7 +77,8 @@ public final class SubmitCommand extends Subcommand {
                     Text.format("feedback.wrote-archive", archive, code.files().size()));
             code.files().keySet().forEach(file -> printLine("  " + file));
             Stream.concat(code.remarks().stream(), scope.remarks(code).stream())
-                    .forEach(remark -> printLine(Text.format("usage.warning", remark)));
+                    .forEach(remark -> printLine(
+                            Text.format(remark.has("feedback.not-counted") ? "report.note" : "usage.warning", remark)));
             FileAccess.writeAll(folder.path().resolve("code"), code.files());
             return grade(chosen, work, folder.path().resolve("code"), archive);
         } catch (RejectedSubmissionException e) {
@@ -161,6 +162,11 @@ public final class SubmitCommand extends Subcommand {
             return ExitCode.FAILURE;
         }
 
+        if (report.hasErrors()) {
+            printLine(Text.format("feedback.archive-not-graded", archive));
+            printLine(Text.format("feedback.nothing-sent"));
+            return ExitCode.INTERNAL_ERROR;
+        }
         report.shownNotes().forEach(this::printLine);
         for (Step step : report.allSteps().toList()) {
             printLine("  " + step.step() + "  "
@@ -178,6 +184,6 @@ public final class SubmitCommand extends Subcommand {
         Text total = GradeReport.scoreText(report.score(), report.max(), report.bonus());
         printLine(Text.format("feedback.archive-scores", archive, total, chosen));
         printLine(Text.format("feedback.nothing-sent"));
-        return report.hasErrors() ? ExitCode.INTERNAL_ERROR : ExitCode.OK;
+        return ExitCode.OK;
     }
 }

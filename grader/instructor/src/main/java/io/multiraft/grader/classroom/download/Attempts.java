@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.submission.Commit;
 import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.submission.Skeletons;
 import io.multiraft.grader.classroom.submission.StudentCode;
@@ -138,10 +139,6 @@ final class Attempts {
         StudentCode code = new StudentCode(
                 files,
                 parts.stream()
-                        .flatMap(part -> part.code().changedGivenCode().stream())
-                        .distinct()
-                        .toList(),
-                parts.stream()
                         .flatMap(part -> remarks(part).stream())
                         .distinct()
                         .toList());
@@ -206,6 +203,8 @@ final class Attempts {
         Map<String, String> files = new LinkedHashMap<>();
         parts.forEach(part -> part.uploads().forEach(upload -> files.put(upload.name(), reader.fingerprint(upload))));
         Upload last = Iterables.getLast(parts).last();
+        StudentCode code = Iterables.getLast(parts).code();
+        Commit commit = code == null ? null : code.commit();
         Long modified = last.isAssigned() ? null : last.modifiedMillis().orElse(null);
         if (index.isEmpty()) {
             return new Origin(
@@ -214,7 +213,8 @@ final class Attempts {
                     Ownership.NAME,
                     List.of(last.label().who()),
                     null,
-                    modified);
+                    modified,
+                    commit);
         }
         List<Student> owners = last.match().students();
         return new Origin(
@@ -226,6 +226,7 @@ final class Attempts {
                         .teamIn(last.label().who())
                         .filter(team -> index.get().named(team).equals(owners))
                         .orElse(null),
-                modified);
+                modified,
+                commit);
     }
 }

@@ -7,6 +7,7 @@ import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.classroom.submission.Submission;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -144,6 +145,17 @@ public record DownloadContents(String download, List<Group> groups, List<Student
     /** The attempts of all groups. */
     public Stream<HandIn> handIns() {
         return groups.stream().flatMap(group -> group.attempts().stream());
+    }
+
+    /** These contents without what the students {@code names} and their teams have handed in. */
+    public DownloadContents without(Set<String> names) {
+        return new DownloadContents(
+                download,
+                groups.stream()
+                        .filter(group -> Collections.disjoint(group.names(), names))
+                        .toList(),
+                missing,
+                strays);
     }
 
     /** The names of all who have a file in this download. */

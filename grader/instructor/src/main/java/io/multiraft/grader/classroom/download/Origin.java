@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom.download;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Iterables;
+import io.multiraft.grader.classroom.submission.Commit;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param owners the keys of those whom the upload names, without their teams; empty if it is left out
  * @param team the team that the upload is named after; null if it names students
  * @param modifiedMillis the age of the files; null if it means nothing
+ * @param commit null unless the code is committed in a Git repository
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Origin(
@@ -22,7 +24,8 @@ public record Origin(
         Ownership ownership,
         List<String> owners,
         String team,
-        Long modifiedMillis) {
+        Long modifiedMillis,
+        Commit commit) {
     /** Files that were copied or unpacked together differ by less than this. */
     public static final long MIN_AGE_DIFFERENCE_MILLIS = 60_000;
 
@@ -41,7 +44,7 @@ public record Origin(
 
     /** The same origin with other owners. */
     public Origin ownedBy(Ownership newOwnership, List<String> newOwners) {
-        return new Origin(download, files, newOwnership, newOwners, null, modifiedMillis);
+        return new Origin(download, files, newOwnership, newOwners, null, modifiedMillis, commit);
     }
 
     /** This origin of an attempt that was seen before as {@code first}. A new download makes no file newer. */
@@ -52,6 +55,7 @@ public record Origin(
                 ownership,
                 owners,
                 team,
-                first.modifiedMillis);
+                first.modifiedMillis,
+                first.commit == null ? commit : first.commit);
     }
 }

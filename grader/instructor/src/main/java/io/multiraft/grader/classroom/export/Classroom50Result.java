@@ -68,6 +68,7 @@ record Classroom50Result(
                 + URLEncoder.encode(tag, StandardCharsets.UTF_8);
         Matcher time = TIME_IN_TAG.matcher(tag);
         List<Test> tests = report.steps().stream()
+                .filter(step -> !step.step().equals(StudentReport.RULES))
                 .flatMap(step -> step.tests().stream()
                         .map(test -> new Test(
                                 step.step() + " " + test.title(),

@@ -2,8 +2,8 @@
 package io.multiraft.grader.classroom.export;
 
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.roster.MarkSheets;
+import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.report.JUnitXml;
 import io.multiraft.grader.text.Text;
 import java.time.Instant;
@@ -51,19 +51,23 @@ public enum ExportFormat {
         return this != CLASSROOM50 && this != PRAIRIELEARN;
     }
 
-    /** Converts a result. A format that shows the notes of a report also shows {@code note}. */
-    public String convert(SubmissionResult result, Optional<Text> note, Context context) {
-        StudentReport report = StudentReport.of(result, context.hiddenTests());
-        return convert(note.map(report::withNote).orElse(report), result.lab(), context);
+    /** Converts a final {@code grade} and its result. A format that shows the notes of a report also shows {@code note}. */
+    public String convert(String student, String assignment, LabGrade grade, Optional<Text> note, Context context) {
+        StudentReport report = grade.result() == null
+                ? StudentReport.withoutTests(student, assignment, grade.outOf(), Text.of("feedback.no-result"))
+                : StudentReport.of(grade.result(), context.hiddenTests());
+        return convert(note.map(report::withNote).orElse(report).withGrade(assignment, grade), assignment, context);
     }
 
-    /** Converts the complete {@code marks} of a student in a {@code hunt}. */
-    public String convert(String student, String hunt, MarkSheets.Marks marks, Context context) {
+    /** Converts the final {@code grade} of a student in a {@code hunt}. The {@code marks} are null unless they are complete. */
+    public String convert(String student, String hunt, LabGrade grade, MarkSheets.Marks marks, Context context) {
         // the environment names the assignment with the code, whose result the marks must not replace
         Map<String, String> environment = new HashMap<>(context.environment());
         environment.computeIfPresent("ASSIGNMENT", (variable, name) -> Semester.assignmentOf(name) + MarkSheets.SUFFIX);
-        return convert(
-                StudentReport.ofHunt(student, hunt, marks), hunt, new Context(Set.of(), environment, context.now()));
+        Context ofHunt = new Context(Set.of(), environment, context.now());
+        return marks == null
+                ? convert(student, hunt, grade, Optional.empty(), ofHunt)
+                : convert(StudentReport.ofHunt(student, hunt, marks).withGrade(hunt, grade), hunt, ofHunt);
     }
 
     private String convert(StudentReport report, String assignment, Context context) {

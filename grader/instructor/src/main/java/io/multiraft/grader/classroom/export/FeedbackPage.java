@@ -75,7 +75,7 @@ public final class FeedbackPage {
         }
         row.grades().forEach((name, grade) -> {
             String wanted = onlyLab.orElse(name);
-            if (name.equals(wanted) || (Semester.assignmentOf(name).equals(wanted) && !grade.isPending())) {
+            if (name.equals(wanted) || (Semester.assignmentOf(name).equals(wanted) && !grade.isOpen())) {
                 page.addLab(name, grade);
             }
         });
@@ -99,7 +99,9 @@ public final class FeedbackPage {
     }
 
     private void addLab(String lab, LabGrade grade) {
-        if (grade.state() != LabGrade.State.FINAL) {
+        if (grade.isOpen()) {
+            add("h2", Text.format("feedback.open-grade", lab));
+        } else if (grade.state() == LabGrade.State.EXCUSED) {
             add("h2", lab);
         } else if (grade.isOnlyBonus()) {
             add(

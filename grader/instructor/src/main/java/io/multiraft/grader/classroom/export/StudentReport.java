@@ -6,6 +6,7 @@ import io.multiraft.grader.classroom.FallbackNotes;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.roster.MarkSheets;
+import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.classroom.table.Numbers;
 import io.multiraft.grader.hunt.Rubric;
 import io.multiraft.grader.report.GradeReport;
@@ -17,6 +18,7 @@ import io.multiraft.grader.text.Text;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,10 +31,13 @@ import java.util.stream.Collectors;
  *
  * @param submission name of the submission
  * @param gradable false if the submission was not graded; the report then consists of one failed test with the reason
- * @param marks the exact marks of a hunt, by the name of the test; {@code report} has them rounded
+ * @param marks the exact points of the marks of a hunt and of the rules, by the name of the test; {@code report} has them rounded
  */
 record StudentReport(String submission, boolean gradable, GradeReport report, Map<String, Double> marks) {
     private static final String HIDDEN_TESTS_NAME = "hiddenTests";
+
+    /** The name of the step that stands for late days and corrections. */
+    static final String RULES = "rules";
 
     /**
      * Removes everything from {@code result} that its student must not see.
@@ -44,22 +49,17 @@ record StudentReport(String submission, boolean gradable, GradeReport report, Ma
             return new StudentReport(
                     result.submission(), true, new Filter(hiddenTests).withoutSecrets(result.report()), Map.of());
         }
-        Text reason = result.status() == Status.ERROR ? Text.of("feedback.grader-failed") : result.translatableReason();
-        GradeReport.Test test = test(
-                "submission",
-                Text.english("feedback.can-be-graded"),
-                0,
-                result.max(),
-                GradeReport.Status.FAILED,
-                reason);
-        GradeReport.Step step =
-                new GradeReport.Step(result.lab(), 0, result.max(), GradeReport.Status.FAILED, List.of(test));
-        GradeReport.Lab lab = new GradeReport.Lab(result.lab(), 0, result.max(), Map.of(), List.of(step));
+        return withoutTests(result.submission(), result.lab(), result.max(), result.translatableReason());
+    }
+
+    /** The report about an assignment for which no test has run. */
+    static StudentReport withoutTests(String submission, String assignment, long max, Text reason) {
+        GradeReport.Test test =
+                test("submission", Text.english("feedback.can-be-graded"), 0, max, GradeReport.Status.FAILED, reason);
+        GradeReport.Step step = new GradeReport.Step(assignment, 0, max, GradeReport.Status.FAILED, List.of(test));
+        GradeReport.Lab lab = new GradeReport.Lab(assignment, 0, max, Map.of(), List.of(step));
         return new StudentReport(
-                result.submission(),
-                false,
-                new GradeReport(0, result.max(), 0, Map.of(), List.of(), List.of(lab)),
-                Map.of());
+                submission, false, new GradeReport(0, max, 0, Map.of(), List.of(), List.of(lab)), Map.of());
     }
 
     /** The complete {@code marks} of a hunt. Each part of the rubric is a test, and so is the remark. */
@@ -104,6 +104,29 @@ record StudentReport(String submission, boolean gradable, GradeReport report, Ma
         return new StudentReport(submission, gradable, noted, marks);
     }
 
+    /** This report with one more test, whose points turn the score into {@code grade}. */
+    StudentReport withGrade(String assignment, LabGrade grade) {
+        double difference = grade.points() - score().doubleValue();
+        if (Numbers.exact(difference).equals("0")) {
+            return this;
+        }
+        List<String> reasons = new ArrayList<>(grade.remarks());
+        if (grade.result() != null) {
+            reasons.removeAll(LabGrade.of(grade.result()).remarks());
+        }
+        String title = Text.english("feedback.rules-applied", String.join(", ", reasons));
+        GradeReport.Test test =
+                test(title, title, Math.round(grade.points()) - report.score(), 0, GradeReport.Status.PASSED, null);
+        Map<String, Double> exact = new HashMap<>(marks);
+        exact.put(title, difference);
+        return new StudentReport(
+                submission,
+                true,
+                report.with(
+                        assignment, GradeReport.Step.of(RULES, GradeReport.Status.PASSED, List.of(test), List.of())),
+                exact);
+    }
+
     /** The exact points of {@code test}, for the formats that allow fractions. */
     BigDecimal earned(GradeReport.Test test) {
         return new BigDecimal(Numbers.exact(marks.getOrDefault(test.name(), (double) test.earned())));
@@ -111,10 +134,11 @@ record StudentReport(String submission, boolean gradable, GradeReport report, Ma
 
     /** The exact sum of all points. */
     BigDecimal score() {
-        if (marks.isEmpty()) {
-            return BigDecimal.valueOf(report.score());
-        }
-        return new BigDecimal(Numbers.exact(marks.values().stream().reduce(0.0, Double::sum)));
+        double rounding = report.allTests()
+                .filter(test -> marks.containsKey(test.name()))
+                .mapToDouble(test -> marks.get(test.name()) - test.earned())
+                .sum();
+        return new BigDecimal(Numbers.exact(report.score() + rounding));
     }
 
     /** The points that make 100%: the maximum, or the bonus if nothing is required. */

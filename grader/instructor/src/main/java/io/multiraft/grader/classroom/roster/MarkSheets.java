@@ -76,9 +76,18 @@ public record MarkSheets(Path folder) {
         }
     }
 
-    /** The sheet that {@code ./lab class hunt} writes. */
+    /** The sheet that {@code ./lab class hunt} writes first. */
     public Path first() {
         return folder.resolve("marks.csv");
+    }
+
+    /** The first of {@code marks.csv}, {@code marks-2.csv} and so on that does not exist. People's sheets are never rewritten. */
+    public Path unused() {
+        Path file = first();
+        for (int number = 2; Files.exists(file); number++) {
+            file = folder.resolve("marks-" + number + ".csv");
+        }
+        return file;
     }
 
     /** All files that people have put into the folder, and the {@link #first} sheet. Usual names come first. */
@@ -157,8 +166,8 @@ public record MarkSheets(Path folder) {
         if (first.hasUsualName() == second.hasUsualName()) {
             throw new IllegalArgumentException(conflict + "; keep one of them");
         }
-        notes.accept(conflict + "; only the former count, so keep one of them");
-        return first;
+        notes.accept(conflict + ", whose grade is therefore open; keep one of them");
+        return new Marks(first.place(), first.student(), Map.of(), "", first.hasUsualName());
     }
 
     private List<Marks> read(Consumer<String> notes) {
@@ -284,18 +293,14 @@ public record MarkSheets(Path folder) {
                 hasUsualName);
     }
 
-    /** The cells of the {@link #first} sheet, with a row for each student whom no sheet has; empty if nobody is missing. */
-    public Optional<List<List<String>>> completed(Map<String, String> namesByKey) {
+    /** The cells of a new sheet, with a row for each student whom no sheet has; empty if nobody is missing. */
+    public Optional<List<List<String>>> forMissing(Map<String, String> namesByKey) {
         Map<String, String> missing = new LinkedHashMap<>(namesByKey);
         read(note -> {}).forEach(marks -> marks.keyAmong(namesByKey.keySet()).ifPresent(missing::remove));
 
-        Sheet sheet = first().toFile().length() > 0
-                ? Sheet.in(first(), Map.of()).get(0)
-                : new Sheet("", List.of(new Sheet.Row(1, TITLES)));
-        List<String> titles = titles(header(sheet).orElseThrow(() -> missingTitles(first())));
-        List<List<String>> rows = new ArrayList<>(Lists.transform(sheet.rows(), Sheet.Row::cells));
+        List<List<String>> rows = new ArrayList<>(List.of(TITLES));
         missing.forEach((key, name) -> rows.add(Lists.transform(
-                titles, title -> Map.of(STUDENT, key, NAME, name).getOrDefault(title, ""))));
+                TITLES, title -> Map.of(STUDENT, key, NAME, name).getOrDefault(title, ""))));
         return missing.isEmpty() ? Optional.empty() : Optional.of(rows);
     }
 }

@@ -196,6 +196,24 @@ public record Roster(
                 namedColumns);
     }
 
+    /** This list, in which the students {@code keys} have their teams in {@code earlier}, and all their cells if the columns are equal. */
+    public Roster keeping(Set<String> keys, Roster earlier) {
+        Map<String, Student> old = earlier.byKey();
+        Map<String, String> teams = earlier.teamsByKey();
+        List<Student> all = new ArrayList<>();
+        for (Student student : students) {
+            if (!keys.contains(student.key()) || !old.containsKey(student.key())) {
+                all.add(student);
+            } else if (header.equals(earlier.header)) {
+                all.add(student.withCells(old.get(student.key()).cells()));
+            } else {
+                all.add(student.withCells(
+                        withCell(student.cells(), header.indexOf(teamColumn), teams.getOrDefault(student.key(), ""))));
+            }
+        }
+        return new Roster(header, pointsPossible, teamColumn, all, namedColumns);
+    }
+
     /** This list and the students that only {@code other} has. These bring no team, grade or number of Moodle. */
     public Roster including(Roster other) {
         List<Student> missing = other.without(byKey().keySet()).students;

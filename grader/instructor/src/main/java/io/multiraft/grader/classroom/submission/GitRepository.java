@@ -16,7 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -28,10 +33,11 @@ import java.util.stream.Stream;
  * the branches, and uses the objects of the original.
  */
 final class GitRepository {
-    private static final List<String> REF_PATHS = List.of("HEAD", "packed-refs", "refs", "reftable");
+    private static final List<String> REF_PATHS = List.of("HEAD", "packed-refs", "refs", "reftable", "shallow");
     private static final long MAX_REF_BYTES = 10_000_000;
     private static final int MAX_CONFIGURATION_BYTES = 100_000;
-    private static final int MAX_BRANCH_NAMES_BYTES = 300;
+    private static final int MAX_OUTPUT_BYTES = 300;
+    private static final Pattern COMMIT = Pattern.compile("(\\p{XDigit}+) (\\d{1,11})");
     private static final Pattern SHA_256 = Pattern.compile("(?i)objectformat\\s*=\\s*\"?sha256");
 
     /**
@@ -79,19 +85,39 @@ final class GitRepository {
 
     /** Some of the branches with commits that the current one lacks; none if Git cannot tell. */
     static List<String> unmergedBranches(Path repository) {
+        return linesOf(
+                repository,
+                List.of(
+                        "for-each-ref",
+                        "--no-merged=HEAD",
+                        "--count=3",
+                        "--format=%(refname:short)",
+                        "refs/heads",
+                        "refs/remotes/origin"));
+    }
+
+    /** The last commit of the current branch that has changed one of the {@code paths}; empty if Git cannot tell. */
+    static Optional<Commit> lastChangeOf(Path repository, Collection<String> paths) {
+        List<String> arguments = new ArrayList<>(List.of("log", "--max-count=2", "--format=%h %ct", "HEAD", "--"));
+        paths.forEach(path -> arguments.add(":(literal)" + path));
+        List<String> commits = linesOf(repository, arguments);
+        return commits.stream()
+                .limit(1)
+                .map(COMMIT::matcher)
+                .filter(Matcher::matches)
+                .map(commit -> new Commit(
+                        commit.group(1),
+                        Instant.ofEpochSecond(Long.parseLong(commit.group(2))).toString(),
+                        commits.size() > 1))
+                .findFirst();
+    }
+
+    /** The beginning of what a command of Git prints; nothing if it fails. */
+    private static List<String> linesOf(Path repository, List<String> arguments) {
         try (TemporaryFolder folder = new TemporaryFolder("lab-git-")) {
-            Process git = start(
-                    repository,
-                    folder.path(),
-                    TIME_LIMIT,
-                    "for-each-ref",
-                    "--no-merged=HEAD",
-                    "--count=3",
-                    "--format=%(refname:short)",
-                    "refs/heads",
-                    "refs/remotes/origin");
-            try (InputStream names = git.getInputStream()) {
-                return new String(names.readNBytes(MAX_BRANCH_NAMES_BYTES), StandardCharsets.UTF_8)
+            Process git = start(repository, folder.path(), TIME_LIMIT, arguments.toArray(String[]::new));
+            try (InputStream lines = git.getInputStream()) {
+                return new String(lines.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8)
                         .lines()
                         .map(UntrustedText::printable)
                         .toList();

@@ -50,6 +50,7 @@ final class PackageFinder {
     private final Map<String, Declaration> declarations = new HashMap<>();
     private final Map<String, String> chosenFolders = new HashMap<>();
     private final List<Text> remarks = new ArrayList<>();
+    private final Set<String> usedPaths = new TreeSet<>();
 
     /** {@code home} is the root of the repository with the skeletons and the given code. */
     PackageFinder(SortedMap<String, byte[]> submitted, Path home) {
@@ -88,12 +89,18 @@ final class PackageFinder {
                 .limit(3)
                 .forEach(path -> remarks.add(Text.of("feedback.copy-not-used", path)));
         files.keySet().retainAll(selected);
+        selected.forEach(path -> usedPaths.add(folder + path));
         return files;
     }
 
     /** The root of the repository from which {@link #filesOf} has taken {@code lab}. */
     String chosenRoot(String lab) {
         return rootOf(chosenFolders.getOrDefault(lab, ""), lab);
+    }
+
+    /** The paths in the submission of all that {@link #filesOf} has returned. */
+    Set<String> usedPaths() {
+        return usedPaths;
     }
 
     static boolean isBackup(String folder) {

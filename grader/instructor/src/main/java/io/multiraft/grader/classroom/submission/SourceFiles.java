@@ -5,11 +5,17 @@ import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,6 +33,8 @@ final class SourceFiles {
     private final List<Text> problems = new ArrayList<>();
     private final List<Text> remarks = new ArrayList<>();
     private long totalBytes;
+    private Path repository;
+    private String workingTree;
 
     /** What the instructor should know, although all files were read. */
     List<Text> remarks() {
@@ -35,6 +43,42 @@ final class SourceFiles {
 
     void addRemark(Text remark) {
         remarks.add(remark);
+    }
+
+    /** Names the Git repository with these files, and the path of its working tree; null if the files are those of its last commit. */
+    void setRepository(Path gitFolder, String pathOfWorkingTree) {
+        repository = gitFolder;
+        workingTree = pathOfWorkingTree;
+    }
+
+    /** The last commit that has changed the files at these {@code paths}; empty unless all of them are committed as they are. */
+    Optional<Commit> lastCommitOf(Set<String> paths) {
+        String prefix = Objects.requireNonNullElse(workingTree, "");
+        if (repository == null || paths.isEmpty() || !paths.stream().allMatch(path -> path.startsWith(prefix))) {
+            return Optional.empty();
+        }
+        Map<String, byte[]> files = new TreeMap<>();
+        paths.forEach(path -> files.put(path.substring(prefix.length()), contents.get(path)));
+        return workingTree == null || areCommitted(files)
+                ? GitRepository.lastChangeOf(repository, files.keySet())
+                : Optional.empty();
+    }
+
+    /** Git may change the line ends of a working tree. */
+    private boolean areCommitted(Map<String, byte[]> files) {
+        SourceFiles committed = new SourceFiles();
+        try {
+            GitRepository.readLastCommit(repository, committed, GitRepository.TIME_LIMIT);
+        } catch (RejectedSubmissionException e) {
+            return false;
+        }
+        return files.entrySet().stream()
+                .allMatch(file -> committed.contents.containsKey(file.getKey())
+                        && linesOf(file.getValue()).equals(linesOf(committed.contents.get(file.getKey()))));
+    }
+
+    private static List<String> linesOf(byte[] content) {
+        return new String(content, StandardCharsets.ISO_8859_1).lines().toList();
     }
 
     /** Why archives within the submission were not read, one line each. */

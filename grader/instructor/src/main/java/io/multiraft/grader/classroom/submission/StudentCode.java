@@ -16,11 +16,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -28,25 +30,22 @@ import java.util.stream.Stream;
  *
  * @param files contents by path; the paths are those of a student's repository, wherever the files were in the
  *     submission
- * @param changedGivenCode given files that the submission has changed
+ *
  * @param remarks what the instructor should know, for example about a copy that was not used
  * @param packedIn the folders and archives within the submission that contain all of its source files, as a path
  * @param isRepository whether the submission also contains given code
+ * @param commit the last commit that has changed the files; null unless they are committed in a Git repository
  */
 public record StudentCode(
-        SortedMap<String, byte[]> files,
-        List<String> changedGivenCode,
-        List<Text> remarks,
-        String packedIn,
-        boolean isRepository) {
+        SortedMap<String, byte[]> files, List<Text> remarks, String packedIn, boolean isRepository, Commit commit) {
     private static final int MAX_NAME_BYTES = 200;
 
     /** Limits the depth of paths: two bytes of a path are enough to create a folder that takes kilobytes on disk. */
     private static final int MAX_PATH_SEGMENTS = 16;
 
     /** Code that does not come from a single folder or archive. */
-    public StudentCode(SortedMap<String, byte[]> files, List<String> changedGivenCode, List<Text> remarks) {
-        this(files, changedGivenCode, remarks, "", /* isRepository= */ false);
+    public StudentCode(SortedMap<String, byte[]> files, List<Text> remarks) {
+        this(files, remarks, "", /* isRepository= */ false, /* commit= */ null);
     }
 
     /**
@@ -105,12 +104,26 @@ public record StudentCode(
                 .limit(3)
                 .map(problem -> problem.withStrings(UntrustedText::printable))
                 .forEach(remarks::add);
+        List<String> changed = finder.changedGivenCode(lab, scope.usedLabs());
+        if (!changed.isEmpty()) {
+            List<String> names = changed.stream()
+                    .limit(3)
+                    .map(path -> path.replaceFirst(".*/", ""))
+                    .toList();
+            remarks.add(Text.of("feedback.given-code-not-used", Text.list(names)));
+        }
+        Set<String> used = new TreeSet<>(finder.usedPaths());
+        sources.contents().forEach((path, content) -> {
+            if (answers.answers().values().stream().anyMatch(answer -> Arrays.equals(answer, content))) {
+                used.add(path);
+            }
+        });
         StudentCode found = new StudentCode(
                 code,
-                finder.changedGivenCode(lab, scope.usedLabs()),
                 remarks,
                 commonFolder(sources.contents().keySet()),
-                sources.contents().keySet().stream().anyMatch(GivenFiles::isGivenSourceInAnyFolder));
+                sources.contents().keySet().stream().anyMatch(GivenFiles::isGivenSourceInAnyFolder),
+                sources.lastCommitOf(used).orElse(null));
         if (!scope.accepts(found) && !sources.problems().isEmpty()) {
             throw new RejectedSubmissionException(sources.problems().get(0));
         }

@@ -63,7 +63,8 @@ final class SubmissionReader {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (sources.isEmpty() && !content.repositories.isEmpty()) {
+        boolean isBare = sources.isEmpty() && !content.repositories.isEmpty();
+        if (isBare) {
             GitRepository.readLastCommit(
                     requireValidEncoding(content.repositories.get(0)), sources, GitRepository.TIME_LIMIT);
         } else {
@@ -72,10 +73,14 @@ final class SubmissionReader {
         content.repositories.stream()
                 .limit(1)
                 .filter(repository -> !repository.toString().contains(REPLACEMENT_CHARACTER))
-                .map(GitRepository::unmergedBranches)
-                .filter(branches -> !branches.isEmpty())
-                .forEach(branches ->
-                        sources.addRemark(Text.of("feedback.unmerged-branches", String.join(", ", branches))));
+                .forEach(repository -> {
+                    String root = FileAccess.relativePath(folder, repository).replaceFirst("[^/]*$", "");
+                    sources.setRepository(repository, isBare ? null : root);
+                    List<String> branches = GitRepository.unmergedBranches(repository);
+                    if (!branches.isEmpty()) {
+                        sources.addRemark(Text.of("feedback.unmerged-branches", String.join(", ", branches)));
+                    }
+                });
     }
 
     /** A jar is opened only if it is all there is. */

@@ -49,6 +49,15 @@ public final class Explanation {
         explanation.lines.add(row.who());
         table.columns().forEach(name -> explanation.addGrade(name, table.semester()));
         explanation.addTotal();
+        List<String> details = table.details().stream()
+                .filter(detail -> detail.key() == null || detail.key().equals(row.name()))
+                .map(GradeTable.Detail::text)
+                .distinct()
+                .toList();
+        if (!details.isEmpty()) {
+            explanation.lines.add("");
+            explanation.lines.addAll(details);
+        }
         return explanation.lines.stream().map(UntrustedText::printable).toList();
     }
 
@@ -59,13 +68,16 @@ public final class Explanation {
                 + switch (grade.state()) {
                     case FINAL ->
                         grade.text() + " of " + grade.outOf() + (grade.isOnlyBonus() ? " bonus points" : " points");
-                    case NOT_GRADED_YET -> "not graded yet";
+                    case OPEN -> "open";
                     case EXCUSED -> "excused";
                 });
         if (semester.labs().containsKey(name)) {
             addAttempts(semester.lab(name));
         }
         grade.remarks().forEach(remark -> lines.add("  " + remark));
+        grade.doubts().stream()
+                .filter(doubt -> !doubt.advice().isEmpty())
+                .forEach(doubt -> lines.add("  to settle it, " + doubt.advice()));
     }
 
     private void addAttempts(GradedAssignment lab) {
@@ -104,6 +116,7 @@ public final class Explanation {
                 + (arrival.time() == null
                         ? ""
                         : ", handed in " + arrival.time().replace('T', ' ').replace("Z", " UTC"))
+                + (origin.commit() == null ? "" : ", commit " + origin.commit().id())
                 + (arrival.markedLate() ? ", marked as late" : "")
                 + (origin.ownership() == Ownership.INSTRUCTOR ? ", named with --assign" : "");
     }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.classroom.table;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.AssignmentFacts;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.ResultFolder;
@@ -16,7 +15,6 @@ import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.publish.Quantity;
-import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -32,7 +30,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/** Applies the rules to the results of a class. Each entry of the rules changes a grade, or causes a note. */
+/** Applies the rules to the results of a class. Each entry of the rules changes a grade, or is explained. */
 final class GradeCalculation {
     private final Semester semester;
     private final Course course;
@@ -42,12 +40,14 @@ final class GradeCalculation {
     private final List<String> labs;
     private final List<String> hunts;
     private final ClassMembers members;
-    private final List<String> notes = new ArrayList<>();
-    private final Map<String, Double> freeDays = new HashMap<>();
+    private final Notes notes = new Notes();
+    private final Map<String, FreeDays> freeDays = new HashMap<>();
     private final Map<String, Map<String, LabGrade>> grades = new LinkedHashMap<>();
     private final Map<String, Map<String, Choice>> choices = new HashMap<>();
     private final List<StepStatistics> steps = new ArrayList<>();
-    private boolean isAnybodyLate;
+
+    /** The free days that a student has left. The bounds differ if an open grade may use some. */
+    private record FreeDays(double atLeast, double atMost) {}
 
     GradeCalculation(Semester semester, GradingRules rules, Course course, boolean isStrict) {
         this.course = course;
@@ -78,20 +78,12 @@ final class GradeCalculation {
         for (String key : members.keys()) {
             grades.put(key, new LinkedHashMap<>());
             choices.put(key, new HashMap<>());
-            freeDays.put(key, rules.late().freeDays());
+            freeDays.put(key, new FreeDays(rules.late().freeDays(), rules.late().freeDays()));
         }
         labs.forEach(this::addLab);
         holdBackRepeatedParts();
         hunts.forEach(this::addHunt);
-        if (!isAnybodyLate && !rules.late().equals(GradingRules.LateRule.NONE)) {
-            notes.add("[late] has no effect, because no submission is late by [deadlines] or [days-late]");
-        }
-        List<String> strangers =
-                members.keys().stream().filter(members::isStranger).toList();
-        if (!strangers.isEmpty()) {
-            notes.add("these results belong to nobody in the roster, or are older ones of a student: "
-                    + Lateness.some(strangers));
-        }
+
         Map<String, Student> students = roster.map(Roster::byKey).orElse(Map.of());
         List<Row> rows = grades.entrySet().stream()
                 .map(row -> new Row(
@@ -101,20 +93,21 @@ final class GradeCalculation {
                         choices.get(row.getKey()),
                         total(row.getValue())))
                 .toList();
-        return new GradeTable(
-                semester,
-                rows,
-                steps,
-                notes.stream().map(UntrustedText::printable).toList());
+        List<String> open = labs.stream()
+                .flatMap(lab -> OpenGrades.notes(lab, rows).stream())
+                .toList();
+        return new GradeTable(semester, rows, steps, open, List.of()).with(notes);
     }
 
     private void addLab(String lab) {
-        Lateness lateness = new Lateness(lab, rules, members, notes);
+        Lateness lateness = new Lateness(semester.lab(lab), rules, members, notes);
+        OpenGrades open = new OpenGrades(semester.lab(lab), members, lateness);
         Map<String, SubmissionResult> byRow = choose(lab, lateness);
         Set<String> teams = new HashSet<>();
         steps.addAll(StepStatistics.of(
                 lab,
                 byRow.values().stream()
+                        .filter(SubmissionResult::isVerdict)
                         .filter(result -> result.team().map(teams::add).orElse(true))
                         .toList()));
         long max =
@@ -125,26 +118,33 @@ final class GradeCalculation {
                 .orElse(0);
         PossiblePoints possible = new PossiblePoints(max, bonus);
         if (possible.kind() == PossiblePoints.Kind.ONLY_BONUS && rules.weights().isEmpty()) {
-            notes.add(lab + " has only a bonus of " + Quantity.of(bonus, "point")
+            notes.toDecide(lab + " has only a bonus of " + Quantity.of(bonus, "point")
                     + ", but without weights it adds as much to the total as a whole assignment; set weights in "
                     + ResultFolder.RULES);
         }
         Map<String, List<Correction>> corrections = corrections(lab);
         Map<String, Text> excuses = excuses(lab);
         for (String key : members.keys()) {
-            LabGrade grade = byRow.containsKey(key) ? graded(byRow.get(key), key) : withoutResult(key, lab, possible);
+            List<Correction> entries = corrections.getOrDefault(key, List.of());
+            Choice choice = choices.get(key).get(lab);
+            LabGrade grade;
             if (excuses.containsKey(key)) {
                 lateness.skip(key, "the student is excused");
+                entries.forEach(entry ->
+                        notes.toExplain(key, lab + ": the correction has no effect, because the student is excused"));
                 grade = LabGrade.withoutResult(excuses.get(key), possible, LabGrade.State.EXCUSED);
+            } else if (choice == null) {
+                lateness.skip(key, "there is no result");
+                List<Doubt> doubts = members.isStranger(key) ? List.of() : open.withoutUpload(key);
+                grade = withoutUpload(possible, doubts.isEmpty()).settled(entries, doubts);
             } else {
-                grade = afterLateness(grade, key, lab, lateness).corrected(corrections.getOrDefault(key, List.of()));
+                grade = choice.needsGrading()
+                        ? new LabGrade(null, 0, possible, LabGrade.State.FINAL, List.of())
+                        : graded(byRow.get(key), key).withBonus(bonus);
+                grade = withDelay(grade, key, lateness.of(key, choice), open, open.of(key, choice), entries);
             }
-            grades.get(key).put(lab, grade.withBonus(bonus));
+            grades.get(key).put(lab, grade);
         }
-        Sets.intersection(excuses.keySet(), corrections.keySet())
-                .forEach(key -> notes.add(
-                        lab + ": the correction for " + key + " has no effect, because the student is excused"));
-        isAnybodyLate |= lateness.finish();
         addNotes(lab, byRow.values());
     }
 
@@ -153,47 +153,47 @@ final class GradeCalculation {
         List<String> counting =
                 labs.stream().filter(lab -> rules.weight(lab) > 0).toList();
         for (String lab : counting) {
-            for (Map<String, LabGrade> row : grades.values()) {
-                if (row.get(lab).result() != null) {
-                    repeated.add(lab, row.get(lab).result());
-                }
-            }
+            grades.keySet().forEach(key -> verdict(key, lab).ifPresent(result -> repeated.add(lab, result)));
         }
         for (String lab : counting) {
-            for (Map<String, LabGrade> row : grades.values()) {
-                LabGrade grade = row.get(lab);
-                if (grade.result() != null) {
-                    repeated.objectionTo(lab, grade.result())
-                            .ifPresent(reason -> row.put(
-                                    lab,
-                                    LabGrade.withoutResult(reason, grade.possible(), LabGrade.State.NOT_GRADED_YET)));
-                }
-            }
+            grades.forEach((key, row) -> verdict(key, lab)
+                    .filter(result -> !row.get(lab).isSet())
+                    .flatMap(result -> repeated.objectionTo(lab, result))
+                    .ifPresent(reason -> row.put(lab, row.get(lab).opened(List.of(new Doubt(reason, ""))))));
         }
-        notes.addAll(repeated.notes());
+        repeated.notes().forEach(notes::toDecide);
+    }
+
+    private Optional<SubmissionResult> verdict(String key, String lab) {
+        return Optional.ofNullable(choices.get(key).get(lab))
+                .filter(choice -> grades.get(key).get(lab).state() != LabGrade.State.EXCUSED)
+                .flatMap(Choice::result)
+                .filter(SubmissionResult::isVerdict);
     }
 
     private void addHunt(String hunt) {
         String lab = Semester.assignmentOf(hunt);
-        HuntGrades marks = new HuntGrades(semester.lab(lab).marks(), members.keys(), notes);
+        HuntGrades marks = new HuntGrades(semester.lab(lab).marks(), members.keys(), notes::toDecide);
         Map<String, String> excuses = members.byRow("excused", hunt, rules.excused());
         Map<String, List<Correction>> corrections = corrections(hunt);
         grades.forEach((key, row) -> row.put(
                 hunt,
                 marks.of(key, row.get(lab), Optional.ofNullable(excuses.get(key)))
-                        .corrected(corrections.getOrDefault(key, List.of()))));
+                        .settled(
+                                excuses.containsKey(key) ? List.of() : corrections.getOrDefault(key, List.of()),
+                                List.of())));
         List<String> open = List.copyOf(
-                Maps.filterValues(grades, row -> row.get(hunt).isPending()).keySet());
+                Maps.filterValues(grades, row -> row.get(hunt).isOpen()).keySet());
         MarkSheets sheets = semester.lab(lab).marks();
         if (!open.isEmpty() && sheets.files().isEmpty()) {
-            notes.add(hunt + " has a weight, but no sheet with marks in " + sheets.folder()
+            notes.toDecide(hunt + " has a weight, but no sheet with marks in " + sheets.folder()
                     + "; to prepare the meetings, run " + results(lab).command("hunt " + lab));
         } else if (!open.isEmpty()) {
-            notes.add(hunt + " has no marks yet for " + Lateness.some(open) + "; enter them in "
+            notes.toDecide(hunt + " has no marks yet for " + Lateness.some(open) + "; enter them in "
                     + (Files.exists(sheets.first()) ? sheets.first() : "a sheet in " + sheets.folder()));
         }
         if (!rules.weights().containsKey(hunt)) {
-            notes.add(
+            notes.toExplain(
                     hunt + " does not count for the total; to change this, give it a weight in " + ResultFolder.RULES);
         }
     }
@@ -206,8 +206,10 @@ final class GradeCalculation {
                 Choice choice = new Choice(
                         semester.lab(lab),
                         name,
-                        (arrival, last) ->
-                                rules.late().leavesPoints(lateness.days(key, arrival, last), freeDays.get(key)));
+                        (arrival, last) -> rules.late()
+                                .leavesPoints(
+                                        lateness.days(key, arrival, last),
+                                        freeDays.get(key).atMost()));
                 choices.get(key).put(lab, choice);
                 choice.result().ifPresent(result -> byRow.put(key, result));
             });
@@ -215,20 +217,38 @@ final class GradeCalculation {
         return byRow;
     }
 
-    /** A lab without points uses no free days. One that is not graded yet holds them. */
-    private LabGrade afterLateness(LabGrade grade, String key, String lab, Lateness lateness) {
-        if (!choices.get(key).containsKey(lab)) {
-            lateness.skip(key, "there is no result");
-            return grade;
+    /** Deducts for the delay, and settles the grade. A lab without points uses no free days. */
+    private LabGrade withDelay(
+            LabGrade grade,
+            String key,
+            Lateness.Delay delay,
+            OpenGrades open,
+            List<Doubt> aboutAttempt,
+            List<Correction> entries) {
+        List<Doubt> doubts = new ArrayList<>(aboutAttempt);
+        Optional<Doubt> aboutDelay = open.aboutDelay(delay);
+        aboutDelay.ifPresent(doubts::add);
+        FreeDays left = freeDays.get(key);
+        double least = usableDays(delay, left.atLeast());
+        double most = usableDays(delay, left.atMost());
+        if (doubts.isEmpty() && most > 0 && grade.points() == 0) {
+            return grade.with(0, Text.of("feedback.late-without-points", delay.text()))
+                    .settled(entries, doubts);
+        } else if (doubts.isEmpty() || entries.stream().anyMatch(Correction::setsGrade)) {
+            freeDays.put(key, new FreeDays(Math.max(0, left.atLeast() - most), left.atMost() - least));
+        } else {
+            freeDays.put(
+                    key, new FreeDays(aboutDelay.isPresent() ? 0 : Math.max(0, left.atLeast() - most), left.atMost()));
         }
-        Lateness.Delay delay = lateness.of(key, choices.get(key).get(lab));
-        double left = freeDays.get(key);
-        double used = rules.late().leavesPoints(delay.days(), left) ? Math.min(delay.days(), left) : 0;
-        if (used > 0 && grade.points() == 0 && !grade.isPending()) {
-            return grade.with(0, Text.of("feedback.late-without-points", delay.text()));
+        if (rules.late().percent(delay.days(), least) != rules.late().percent(delay.days(), most)) {
+            doubts.add(OpenGrades.aboutFreeDays());
+            return grade.with(grade.points(), delay.text()).settled(entries, doubts);
         }
-        freeDays.put(key, left - used);
-        return grade.late(delay, rules.late(), used);
+        return (aboutDelay.isPresent() ? grade : grade.late(delay, rules.late(), most)).settled(entries, doubts);
+    }
+
+    private double usableDays(Lateness.Delay delay, double left) {
+        return rules.late().leavesPoints(delay.days(), left) ? Math.min(delay.days(), left) : 0;
     }
 
     private Map<String, Text> excuses(String lab) {
@@ -253,13 +273,10 @@ final class GradeCalculation {
                 : grade.with(grade.points(), Text.of("feedback.graded-as", result.submission()));
     }
 
-    private LabGrade withoutResult(String key, String lab, PossiblePoints possible) {
-        return members.submission(key, lab).isPresent()
-                ? LabGrade.withoutResult(Text.of("feedback.not-graded-yet"), possible, LabGrade.State.NOT_GRADED_YET)
-                : LabGrade.withoutResult(
-                        roster.isPresent() ? Text.of("feedback.nothing-handed-in") : Text.of("feedback.not-handed-in"),
-                        possible,
-                        LabGrade.State.FINAL);
+    private LabGrade withoutUpload(PossiblePoints possible, boolean isCertain) {
+        Text remark = roster.isPresent() ? Text.of("feedback.nothing-handed-in") : Text.of("feedback.not-handed-in");
+        return LabGrade.withoutResult(
+                isCertain ? remark : Text.of("feedback.no-upload-found"), possible, LabGrade.State.FINAL);
     }
 
     private Map<String, List<Correction>> corrections(String lab) {
@@ -271,41 +288,39 @@ final class GradeCalculation {
                                 .add(correction));
             }
         }
+        byRow.forEach((key, entries) -> {
+            if (entries.size() > 1 && entries.stream().anyMatch(Correction::setsGrade)) {
+                throw new IllegalArgumentException("the rules set the grade of " + key + " in " + lab
+                        + " in percent, and have another correction for it; keep one of them");
+            }
+        });
         return byRow;
     }
 
     private void addNotes(String lab, Collection<SubmissionResult> all) {
-        List<String> open = members.keys().stream()
-                .filter(key -> grades.get(key).get(lab).isPending())
-                .toList();
-        if (!open.isEmpty()) {
-            notes.add(lab + " is not graded yet for " + Lateness.some(open) + "; run "
-                    + semester.lab(lab).commandToFinish());
-        }
+
         if (all.stream()
                         .filter(SubmissionResult::dependsOnSettings)
                         .map(SubmissionResult::settings)
                         .distinct()
                         .count()
                 > 1) {
-            notes.add(
+            notes.toExplain(
                     "the results of " + lab + " come from different seeds, options or versions of the grader; to grade"
                             + " all alike, run " + results(lab).commandToGradeAgain(lab));
+        }
+        Text withoutOwner = Text.of("feedback.files-without-owner");
+        if (grades.values().stream().anyMatch(row -> row.get(lab).remarkTexts().contains(withoutOwner))) {
+            return; // the note about these open grades names the files
         }
         semester.lab(lab).facts().strays().stream()
                 .collect(Collectors.groupingBy(
                         AssignmentFacts.UnownedFile::download,
                         TreeMap::new,
                         Collectors.mapping(AssignmentFacts.UnownedFile::name, Collectors.toList())))
-                .forEach((download, files) -> notes.add(lab + ": these files in " + Download.shortName(download)
-                        + " belong to nobody, and are not graded: " + Lateness.some(files)));
-        if (all.stream()
-                .flatMap(result -> result.arrival().translatableRemarks().stream())
-                .anyMatch(remark -> remark.key().equals("feedback.group-without-team"))) {
-            notes.add(lab
-                    + ": some files are named like those of groups, but count for one student each; if students work in"
-                    + " teams, grade their download again with a roster that has a column Team");
-        }
+                .forEach((download, files) -> notes.toDecide(lab + ": these files in " + Download.shortName(download)
+                        + " belong to nobody, and are not graded: " + Lateness.some(files)
+                        + "; grade that download again with --assign FILE=ID or --assign FILE=nobody"));
     }
 
     private ResultFolder results(String lab) {
@@ -317,7 +332,7 @@ final class GradeCalculation {
         double weights = 0;
         for (Map.Entry<String, LabGrade> grade : byLab.entrySet()) {
             double weight = grade.getValue().state() == LabGrade.State.EXCUSED ? 0 : rules.weight(grade.getKey());
-            if (weight > 0 && grade.getValue().isPending()) {
+            if (weight > 0 && grade.getValue().isOpen()) {
                 return Double.NaN;
             }
             sum += weight * grade.getValue().fractionOfMax();
@@ -366,21 +381,25 @@ final class GradeCalculation {
         labs.forEach(unused::remove);
         hunts.forEach(unused::remove);
 
-        unused.forEach((lab, entries) -> notes.add(lab
-                + (isOutsideCourseFile(lab)
-                        ? " was no assignment at the last grading, so these rules have no effect: "
-                        : " has no results, so these rules have no effect yet: ")
-                + String.join(", ", entries)));
+        unused.forEach((lab, entries) -> {
+            if (isOutsideCourseFile(lab)) {
+                notes.toDecide(lab + " was no assignment at the last grading, so these rules have no effect: "
+                        + String.join(", ", entries) + "; correct its name");
+            } else {
+                notes.toExplain(
+                        lab + " has no results, so these rules have no effect yet: " + String.join(", ", entries));
+            }
+        });
         for (String lab : labs) {
             if (isOutsideCourseFile(lab) && rules.weight(lab) > 0) {
-                notes.add(lab + " is no longer in the course file, but its results count;"
+                notes.toDecide(lab + " is no longer in the course file, but its results count;"
                         + " if they should not, give it the weight 0");
             }
         }
         if (rules.timeZone().isPresent()
                 && rules.deadlines().isEmpty()
                 && rules.extensions().isEmpty()) {
-            notes.add("time-zone has no effect, because there are no [deadlines]");
+            notes.toExplain("time-zone has no effect, because there are no [deadlines]");
         }
     }
 }

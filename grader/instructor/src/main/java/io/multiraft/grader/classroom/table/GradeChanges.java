@@ -73,7 +73,7 @@ public final class GradeChanges {
         for (String lab : before.labs()) {
             SortedMap<String, Basis> grades = new TreeMap<>();
             before.rows().stream()
-                    .filter(row -> !row.grades().get(lab).isPending())
+                    .filter(row -> !row.grades().get(lab).isOpen())
                     .forEach(row -> grades.put(row.name(), Basis.of(row, lab)));
             JsonFiles.read(file(lab), Unreported.class).ifPresent(stored -> grades.putAll(stored.grades()));
             earlier.put(lab, grades);
@@ -93,12 +93,12 @@ public final class GradeChanges {
                                 .equals(row.grades().get(lab).text())
                         || row.grades().entrySet().stream()
                                 .anyMatch(grade -> now.semester().isBefore(grade.getKey(), lab)
-                                        && grade.getValue().isPending()));
+                                        && grade.getValue().isOpen()));
     }
 
     /** Forgets the earlier grades, except where the new one is not known yet. */
     public void markAsReported(GradeTable now) {
-        store(now, (row, lab) -> row.grades().get(lab).isPending());
+        store(now, (row, lab) -> row.grades().get(lab).isOpen());
     }
 
     private void store(GradeTable now, BiPredicate<Row, String> isKept) {
@@ -132,9 +132,7 @@ public final class GradeChanges {
                 Basis basis = Basis.of(row, lab);
                 Basis old = grades.getOrDefault(row.name(), byFile.get(basis.file()));
                 if (old != null && !old.grade().equals(basis.grade())) {
-                    lines.add(UntrustedText.printable("  " + row.who() + ", " + lab + ": " + old.grade() + " -> "
-                            + (basis.grade().isEmpty() ? "not graded yet" : basis.grade()) + " (" + why(old, basis)
-                            + ")"));
+                    lines.add(line(old, basis, row, lab));
                 }
             }
         });
@@ -142,6 +140,16 @@ public final class GradeChanges {
             lines.add(0, title + ": " + lines.size());
         }
         return lines;
+    }
+
+    /** The line about a grade that is {@code old} now, and would be that of {@code wanted}. */
+    static String line(Row old, Row wanted, String lab) {
+        return line(Basis.of(old, lab), Basis.of(wanted, lab), wanted, lab);
+    }
+
+    private static String line(Basis old, Basis now, Row row, String lab) {
+        return UntrustedText.printable("  " + row.who() + ", " + lab + ": " + old.grade() + " -> "
+                + (now.grade().isEmpty() ? "open" : now.grade()) + " (" + why(old, now) + ")");
     }
 
     private static String why(Basis old, Basis now) {
@@ -179,7 +187,7 @@ public final class GradeChanges {
                 && (old == null || !now.why().equals(old.why()) || !now.code().equals(old.code()))) {
             return "graded again: " + now.why();
         } else if (old == null) {
-            return "the changed given code is accepted";
+            return "the code is tested now";
         }
         return otherSettings(old.settings(), now.settings());
     }

@@ -23,9 +23,13 @@ import java.util.stream.Stream;
  * @param semester the facts from which the grades follow
  * @param rows one for each student of the roster, and one for each other submission
  * @param steps how many submissions have completed each step, and why others have not
- * @param notes what the instructor should know, for example about rules without an effect
+ * @param notes what the instructor has to decide or to do, for example about open grades
+ * @param details what needs no decision, for example a rule without an effect
  */
-public record GradeTable(Semester semester, List<Row> rows, List<StepStatistics> steps, List<String> notes) {
+public record GradeTable(
+        Semester semester, List<Row> rows, List<StepStatistics> steps, List<String> notes, List<Detail> details) {
+    /** A line for {@code ./lab class explain}. It concerns the row {@code key}, or all rows if this is null. */
+    public record Detail(String key, String text) {}
 
     /**
      * The grades of one student, or of one submission that belongs to nobody in a roster.
@@ -41,7 +45,7 @@ public record GradeTable(Semester semester, List<Row> rows, List<StepStatistics>
             Map<String, LabGrade> grades,
             Map<String, Choice> choices,
             double total) {
-        /** The total as a cell of a table; empty while a lab is not graded, or if all are excused. */
+        /** The total as a cell of a table; empty while a grade is open, or if all are excused. */
         public String totalText() {
             return Double.isNaN(total) ? "" : Numbers.text(total);
         }
@@ -104,13 +108,14 @@ public record GradeTable(Semester semester, List<Row> rows, List<StepStatistics>
         return rows.stream().map(Row::name).collect(Collectors.toSet());
     }
 
-    /** This table with {@code more} notes. */
-    public GradeTable withNotes(List<String> more) {
+    /** This table with more notes and details. */
+    GradeTable with(Notes more) {
         return new GradeTable(
                 semester,
                 rows,
                 steps,
-                Stream.concat(notes.stream(), more.stream()).toList());
+                Stream.concat(notes.stream(), more.decisions().stream()).toList(),
+                Stream.concat(details.stream(), more.details().stream()).toList());
     }
 
     /** What counts in {@code lab}, by the name of the submission. */

@@ -6,12 +6,14 @@ import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,13 +37,15 @@ public final class Gradebook {
     private final GradeTable table;
     private final GradebookRequest request;
     private final Consumer<String> notes;
+    private final Consumer<String> out;
     private final List<String> labs;
     private final Roster roster;
     private final Optional<MoodleWorksheet> worksheet;
     private final boolean isCanvas;
     private final Map<String, Row> rows;
 
-    private Gradebook(GradeTable table, GradebookRequest request, Consumer<String> notes) {
+    private Gradebook(GradeTable table, GradebookRequest request, Consumer<String> out, Consumer<String> notes) {
+        this.out = line -> out.accept(UntrustedText.printable(line));
         this.table = table;
         this.request = request;
         this.notes = note -> notes.accept(UntrustedText.printable(note));
@@ -56,15 +60,15 @@ public final class Gradebook {
         rows = Maps.uniqueIndex(table.rows(), Row::name);
         for (String hunt : table.hunts()) {
             if (request.lab() == null && !labs.contains(hunt)) {
-                notes.accept("this gradebook holds one assignment; for the marks, write another with --lab " + hunt);
+                this.out.accept("this gradebook holds one assignment; for the marks, write another with --lab " + hunt);
             }
             // Canvas needs complete rows, and a meeting that is still to come must not hold back the other grades
             if (isCanvas
                     && labs.size() > 1
                     && rows.values().stream()
-                            .anyMatch(row -> row.grades().get(hunt).isPending())) {
+                            .anyMatch(row -> row.grades().get(hunt).isOpen())) {
                 labs.remove(hunt);
-                notes.accept("the gradebook leaves out " + hunt
+                this.out.accept("the gradebook leaves out " + hunt
                         + ", because some marks are missing; for the others, write a gradebook with --lab " + hunt);
             }
         }
@@ -73,11 +77,12 @@ public final class Gradebook {
     /**
      * The text of the file.
      *
-     * @param notes receives what was chosen, and what was left out
+     * @param out receives what was chosen, what was left out, and what is replaced
+     * @param notes receives what the instructor has to decide
      * @throws IllegalArgumentException if there is no roster, or if the request is not clear
      */
-    public static String csv(GradeTable table, GradebookRequest request, Consumer<String> notes) {
-        return Csv.file(new Gradebook(table, request, notes).lines());
+    public static String csv(GradeTable table, GradebookRequest request, Consumer<String> out, Consumer<String> notes) {
+        return Csv.file(new Gradebook(table, request, out, notes).lines());
     }
 
     private List<List<String>> lines() {
@@ -136,7 +141,8 @@ public final class Gradebook {
                 student -> !rows.containsKey(student.key())
                         || (request.export() == null
                                 && rows.get(student.key()).student().isEmpty()),
-                "they are not in today's roster");
+                "they are not in today's roster",
+                out);
         Set<String> listed = students.stream()
                 .filter(student -> worksheet.isEmpty()
                         || !MoodleWorksheet.participant(student).isEmpty())
@@ -148,7 +154,8 @@ public final class Gradebook {
         leaveOut(
                 students,
                 student -> !listed.contains(student.key()),
-                "the platform's list does not have them; name a newer one with --roster");
+                "the platform's list does not have them; name a newer one with --roster",
+                notes);
         leaveOut(
                 students,
                 student -> isCanvas
@@ -156,16 +163,18 @@ public final class Gradebook {
                                 .anyMatch(lab -> rows.get(student.key())
                                         .grades()
                                         .get(lab)
-                                        .isPending()),
-                "they are not graded yet, and an empty cell would delete a grade in Canvas");
+                                        .isOpen()),
+                "their grades are open, and an empty cell would delete a grade in Canvas",
+                out);
         return students;
     }
 
-    private void leaveOut(List<Student> students, Predicate<Student> isLeftOut, String reason) {
+    private static void leaveOut(
+            List<Student> students, Predicate<Student> isLeftOut, String reason, Consumer<String> lines) {
         List<String> keys =
                 students.stream().filter(isLeftOut).map(Student::key).toList();
         if (students.removeIf(isLeftOut)) {
-            notes.accept("the gradebook leaves out " + Lateness.some(keys) + ", because " + reason);
+            lines.accept("the gradebook leaves out " + Lateness.some(keys) + ", because " + reason);
         }
     }
 
@@ -179,7 +188,7 @@ public final class Gradebook {
         if (!target.title().equals(lab)
                 || max != ownMax
                 || roster.header().stream().anyMatch(roster::hasGradesIn)) {
-            notes.accept("the gradebook has " + lab + " in the " + (target.exists() ? "" : "new ") + "column "
+            out.accept("the gradebook has " + lab + " in the " + (target.exists() ? "" : "new ") + "column "
                     + target.title() + (max == ownMax ? ", out of " : ", scaled from " + ownMax + " to ")
                     + Numbers.exact(max) + " points");
         }
@@ -201,25 +210,51 @@ public final class Gradebook {
         }
         // in Canvas, extra credit is an assignment with no possible points
         String possible = table.max(lab) == 0 && target.max() == 0 ? "0" : Numbers.exact(max);
-        ExistingGrades existing =
-                new ExistingGrades(table.semester(), lab, target, roster, request.export() != null, notes);
+        ExistingGrades existing = new ExistingGrades(table.semester(), lab, target, roster, request.export() != null);
         return new Column(target.title(), target.exists() ? "" : possible, student -> {
             LabGrade grade = rows.get(student.key()).grades().get(lab);
-            if (excused.contains(student.key()) || grade.state() == LabGrade.State.EXCUSED) {
-                return excused(student, lab, grade);
+            if (excused.contains(student.key()) && grade.state() != LabGrade.State.EXCUSED) {
+                notes.accept(student + " stays excused from " + lab
+                        + " on the platform; for the total in this table, add the student to [excused." + lab + "]");
+                return LabGrade.EXCUSED;
             }
             char decimalSign = maxInMoodle.matches(".*,\\d+") ? ',' : '.';
-            return existing.cell(
-                    student, grade, points(student, grade, max, limit).replace('.', decimalSign));
+            String computed = grade.state() == LabGrade.State.EXCUSED
+                    ? excused(student, lab)
+                    : points(student, grade, max, limit).replace('.', decimalSign);
+            return existing.otherThan(computed, student)
+                    .map(other -> choose(student, lab, other, computed, max))
+                    .orElse(computed);
         });
     }
 
-    private String excused(Student student, String lab, LabGrade grade) {
-        if (grade.state() != LabGrade.State.EXCUSED) {
-            notes.accept(student + " stays excused from " + lab
-                    + " on the platform; for the total in this table, add the student to [excused." + lab + "]");
-        } else if (!isCanvas) {
-            notes.accept(student + " is excused from " + lab + ", and has an empty cell in the gradebook");
+    /** The cell of a student whose grade on the platform is not the computed one. An empty cell could delete that grade. */
+    private String choose(Student student, String lab, String existing, String computed, double max) {
+        Row row = rows.get(student.key());
+        if (computed.isEmpty()) {
+            out.accept(student + " has no grade for " + lab + " here, so the gradebook keeps " + existing);
+            return existing;
+        } else if (request.acceptsChange().test(row)) {
+            out.accept("the gradebook changes " + lab + " of " + student + " from " + existing + " to " + computed);
+            return computed;
+        }
+        OptionalDouble number = GradeColumn.numberIn(existing);
+        String adoption = "";
+        if (number.isPresent() && max > 0) {
+            double fraction = number.getAsDouble() / max;
+            long outOf = row.grades().get(lab).outOf();
+            adoption = "; to count " + existing + " in the table as " + Numbers.exact(fraction * outOf) + " of " + outOf
+                    + " points, enter a correction with percent = " + Numbers.exact(100 * fraction);
+        }
+        notes.accept("the gradebook keeps the platform's grade " + existing + " of " + student + " in " + lab
+                + ", instead of " + computed + "; to replace it, add --accept-changes="
+                + ShellWords.quoted(student.key()) + adoption);
+        return existing;
+    }
+
+    private String excused(Student student, String lab) {
+        if (!isCanvas) {
+            out.accept(student + " is excused from " + lab + ", which a gradebook can say only for Canvas");
             return "";
         }
         return LabGrade.EXCUSED;
@@ -227,10 +262,10 @@ public final class Gradebook {
 
     private String points(Student student, LabGrade grade, double max, double limitOfMoodle) {
         double scaled = grade.fractionOfMax() * max;
-        if (grade.isPending()) {
+        if (grade.isOpen()) {
             return "";
         } else if (worksheet.isPresent() && scaled > limitOfMoodle) {
-            notes.accept(student + " gets " + Numbers.exact(limitOfMoodle) + " instead of " + Numbers.exact(scaled)
+            out.accept(student + " gets " + Numbers.exact(limitOfMoodle) + " instead of " + Numbers.exact(scaled)
                     + " points, because Moodle skips a grade above the maximum");
             return Numbers.exact(limitOfMoodle);
         }

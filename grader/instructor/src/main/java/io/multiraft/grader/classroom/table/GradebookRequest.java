@@ -4,19 +4,22 @@ package io.multiraft.grader.classroom.table;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * What an instructor wants to return: this lab, into this column, out of so many points. Each part may be null. It is
  * then taken from the rosters, if they allow exactly one reading.
  *
  * @param export a list from the platform, in place of the stored rosters
+ * @param acceptsChange whether the grade of a row may replace a different one on the platform
  */
-public record GradebookRequest(String lab, String column, Double outOf, Roster export) {
+public record GradebookRequest(String lab, String column, Double outOf, Roster export, Predicate<Row> acceptsChange) {
     public GradebookRequest {
         if (outOf != null && !(outOf > 0 && Double.isFinite(outOf))) {
             throw new IllegalArgumentException("--out-of must be a positive number");

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param extensions by lab and then by student
  * @param daysLate how many days late each submission was, by lab and then by student; this overrides a deadline
  * @param excused why a lab does not count for a student, by lab and then by student
- * @param corrections points that an instructor adds or takes away
+ * @param corrections grades that an instructor sets, and points that an instructor adds or takes away
  */
 public record GradingRules(
         Map<String, Double> weights,
@@ -52,6 +52,11 @@ public record GradingRules(
             return percentPerDay != null || maxDays != null;
         }
 
+        /** Whether a late submission can lose points. */
+        boolean costsPoints() {
+            return maxDays != null || (percentPerDay != null && percentPerDay > 0);
+        }
+
         /** Whether a submission can still earn points. */
         boolean leavesPoints(double daysLate, double freeDaysLeft) {
             return percent(daysLate, Math.min(daysLate, freeDaysLeft)) < 100;
@@ -73,12 +78,17 @@ public record GradingRules(
     public record Extension(ZonedDateTime until, double days) {}
 
     /**
-     * Points that an instructor adds or takes away.
+     * An instructor's decision about one grade.
      *
-     * @param points negative to take points away
+     * @param points what is added to the result; negative to take points away
+     * @param percent the grade itself, whatever the result and the delay are; null for a correction in points
      * @param why the reason, which the grade table shows as a remark
      */
-    public record Correction(String submission, String lab, double points, String why) {}
+    public record Correction(String submission, String lab, double points, Double percent, String why) {
+        boolean setsGrade() {
+            return percent != null;
+        }
+    }
 
     /**
      * Reads a TOML file, which may name labs, steps and these {@code assignments}.

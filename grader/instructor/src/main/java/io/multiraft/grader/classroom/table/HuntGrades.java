@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Turns the marks of one bug hunt into grades. */
 final class HuntGrades {
@@ -17,12 +18,12 @@ final class HuntGrades {
             new PossiblePoints((long) Rubric.PARTS.size() * Rubric.POINTS_PER_PART, /* bonus= */ 0);
 
     private final Map<String, Marks> byRow;
-    private final List<String> notes;
+    private final Consumer<String> notes;
 
     /** Reads the marks of the rows {@code keys}, and adds a note for all else that was entered. */
-    HuntGrades(MarkSheets sheets, Set<String> keys, List<String> notes) {
+    HuntGrades(MarkSheets sheets, Set<String> keys, Consumer<String> notes) {
         this.notes = notes;
-        byRow = sheets.byStudent(keys, notes::add);
+        byRow = sheets.byStudent(keys, notes);
     }
 
     /** A student who is excused from the {@code assignment} and has no marks is also excused from its hunt. */
@@ -30,16 +31,14 @@ final class HuntGrades {
         Marks marks = byRow.get(key);
         if (excuse.isPresent()) {
             if (marks != null) {
-                notes.add(marks.place() + ": these marks do not count, because the student is excused");
+                notes.accept(marks.place() + ": these marks do not count, because the student is excused");
             }
             return LabGrade.withoutResult(Text.of("feedback.excused", excuse.get()), POSSIBLE, LabGrade.State.EXCUSED);
         } else if (marks == null && assignment.state() == LabGrade.State.EXCUSED) {
             return new LabGrade(null, 0, POSSIBLE, LabGrade.State.EXCUSED, assignment.remarkTexts());
         } else if (marks == null || marks.points().size() < Rubric.PARTS.size()) {
             return LabGrade.withoutResult(
-                    Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete"),
-                    POSSIBLE,
-                    LabGrade.State.NOT_GRADED_YET);
+                    Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete"), POSSIBLE, LabGrade.State.OPEN);
         }
         List<Text> remarks = new ArrayList<>();
         marks.points()

@@ -13,46 +13,60 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The grade of one submission for one lab.
  *
- * @param result what the grader has found; null if there is no result
+ * @param result what the grader has found; null if there is no result, or if the grade is open
  * @param points the points that count, after the late penalty and manual corrections; never negative
  * @param possible what can be earned
  * @param state whether {@code points} mean anything
  * @param remarkTexts notes for the grade table, for example about late days and manual corrections
+ * @param doubts why the grade is open
+ * @param corrections those that the rules have for this grade
  */
 public record LabGrade(
-        SubmissionResult result, double points, PossiblePoints possible, State state, List<Text> remarkTexts) {
+        SubmissionResult result,
+        double points,
+        PossiblePoints possible,
+        State state,
+        List<Text> remarkTexts,
+        List<Doubt> doubts,
+        List<Correction> corrections) {
     /** Stands for an excused student in tables, and in Canvas. */
     static final String EXCUSED = "EX";
 
     /** Whether there is a grade. */
     public enum State {
         FINAL,
-        NOT_GRADED_YET,
+        /** Something that the grade depends on is unknown, so it is neither zero nor full marks. */
+        OPEN,
         EXCUSED
+    }
+
+    LabGrade(SubmissionResult result, double points, PossiblePoints possible, State state, List<Text> remarkTexts) {
+        this(result, points, possible, state, remarkTexts, List.of(), List.of());
     }
 
     /** The grade as a cell of a table. */
     public String text() {
         return switch (state) {
             case FINAL -> Numbers.text(points);
-            case NOT_GRADED_YET -> "";
+            case OPEN -> "";
             case EXCUSED -> EXCUSED;
         };
     }
 
-    /** Whether the submission still has to be graded. */
-    public boolean isPending() {
-        return state == State.NOT_GRADED_YET;
+    /** Whether the grade is unknown. */
+    public boolean isOpen() {
+        return state == State.OPEN;
     }
 
-    /** Whether the grade is 0 only because nothing was handed in. A correction would add a remark. */
-    boolean isForNothingHandedIn() {
-        return remarkTexts.stream().map(Text::key).toList().equals(List.of("feedback.nothing-handed-in"));
+    /** Whether a correction has set the grade, so that no result can change it. */
+    public boolean isSet() {
+        return state == State.FINAL && corrections.stream().anyMatch(Correction::setsGrade);
     }
 
     /** The English words of the remarks. */
@@ -65,7 +79,7 @@ public record LabGrade(
         return new LabGrade(null, 0, possible, state, List.of(reason));
     }
 
-    /** The points that the grader has given. */
+    /** The points that the grader has given in a verdict. */
     public static LabGrade of(SubmissionResult result) {
         List<Text> remarks = new ArrayList<>();
         if (result.status() != Status.GRADED) {
@@ -107,7 +121,7 @@ public record LabGrade(
                 new PossiblePoints(
                         result.max(),
                         result.report() == null ? 0 : result.report().bonus()),
-                result.status() == Status.ERROR ? State.NOT_GRADED_YET : State.FINAL,
+                State.FINAL,
                 remarks);
     }
 
@@ -163,16 +177,44 @@ public record LabGrade(
                         : Text.of("feedback.no-late-rule", late));
     }
 
-    /** Adds or subtracts the points of {@code corrections}. */
-    LabGrade corrected(List<Correction> corrections) {
-        LabGrade grade = this;
-        for (Correction correction : corrections) {
-            grade = grade.with(
-                    grade.points + correction.points(),
-                    Text.verbatim((correction.points() < 0 ? "" : "+") + Numbers.text(correction.points()) + ": "
-                            + correction.why()));
+    /** Applies the {@code entries} of the rules. A percentage is final; without one, any of the {@code reasons} leaves the grade open. */
+    LabGrade settled(List<Correction> entries, List<Doubt> reasons) {
+        List<Text> remarks = new ArrayList<>(remarkTexts);
+        Optional<Correction> setting =
+                entries.stream().filter(Correction::setsGrade).findFirst();
+        if (setting.isPresent() && outOf() > 0) {
+            remarks.add(Text.of(
+                    "feedback.grade-set",
+                    Numbers.exact(setting.get().percent()),
+                    setting.get().why()));
+            return new LabGrade(
+                    result,
+                    outOf() * setting.get().percent() / 100,
+                    possible,
+                    State.FINAL,
+                    remarks,
+                    List.of(),
+                    entries);
         }
-        return new LabGrade(result, Math.max(0, grade.points), possible, state, grade.remarkTexts);
+        double sum = points;
+        for (Correction correction : entries) {
+            if (!correction.setsGrade()) {
+                sum += correction.points();
+                remarks.add(Text.verbatim((correction.points() < 0 ? "" : "+") + Numbers.text(correction.points())
+                        + ": " + correction.why()));
+            }
+        }
+        LabGrade grade = new LabGrade(result, Math.max(0, sum), possible, state, remarks, List.of(), entries);
+        return reasons.isEmpty() && setting.isEmpty() ? grade : grade.opened(reasons);
+    }
+
+    /** This grade without its points and its result, which could pass for a grade. */
+    LabGrade opened(List<Doubt> reasons) {
+        List<Text> remarks = Stream.concat(
+                        remarkTexts.stream(), reasons.stream().map(Doubt::reason))
+                .distinct()
+                .toList();
+        return new LabGrade(null, 0, possible, State.OPEN, remarks, reasons, corrections);
     }
 
     /** This grade with other points and one more remark. */
@@ -182,7 +224,9 @@ public record LabGrade(
                 newPoints,
                 possible,
                 state,
-                Stream.concat(remarkTexts.stream(), Stream.of(remark)).toList());
+                Stream.concat(remarkTexts.stream(), Stream.of(remark)).toList(),
+                doubts,
+                corrections);
     }
 
     /** This grade in an assignment with this bonus. Without a report, a grade cannot know it by itself. */
@@ -190,7 +234,7 @@ public record LabGrade(
         if (possible.bonus() > 0) {
             return this;
         }
-        return new LabGrade(result, points, new PossiblePoints(max(), bonus), state, remarkTexts);
+        return new LabGrade(result, points, new PossiblePoints(max(), bonus), state, remarkTexts, doubts, corrections);
     }
 
     /** The points that are required. */

@@ -1,28 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.download.Label;
+import io.multiraft.grader.classroom.roster.MoodleStatus;
+import io.multiraft.grader.classroom.submission.Commit;
 import io.multiraft.grader.classroom.submission.UploadDetails;
 import io.multiraft.grader.classroom.table.GradingRules.Extension;
 import io.multiraft.grader.text.Text;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Finds out how late each submission for one lab is, and reports the rules that have no effect on this. */
+/** Finds out how late each submission for one lab is, and explains the rules that have no effect on this. */
 final class Lateness {
     private static final double SECONDS_PER_DAY = 86_400;
+
+    /** What is missing to know the cost of a delay. */
+    enum Unknown {
+        /** The platform says only that the upload is late. */
+        DAYS,
+        /** This upload has no time, although others have one. */
+        TIME,
+        /** There is a deadline, but no upload has a time. */
+        ALL_TIMES,
+        /** Moodle has an extension, whose end cannot be read. */
+        EXTENSION,
+        /** The days that were entered leave no points, but they are only those of the last attempt. */
+        EARLIER_ATTEMPT,
+        /** The commit is too late for any points, but the repository has earlier ones. */
+        EARLIER_COMMIT
+    }
 
     /**
      * How late a submission is.
      *
      * @param remark what is known besides the number of days; may be empty
      */
-    record Delay(double days, Text remark) {
+    record Delay(double days, Text remark, Optional<Unknown> unknown) {
+        Delay(double days, Text remark) {
+            this(days, remark, Optional.empty());
+        }
+
+        Delay lacking(Unknown what) {
+            return new Delay(days, remark, Optional.of(what));
+        }
+
         Text text() {
             return days == 1 ? Text.of("feedback.one-day-late") : Text.of("feedback.days-late", Numbers.exact(days));
         }
@@ -32,14 +62,14 @@ final class Lateness {
     private final GradingRules rules;
     private final Map<String, Double> daysLate;
     private final Map<String, Extension> extensions;
-    private final List<String> notes;
-    private final List<String> withoutTime = new ArrayList<>();
-    private final List<String> markedLate = new ArrayList<>();
-    private final List<String> late = new ArrayList<>();
+    private final GradedAssignment assignment;
+    private final Notes notes;
+    private final boolean hasAnyTime;
 
-    /** {@code notes} receives the messages for the instructor. */
-    Lateness(String lab, GradingRules rules, ClassMembers members, List<String> notes) {
-        this.lab = lab;
+    Lateness(GradedAssignment assignment, GradingRules rules, ClassMembers members, Notes notes) {
+        this.assignment = assignment;
+        this.lab = assignment.name();
+        this.hasAnyTime = assignment.facts().attempts().stream().anyMatch(Lateness::isDated);
         this.rules = rules;
         this.notes = notes;
         this.daysLate = members.byRow("days-late", lab, rules.daysLate());
@@ -62,9 +92,28 @@ final class Lateness {
         return daysLate.containsKey(key) && !hasOwnTime && (arrival.markedLate() || !last.markedLate());
     }
 
+    /** Canvas gives no time, but marks each upload that is late. */
+    private static boolean isDated(Attempt attempt) {
+        return attempt.arrival().time() != null || attempt.origin().label().platform() == Label.Platform.CANVAS;
+    }
+
+    boolean costsPoints() {
+        return rules.late().costsPoints();
+    }
+
+    /** An extension in the rules overrides one in Moodle. */
     private ZonedDateTime deadline(String key) {
         ZonedDateTime usual = rules.deadlines().get(lab);
-        return extensions.containsKey(key) ? extended(usual, extensions.get(key)) : usual;
+        if (extensions.containsKey(key)) {
+            return extended(usual, extensions.get(key));
+        }
+        return assignment
+                .statusInMoodle(key)
+                .extension()
+                .filter(end -> usual != null)
+                .map(end -> withZone(end, usual).withSecond(59))
+                .filter(end -> end.isAfter(usual))
+                .orElse(usual);
     }
 
     /** Notes the entries for a row that cannot be late. */
@@ -76,62 +125,64 @@ final class Lateness {
     /** The delay of the attempt that counts for the row {@code key}. Call this once for each row. */
     Delay of(String key, Choice choice) {
         UploadDetails arrival = choice.arrival();
-        Delay delay;
-        if (isEntered(key, arrival, choice.lastArrival())) {
-            noteIfPresent("extensions", extensions, key, "[days-late." + lab + "] decides");
-            delay = new Delay(daysLate.get(key), Text.EMPTY);
-            if (delay.days() == 0 && !isOrSeemsLate(arrival)) {
-                noteIfPresent("days-late", daysLate, key, "it is 0");
-            } else if (choice.isRepeated()
-                    && !rules.late().leavesPoints(delay.days(), rules.late().freeDays())) {
-                notes.add(lab + ": the last attempt of " + key
-                        + " is too late for any points; if an earlier one was in time,"
-                        + " remove the entry in [days-late." + lab
-                        + "], and leave the last one out with --assign FILE=nobody");
-            }
-        } else {
-            delay = computed(key, arrival);
+        if (!isEntered(key, arrival, choice.lastArrival())) {
+            Delay delay =
+                    deadline(key) == null || arrival.time() == null ? withoutTime(key, choice) : computed(key, arrival);
+            Commit commit = choice.attempt().origin().commit();
+            boolean hasEarlierCommit =
+                    commit != null && commit.hasPredecessor() && commit.time().equals(arrival.time());
+            return hasEarlierCommit && leavesNothing(delay) ? delay.lacking(Unknown.EARLIER_COMMIT) : delay;
         }
-        if (delay.days() > 0 || !choice.tooLate().isEmpty()) {
-            late.add(key);
-        }
-        return delay;
+        noteIfPresent("extensions", extensions, key, "[days-late." + lab + "] decides");
+        Delay delay = new Delay(daysLate.get(key), Text.EMPTY);
+        return choice.isRepeated() && leavesNothing(delay) ? delay.lacking(Unknown.EARLIER_ATTEMPT) : delay;
     }
 
-    private boolean isOrSeemsLate(UploadDetails arrival) {
-        ZonedDateTime deadline = rules.deadlines().get(lab);
-        return arrival.markedLate() || (deadline != null && arrival.time() != null && days(arrival, deadline) > 0);
+    private boolean leavesNothing(Delay delay) {
+        return !rules.late().leavesPoints(delay.days(), rules.late().freeDays());
+    }
+
+    /** If no upload has a time, the section with the days lists all who were late. */
+    private Delay withoutTime(String key, Choice choice) {
+        noteIfPresent(
+                "extensions",
+                extensions,
+                key,
+                deadline(key) == null
+                        ? lab + " has no deadline"
+                        : "the download does not say when the work was handed in");
+        if (choice.arrival().markedLate() || assignment.statusInMoodle(key).isLate()) {
+            return new Delay(0, Text.of("feedback.marked-late")).lacking(Unknown.DAYS);
+        }
+        Delay none = new Delay(0, Text.EMPTY);
+        if (!rules.deadlines().containsKey(lab) || isDated(choice.attempt())) {
+            return none;
+        }
+        notes.toExplain(key, lab + ": the deadline is not applied, because the download has no time of submission");
+        if (hasAnyTime) {
+            return none.lacking(Unknown.TIME);
+        }
+        return rules.daysLate().containsKey(lab) ? none : none.lacking(Unknown.ALL_TIMES);
     }
 
     private Delay computed(String key, UploadDetails arrival) {
         ZonedDateTime usual = rules.deadlines().get(lab);
-        Extension extension = extensions.get(key);
         ZonedDateTime deadline = deadline(key);
-        boolean isMarked = arrival.markedLate();
-        if (deadline == null || arrival.time() == null) {
-            noteIfPresent(
-                    "extensions",
-                    extensions,
-                    key,
-                    deadline == null
-                            ? lab + " has no deadline"
-                            : "the download does not say when the work was handed in");
-            if (isMarked) {
-                markedLate.add(key);
-            } else if (usual != null) {
-                withoutTime.add(key);
-            }
-            return new Delay(0, isMarked ? Text.of("feedback.marked-late") : Text.EMPTY);
-        } else if (extension == null) {
-            return new Delay(days(arrival, deadline), Text.EMPTY);
+        double days = days(arrival, deadline);
+        if (!extensions.containsKey(key) && deadline.equals(usual)) {
+            MoodleStatus status = assignment.statusInMoodle(key);
+            Delay delay = new Delay(days, Text.EMPTY);
+            return days > 0 && status.hasExtension() && status.extension().isEmpty()
+                    ? delay.lacking(Unknown.EXTENSION)
+                    : delay;
         } else if (usual != null && deadline.isBefore(usual)) {
             throw new IllegalArgumentException(
                     "[extensions." + lab + "]: the extension for " + key + " ends before the deadline of the lab");
-        } else if (usual != null && days(arrival, usual) == days(arrival, deadline)) {
+        } else if (usual != null && days(arrival, usual) == days) {
             noteIfPresent("extensions", extensions, key, "the number of late days is the same without it");
         }
         return new Delay(
-                days(arrival, deadline),
+                days,
                 Text.of(
                         "feedback.extension",
                         deadline.toLocalDateTime()
@@ -149,46 +200,31 @@ final class Lateness {
 
     /** Each day that has begun counts. */
     private double days(UploadDetails arrival, ZonedDateTime deadline) {
-        ZonedDateTime time = arrival.time().endsWith("Z")
-                ? ZonedDateTime.parse(arrival.time())
-                : LocalDateTime.parse(arrival.time())
-                        .atZone(rules.timeZone()
-                                .orElse(rules.deadlines()
-                                        .getOrDefault(lab, deadline)
-                                        .getZone()));
+        ZonedDateTime time = withZone(arrival.time(), deadline);
         return time.isAfter(deadline) ? ChronoUnit.DAYS.between(deadline, time.minusSeconds(1)) + 1 : 0;
+    }
+
+    private ZonedDateTime withZone(String time, ZonedDateTime deadline) {
+        ZoneId zone = rules.timeZone()
+                .orElse(rules.deadlines().getOrDefault(lab, deadline).getZone());
+        return time.endsWith("Z")
+                ? ZonedDateTime.parse(time)
+                : LocalDateTime.parse(time).atZone(zone);
     }
 
     private void noteIfPresent(String section, Map<String, ?> entries, String key, String reason) {
         if (entries.containsKey(key)) {
-            notes.add("[" + section + "." + lab + "]: the entry for " + key + " has no effect, because " + reason);
+            notes.toExplain(
+                    key, "[" + section + "." + lab + "]: the entry for " + key + " has no effect, because " + reason);
         }
-    }
-
-    /** Adds the notes about the lab as a whole, after {@link #of} was called for all rows. Returns whether anybody is late. */
-    boolean finish() {
-        String advice = "; enter their days in [days-late." + lab + "]";
-        if (!late.isEmpty() && !rules.late().isSet()) {
-            notes.add(lab + ": no rule for late submissions is set, so nothing is deducted from " + some(late)
-                    + "; add percent-per-day to the section [late]");
-        }
-        if (!markedLate.isEmpty()) {
-            notes.add(lab + ": the platform has marked " + some(markedLate)
-                    + " as late, but does not say by how much, so nothing is deducted" + advice);
-        }
-        if (!withoutTime.isEmpty()) {
-            notes.add(lab + ": the deadline is not applied to " + some(withoutTime)
-                    + ", because the download has no time of submission; if they are late" + advice.replace(';', ','));
-        } else if (rules.deadlines().containsKey(lab) && late.isEmpty() && markedLate.isEmpty()) {
-            notes.add(lab + ": nobody has missed the deadline");
-        }
-        return !late.isEmpty();
     }
 
     /** The first few of {@code names}, and the number of the others. */
     static String some(List<String> names) {
         int shown = 10;
-        return names.stream().limit(shown).collect(Collectors.joining(", "))
+        return names.stream()
+                        .limit(shown)
+                        .collect(Collectors.joining(names.stream().anyMatch(name -> name.contains(",")) ? "; " : ", "))
                 + (names.size() > shown ? " and " + (names.size() - shown) + " more" : Text.EMPTY);
     }
 }

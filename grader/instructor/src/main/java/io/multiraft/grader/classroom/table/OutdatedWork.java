@@ -36,7 +36,7 @@ public final class OutdatedWork {
     private final Supplier<TestCatalogue> catalogue;
     private final ResultFolder results;
     private final GradeTable table;
-    private final List<String> notes = new ArrayList<>();
+    private final Notes notes = new Notes();
 
     private OutdatedWork(Path home, ResultFolder results, GradeTable table) {
         this.home = home;
@@ -46,8 +46,17 @@ public final class OutdatedWork {
         catalogue = Suppliers.memoize(() -> new TestCatalogue(home));
     }
 
-    /** Says what is outdated in {@code results}, and what to enter. {@code home} is the root of this repository. */
+    /** What is outdated in {@code results} and needs a decision. {@code home} is the root of this repository. */
     public static List<String> notes(Path home, ResultFolder results, GradeTable table) {
+        return find(home, results, table).decisions();
+    }
+
+    /** {@code table} with these notes, and with the details that need no decision. */
+    public static GradeTable addedTo(GradeTable table, Path home, ResultFolder results) {
+        return table.with(find(home, results, table));
+    }
+
+    private static Notes find(Path home, ResultFolder results, GradeTable table) {
         OutdatedWork work = new OutdatedWork(home, results, table);
         for (GradedAssignment lab : table.semester().labs().values()) {
             work.checkResults(lab);
@@ -55,7 +64,7 @@ public final class OutdatedWork {
             work.checkMeetings(lab);
         }
         work.checkMarksWithoutResults();
-        return work.notes.stream().map(UntrustedText::printable).toList();
+        return work.notes;
     }
 
     /** Names the meetings without marks that another version of the grader has prepared. They change no table. */
@@ -87,7 +96,7 @@ public final class OutdatedWork {
             compareScorings(lab);
         } else if (course.hasFile() && (order.isEmpty() || order.contains(lab.name()))) {
             // from the next grading on, the table knows this by itself
-            notes.add(lab.name() + " is no longer in the course file, but has results; if they should not count,"
+            notes.toDecide(lab.name() + " is no longer in the course file, but has results; if they should not count,"
                     + " give it the weight 0 in " + results.rulesFile());
         }
     }
@@ -111,7 +120,7 @@ public final class OutdatedWork {
             changes.add(lab.name() + " was graded out of " + max + " points, and has " + work.maxPoints() + " now");
         }
         if (!changes.isEmpty()) {
-            notes.add("results of " + lab.name() + " are outdated, because the course has changed ("
+            notes.toDecide("results of " + lab.name() + " are outdated, because the course has changed ("
                     + String.join("; ", changes) + "); " + howToGradeAgain(lab));
         }
     }
@@ -125,15 +134,17 @@ public final class OutdatedWork {
     }
 
     private void checkFallbacks(GradedAssignment lab) {
-        List<String> names = table.choices(lab.name()).values().stream()
-                .filter(choice ->
-                        choice.result().filter(FallbackNotes::mayHideViolation).isPresent())
-                .map(Choice::submission)
-                .toList();
-        if (!names.isEmpty()) {
-            notes.add(lab.name() + ": after a failed test, release 1.4.0 has graded " + Lateness.some(names)
-                    + " on the reference's lower layers, which may hide a bug; to check this, run "
-                    + results.command("regrade " + names.get(0) + " --lab " + lab.name() + " --why REASON"));
+        for (Row row : table.rows()) {
+            Choice choice = row.choices().get(lab.name());
+            if (choice != null
+                    && choice.result().filter(FallbackNotes::mayHideViolation).isPresent()) {
+                notes.toExplain(
+                        row.name(),
+                        lab.name()
+                                + ": after a failed test, the code was graded on the reference's lower layers, which may hide a bug; to check this, run "
+                                + results.command(
+                                        "regrade " + choice.submission() + " --lab " + lab.name() + " --why REASON"));
+            }
         }
     }
 
@@ -159,13 +170,14 @@ public final class OutdatedWork {
         String command = results.command("hunt " + lab.name());
         for (MeetingKeys.OutdatedBy change : MeetingKeys.OutdatedBy.values()) {
             if (prepared.containsKey(change)) {
-                notes.add(hunt + ": the prepared meetings of " + Lateness.some(prepared.get(change))
+                notes.toDecide(hunt + ": the prepared meetings of " + Lateness.some(prepared.get(change))
                         + " are outdated, because " + change.description() + "; run " + command);
             }
-            if (marked.containsKey(change)) {
-                notes.add(hunt + ": the marks of " + Lateness.some(marked.get(change))
-                        + " still count, but may be outdated, because " + change.description()
-                        + "; to repeat a meeting, empty its cells, and run " + command);
+            for (String student : marked.get(change)) {
+                notes.toExplain(
+                        student,
+                        hunt + ": the marks of " + student + " still count, but may be outdated, because "
+                                + change.description() + "; to repeat a meeting, empty its cells, and run " + command);
             }
         }
     }
@@ -175,7 +187,7 @@ public final class OutdatedWork {
             String name = folder.getFileName().toString();
             MarkSheets sheets = new MarkSheets(Semester.isHunt(name) ? folder : folder.resolve("hunt"));
             if (!table.labs().contains(name) && !sheets.files().isEmpty()) {
-                notes.add("the files in " + sheets.folder()
+                notes.toDecide("the files in " + sheets.folder()
                         + " are not read; marks count only in the folder hunt of an assignment that has results");
             }
         }

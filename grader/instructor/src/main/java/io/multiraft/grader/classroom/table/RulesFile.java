@@ -88,7 +88,7 @@ final class RulesFile {
         }
         List<Correction> corrections = new ArrayList<>();
         for (TomlValue correction : all.items()) {
-            keys(correction, "student", "submission", "assignment", "lab", "points", "why");
+            keys(correction, "student", "submission", "assignment", "lab", "points", "percent", "why");
             String labKey = correction.get("assignment").isMissing() ? "lab" : "assignment";
             if (!labKey.equals("lab") && !correction.get("lab").isMissing()) {
                 throw correction.mistake("this correction has both assignment and lab; keep one of them");
@@ -97,6 +97,11 @@ final class RulesFile {
             if (hasStudent && !correction.get("submission").isMissing()) {
                 throw correction.mistake("this correction has both student and submission; keep one of them");
             }
+            boolean hasPercent = !correction.get("percent").isMissing();
+            if (hasPercent == !correction.get("points").isMissing()) {
+                throw correction.mistake(
+                        "this correction needs either a line such as percent = 80, which sets the grade, or one such as points = 5, which adds to it");
+            }
             corrections.add(new Correction(
                     required(correction, hasStudent ? "student" : "submission", "\"ID\"")
                             .node()
@@ -104,7 +109,8 @@ final class RulesFile {
                     lab(
                             correction.get(labKey),
                             required(correction, labKey, "\"lab1\"").node().asText()),
-                    number(required(correction, "points", "5")),
+                    hasPercent ? 0 : number(correction.get("points")),
+                    hasPercent ? amount(correction.get("percent")) : null,
                     required(correction, "why", "\"the reason\"").node().asText()));
         }
         return corrections;

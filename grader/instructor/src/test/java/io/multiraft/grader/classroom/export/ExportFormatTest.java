@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.classroom.table.LabGrade;
+import io.multiraft.grader.classroom.table.PossiblePoints;
 import io.multiraft.grader.files.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -49,18 +52,31 @@ class ExportFormatTest {
     void classroom50IsRefusedWithoutTheValuesThatItRequires() {
         SubmissionResult result = Json.read(FILES.resolve("graded.result.json"), SubmissionResult.class);
         ExportFormat.Context context = new ExportFormat.Context(Set.of(), Map.of("CLASSROOM", "a"), Instant.EPOCH);
-        assertThatThrownBy(() -> ExportFormat.CLASSROOM50.convert(result, Optional.empty(), context))
+        assertThatThrownBy(() -> ExportFormat.CLASSROOM50.convert(
+                        result.submission(), result.lab(), gradeOf(result), Optional.empty(), context))
                 .hasMessageContaining("SUBMISSION_TAG, COMMIT_URL");
     }
 
     private static void assertMatchesFile(ExportFormat format, String name) throws IOException {
         SubmissionResult result = Json.read(FILES.resolve(name + ".result.json"), SubmissionResult.class);
-        String converted = format.convert(result, Optional.empty(), CONTEXT);
+        String converted =
+                format.convert(result.submission(), result.lab(), gradeOf(result), Optional.empty(), CONTEXT);
         Path expected = FILES.resolve(name + "." + format + "." + format.fileExtension());
         if ("update".equals(System.getProperty("exports"))) {
             Files.writeString(expected, converted);
         }
         assertThat(converted).isEqualTo(Files.readString(expected));
         assertThat(converted).doesNotContain("4711", "theHiddenTest", "a title that nobody may see", "./lab replay");
+    }
+
+    private static LabGrade gradeOf(SubmissionResult result) {
+        return new LabGrade(
+                result,
+                result.score(),
+                new PossiblePoints(result.max(), 0),
+                LabGrade.State.FINAL,
+                List.of(),
+                List.of(),
+                List.of());
     }
 }

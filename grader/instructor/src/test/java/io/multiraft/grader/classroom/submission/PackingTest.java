@@ -37,8 +37,8 @@ class PackingTest {
 
     private StudentCode assertCorrectCodeIsFound(Map<String, byte[]> files) throws Exception {
         StudentCode code = read(files, "lab1");
-        assertThat(code.hash()).isEqualTo(new StudentCode(new TreeMap<>(correct), List.of(), List.of()).hash());
-        assertThat(code.changedGivenCode()).isEmpty();
+        assertThat(code.hash()).isEqualTo(new StudentCode(new TreeMap<>(correct), List.of()).hash());
+        assertThat(code.remarks()).noneMatch(remark -> remark.has("feedback.given-code-not-used"));
         return code;
     }
 

@@ -234,9 +234,9 @@ class StudentCodeTest {
     void changesToTheGivenCodeAreReported() throws Exception {
         write(submissions.resolve("gus/" + USUAL_FOLDER + "MyRaft.java"), SOURCE);
         write(submissions.resolve("gus/" + GIVEN_FILE), "interface Raft {  \r\n}");
-        assertThat(read().changedGivenCode()).isEmpty();
+        assertThat(read().remarks()).isEmpty();
         write(submissions.resolve("gus/" + GIVEN_FILE), "interface Raft { void help(); }");
-        assertThat(read().changedGivenCode()).containsExactly(GIVEN_FILE);
+        assertThat(read().remarks()).singleElement().asString().contains("differs in Raft.java,");
     }
 
     @Test
@@ -247,16 +247,16 @@ class StudentCodeTest {
         write(submissions.resolve("gus/" + USUAL_FOLDER + "MyRaft.java"), SOURCE);
         String reworded = "import b.B; import a.A; // 新\r\ninterface Raft\r\n{\r\n\tString S=/* new */\"a // b\";\r\n}";
         write(submissions.resolve("gus/" + GIVEN_FILE), reworded);
-        assertThat(read().changedGivenCode()).isEmpty();
+        assertThat(read().remarks()).isEmpty();
         write(submissions.resolve("gus/" + GIVEN_FILE), reworded.replace("a // b", "a // c"));
-        assertThat(read().changedGivenCode()).containsExactly(GIVEN_FILE);
+        assertThat(read().remarks()).singleElement().asString().contains("differs in Raft.java,");
     }
 
     @Test
     void onlyTheGivenCodeOfTheLabsThatTheGradingUsesIsCompared() throws Exception {
         Path home = folder.resolve("home");
         List<String> given = Stream.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv")
-                .map(module -> module + "/src/main/java/io/multiraft/Given.java")
+                .map(module -> module + "/src/main/java/io/multiraft/Given" + module.charAt(3) + ".java")
                 .toList();
         for (String file : given) {
             write(home.resolve(file), "class Given {}");
@@ -265,11 +265,17 @@ class StudentCodeTest {
         write(submissions.resolve("gus/" + StudentCode.folderOf("lab3") + "A.java"), "package io.multiraft.lab3;");
         Submission gus = Submission.in(submissions, Map.of()).get(0);
 
-        assertThat(StudentCode.read(gus, "lab3", home).changedGivenCode()).isEqualTo(given.subList(0, 3));
+        assertThat(StudentCode.read(gus, "lab3", home).remarks())
+                .singleElement()
+                .asString()
+                .contains("in Given1.java, Given2.java, Given3.java, but");
         write(
                 home.resolve(Course.PATH),
                 "given = ['lab1', 'lab2']\nassignments = [{ name = 'balance', steps = ['3A'] }]");
-        assertThat(StudentCode.read(gus, "balance", home).changedGivenCode()).containsExactly(given.get(2));
+        assertThat(StudentCode.read(gus, "balance", home).remarks())
+                .singleElement()
+                .asString()
+                .contains("in Given3.java, but");
     }
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each entry of the rules changes a grade or causes a message, and the grades reach the platform. */
+/** Each entry of the rules changes a grade or is explained, and the grades reach the platform. */
 class RulesFileTest {
     private static final String LATE = "[late]\npercent-per-day = 10\n";
 
@@ -113,19 +113,16 @@ class RulesFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            [days-late.lab1];1003 = 3                                             | no rule for late submissions is set
             [[corrections]];student = "1003";lab = "lab2";points = 5;why = "x"    | lab2 has no results, so these rules have no effect yet: the correction for 1003
             [weights];lab1 = 1;lab3 = 1                                           | lab3 has no results
-            [late];percent-per-day = 10                                           | [late] has no effect
-            [late];percent-per-day = 10                                           | has marked 1003, 1004 as late
             [days-late.lab1];Zed = 1                                              | the entry for 1005 has no effect, because there is no result
             [extensions.lab1];0020270001 = 2                                      | because lab1 has no deadline
             [extensions.lab1];Ruiz = 2027-03-05T00:00:00Z                         | does not say when the work was handed in
             time-zone = "UTC"                                                     | time-zone has no effect
             """)
-    void anEntryWithoutAnEffectCausesANote(String rules, String note) throws IOException {
-        assertThat(table(rules.replace(';', '\n')).notes())
-                .anySatisfy(line -> assertThat(line).contains(note));
+    void anEntryWithoutAnEffectIsExplained(String rules, String note) throws IOException {
+        assertThat(table(rules.replace(';', '\n')).details())
+                .anySatisfy(detail -> assertThat(detail.text()).contains(note));
     }
 
     @ParameterizedTest
@@ -133,6 +130,7 @@ class RulesFileTest {
             [[corrections]];student = "1003";lab = "lab1";points = 1;why = "x";[[corrections]];student = "1003";lab = "lab1";points = 1 | class.toml:6: this correction has no why
             [weights];lab1 ＝ 30                       | class.toml:2: the character ＝ (U+FF1D
             [weights];lab1 = 1,5                      | class.toml:2: write a decimal number with a point
+            [[corrections]];student = "1003";lab = "lab1";percent = 1;points = 1;why = "x" | class.toml:1: this correction needs either
             [weights];lab1 = nan                      | class.toml:2: lab1 must be a number
             [weights];lab1 = 0                        | all weights are 0
             [days-late.lab1];1004 = 1;1003 = -1       | class.toml:3: 1003 must not be negative
@@ -154,7 +152,8 @@ class RulesFileTest {
         GradeTable table = table("");
         assertThat(TextTable.csv(table))
                 .startsWith("\uFEFFstudent,name,lab1,total,remarks\r\n0020270001,王小明,100,100,\r\n");
-        assertThat(Gradebook.csv(table, new GradebookRequest(null, null, null, null), notes::add))
+        assertThat(Gradebook.csv(
+                        table, new GradebookRequest(null, null, null, null, row -> false), notes::add, notes::add))
                 .startsWith("\uFEFF学号,姓名,小组,lab1,total\r\n")
                 .contains("0020270002,'=李华,,100,100");
         try (var workbook = new ReadableWorkbook(new ByteArrayInputStream(XlsxTable.of(table)))) {

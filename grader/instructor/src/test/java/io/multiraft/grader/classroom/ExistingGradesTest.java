@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.classroom.SubmissionResult.Status;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Ada and Ben have grades. These change only if the instructor asks for it, and a correction is final. */
+class ExistingGradesTest {
+    private Instructor you;
+
+    @BeforeEach
+    void grade(@TempDir Path folder) {
+        you = new Instructor(folder);
+        you.write("roster.csv", "ID,Name", "1001,Ada", "1002,Ben", "1003,Dov");
+        you.put("in/1001", 80);
+        you.put("in/1002", 60);
+        you.run("grade lab3 in --roster roster.csv");
+        you.gradings.clear();
+    }
+
+    private void correct(String student, String line) {
+        you.rules("[[corrections]]", "student = " + student, "assignment = 'lab3'", line, "why = 'appeal'");
+    }
+
+    @Test
+    void aDownloadGradesTheLateStudentAndListsTheOtherChanges() {
+        you.put("in/1001", 0);
+        you.put("in/1002", 90);
+        you.put("in/1003", 70);
+
+        assertThat(you.run(1, "grade lab3 in"))
+                .contains("stay as they are: 2", "1001 Ada, lab3: 80 -> 0", "1002 Ben, lab3: 60 -> 90");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,70");
+        assertThat(you.path("results/lab3/results/1001.json")).content().contains("\"score\" : 80");
+        you.run(1, "grade lab3 in --accept-changes=Ben");
+        assertThat(you.grades("lab3")).isEqualTo("80,90,70");
+        you.run("grade lab3 in --accept-changes");
+        assertThat(you.grades("lab3")).isEqualTo("0,90,70");
+        assertThat(you.gradings).hasSize(3);
+    }
+
+    @Test
+    void whatWasNotAcceptedStaysOutOfLaterGradings() {
+        you.put("in/1001", 0);
+        you.gradingsLeft = 0;
+        you.run(2, "grade lab3 in");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,0");
+        you.gradingsLeft = Integer.MAX_VALUE;
+        you.strictness = 5;
+
+        you.run("grade lab3 --change-settings");
+        assertThat(you.grades("lab3")).isEqualTo("75,55,0");
+    }
+
+    @Test
+    void newCodeWithTheSamePointsNeedsNoDecision() {
+        you.write("in/1001/B.java", "package io.multiraft.lab3; class B {}");
+
+        you.run("grade lab3 in");
+        assertThat(you.files("results/lab3/sources/1001")).hasSize(2);
+    }
+
+    @Test
+    void aRosterChangesNoGradeThroughItsTeams() {
+        you.write("roster.csv", "ID,Name,Team", "1001,Ada,Red", "1002,Ben,", "1003,Dov,Red", "1004,Eva,");
+        you.put("in/1004", 50);
+
+        assertThat(you.run(1, "grade lab3 in --roster roster.csv")).contains("1003 Dov, lab3: 0 -> 80");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,0,50");
+        you.run("grade lab3 in --roster roster.csv --accept-changes");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,80,50");
+    }
+
+    @Test
+    void aLateUploadTakesNoFreeDayFromALaterGradeUnasked() {
+        you.put("lab4", "next/1003", 50, 0);
+        you.run("grade lab4 next");
+        you.rules(
+                "late = { percent-per-day = 10, free-days = 1 }", "days-late.lab3.1003 = 1", "days-late.lab4.1003 = 1");
+        you.put("late/1003", 70);
+
+        assertThat(you.run(1, "grade lab3 late")).contains("1003 Dov, lab4: 50 -> 45");
+        assertThat(you.grades("lab4")).isEqualTo("0,0,50");
+    }
+
+    @Test
+    void aMergeChangesNoGradeUnasked() {
+        you.put("lab3", "other/1001", 10, -1);
+        you.run("grade lab3 other --roster roster.csv --results machine");
+
+        assertThat(you.run(1, "merge machine")).contains("1001 Ada, lab3: 80 -> 10", "--accept-changes");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,0");
+    }
+
+    @Test
+    void nextYearsClassGetsNoGradeOfThisOne() {
+        you.write("roster.csv", "ID,Name", "1001,Ada", "2001,Eva", "2002,Fay");
+        you.put("next/2001", 50);
+        Map<String, String> before = you.files("results");
+
+        assertThat(you.run(2, "grade lab3 next --roster roster.csv --change-settings"))
+                .contains("1001 Ada, lab3: 80", "to begin a new class");
+        assertThat(you.files("results")).isEqualTo(before);
+        you.run("grade lab3 next --roster roster.csv --accept-changes");
+        assertThat(you.grades("lab3")).startsWith("80,50,0");
+    }
+
+    @Test
+    void aGradebookKeepsEachDifferentGradeOfThePlatform() {
+        you.write("new.csv", "ID,Name,lab3", "1001,Ada,0.00", "1002,Ben,95", "1003,Dov,B+");
+        String command = "table --gradebook book.csv --lab lab3 --roster new.csv";
+
+        assertThat(you.run(command)).contains("keeps the platform's grade 0.00 of 1001 Ada", "percent = 95");
+        assertThat(you.lines("book.csv")).endsWith("1001,Ada,0.00", "1002,Ben,95", "1003,Dov,B+");
+        you.run(command + " --accept-changes=1002");
+        assertThat(you.lines("book.csv")).endsWith("1001,Ada,0.00", "1002,Ben,60", "1003,Dov,B+");
+        you.run(command + " --accept-changes");
+        assertThat(you.lines("book.csv")).endsWith("1001,Ada,80", "1002,Ben,60", "1003,Dov,0");
+    }
+
+    @Test
+    void aPercentageSurvivesRegradesAndLateDays() {
+        correct("1001", "percent = 85");
+        you.rules(
+                String.join("\n", you.lines("results/class.toml")),
+                "[late]",
+                "percent-per-day = 10",
+                "[days-late.lab3]",
+                "1001 = 2");
+        you.correct("lab3", "1001", 10);
+        you.run("regrade 1001 --why typo");
+        you.failure = Status.TIMED_OUT;
+        you.run(3, "grade lab3 --change-settings --seed 3");
+        assertThat(you.grades("lab3")).isEqualTo("85,,0");
+        you.failure = null;
+        you.gradings.clear();
+
+        you.run("grade lab3");
+        assertThat(you.gradings).as("only Ben's code").hasSize(1);
+    }
+
+    @Test
+    void noResultChangesBeneathACorrectionInPoints() {
+        correct("1002", "points = 25");
+        you.correct("lab3", "1002", 100);
+        you.put("late/1002", 100);
+
+        for (String command : List.of(
+                "regrade 1002 --why typo",
+                "grade lab3 --change-settings --seed 2",
+                "grade lab3 late --accept-changes")) {
+            assertThat(you.run(2, command)).contains("a correction in points", "1002 Ben in lab3 (percent = 85");
+            assertThat(you.grades("lab3")).isEqualTo("80,85,0");
+        }
+        you.run("regrade 1001 --why appeal");
+    }
+
+    @Test
+    void anUploadIsNotAddedToTheCorrectionThatStoodForIt() {
+        correct("1003", "points = 70");
+        you.put("late/1003", 70);
+
+        you.run(1, "grade lab3 late");
+        you.run(2, "grade lab3 late --accept-changes");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,70");
+    }
+
+    @Test
+    void eachExportHasTheGrade() {
+        you.rules(
+                "late.percent-per-day = 15",
+                "days-late.lab3.1001 = 0.5",
+                "excused.lab3.1002 = 'ill'",
+                "corrections = [{ student = 1003, assignment = 'lab3', percent = 40, why = 'oral exam' }]");
+        Map.of("gradescope", "\"score\" : 74,", "prairielearn", "\"score\" : 0.74", "csv", ",0,-6,", "junit", "-7.5%")
+                .forEach((format, grade) -> {
+                    you.run("export --format " + format + " --to " + format);
+                    List<String> files = List.copyOf(you.files(format).values());
+                    assertThat(files).hasSize(2);
+                    assertThat(files.get(0)).contains(grade);
+                    assertThat(files.get(1)).contains("set to 40%: oral exam");
+                });
+    }
+}
