@@ -15,6 +15,7 @@ import io.multiraft.grader.publish.RepositoryUpdate;
 import io.multiraft.grader.publish.StudentRepository;
 import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.skeleton.Start;
 import io.multiraft.grader.text.Language;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,9 @@ final class CourseNewCommand extends Subcommand {
     @Option(names = "--labs", paramLabel = "1-N")
     private String range;
 
+    @Option(names = "--empty")
+    private boolean isEmpty;
+
     @Override
     public Integer call() {
         Path repository = folder.toAbsolutePath().normalize();
@@ -45,7 +49,8 @@ final class CourseNewCommand extends Subcommand {
             throw new IllegalArgumentException(existing + " already exists; choose another folder, or delete it first");
         });
         new CourseReview(LabHome.path()).requireFeasible().warnings().forEach(this::printLine);
-        StudentRepository content = new StudentRepository(LabHome.path(), labs, Language.current());
+        StudentRepository content =
+                new StudentRepository(LabHome.path(), labs, Language.current(), isEmpty ? Start.EMPTY : Start.SKELETON);
         content.write(repository);
         RepositoryUpdate.notePublished(content, repository);
         printLine("wrote the repository for your students to " + folder);

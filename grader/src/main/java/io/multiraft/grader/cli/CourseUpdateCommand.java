@@ -63,7 +63,7 @@ final class CourseUpdateCommand extends Subcommand {
             throw new IllegalArgumentException(
                     "--labs cannot remove a lab, and " + folder + " has " + String.join(", ", present));
         }
-        RepositoryUpdate.apply(new StudentRepository(home, labs, StudentRepository.languageOf(repository)), repository)
+        RepositoryUpdate.apply(StudentRepository.like(repository, home, labs), repository)
                 .forEach(this::printLine);
         new ReferenceFiles(repository, this::printLine).write(home, labs);
         Course course = Course.of(home);

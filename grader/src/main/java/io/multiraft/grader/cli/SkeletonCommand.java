@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,6 +39,9 @@ final class SkeletonCommand extends Subcommand {
     @Option(names = "--replace-lab")
     private boolean replacesLab;
 
+    @Option(names = "--empty")
+    private boolean isEmpty;
+
     @Option(names = "--lab", paramLabel = "LAB")
     private String labName;
 
@@ -53,7 +57,9 @@ final class SkeletonCommand extends Subcommand {
                     Text.format("skeleton.only-fresh", lastStep.get().lab()));
         }
         List<String> labs = chosenLabs();
-        if (!replacesLab) {
+        if (isEmpty) {
+            writeEmptyStart(labs);
+        } else if (!replacesLab) {
             writeLabs(labs, lastStep, hasReference);
         } else if (keepsEdited) {
             throw new IllegalArgumentException(Text.format("skeleton.replace-or-keep"));
@@ -84,9 +90,10 @@ final class SkeletonCommand extends Subcommand {
     }
 
     private void writeLabs(List<String> labs, Optional<LabStep> lastStep, boolean hasReference) {
-        List<LabPackage> packages = labs.stream()
+        Map<Boolean, List<LabPackage>> byOwnDesign = labs.stream()
                 .map(lab -> new LabPackage(LabHome.path(), folder, lab))
-                .toList();
+                .collect(Collectors.partitioningBy(LabPackage::hasOwnDesign));
+        List<LabPackage> packages = byOwnDesign.get(false);
         List<String> edited = packages.stream()
                 .flatMap(each -> each.editedFiles().keySet().stream())
                 .toList();
@@ -107,12 +114,47 @@ final class SkeletonCommand extends Subcommand {
                 changeSteps(each, lastStep.map(LabStep::name).orElse(""));
             }
         }
+        for (LabPackage own : byOwnDesign.get(true)) {
+            String step = lastStep.filter(last -> last.lab().compareTo(own.lab()) >= 0)
+                    .map(last -> " --up-to " + lastOwnStep(own, last.name()))
+                    .orElse("");
+            printLine(Text.format("skeleton.own-design", own.lab(), quoted(folder), step));
+        }
         if (!translates && translation.isPresent()) {
             printLine(Text.format(
                     "skeleton.language-changed",
                     quoted(folder),
                     translation.get().code()));
         }
+    }
+
+    private void writeEmptyStart(List<String> labs) {
+        if (lastFinishedStep != null || keepsEdited) {
+            throw new IllegalArgumentException(
+                    Text.format("skeleton.empty-and-option", keepsEdited ? "--keep-edited" : "--up-to"));
+        }
+        for (String name : labs) {
+            LabPackage lab = new LabPackage(LabHome.path(), folder, name);
+            Optional<Path> saved = lab.writeEmptyStart(languageFor(lab))
+                    .map(path -> folder.resolve(path).normalize());
+            saved.ifPresent(path -> printLine(Text.format("skeleton.saved", name, path)));
+            printLine(Text.format(
+                    "skeleton.empty",
+                    folder.resolve(lab.folder()).normalize(),
+                    Text.page(LabDescription.named(name).handout() + "#the-contract")));
+            saved.ifPresent(path -> printWayBack(lab, path));
+        }
+        if (folder.toAbsolutePath().normalize().equals(LabHome.path())) {
+            LabStep.REQUIRED.stream()
+                    .filter(step -> labs.contains(step.lab()))
+                    .findFirst()
+                    .ifPresent(first -> printLine(Text.format("skeleton.next-step", first.name())));
+        }
+    }
+
+    /** A reader who has chosen Chinese comments keeps them. */
+    private static Language languageFor(LabPackage lab) {
+        return lab.language().filter(old -> old != Language.ENGLISH).orElse(Language.current());
     }
 
     private void changeLanguage(LabPackage lab) {
@@ -157,13 +199,12 @@ final class SkeletonCommand extends Subcommand {
         LabPackage lab = new LabPackage(LabHome.path(), folder, name);
         Optional<Path> saved = lab.moveAside().map(path -> folder.resolve(path).normalize());
         saved.ifPresent(path -> printLine(Text.format("skeleton.saved", lab.lab(), path)));
-        // a reader who has chosen Chinese comments keeps them
-        write(
-                lab,
-                lastStep.map(LabStep::name).orElse(""),
-                lab.language().filter(old -> old != Language.ENGLISH).orElse(Language.current()));
+        write(lab, lastStep.map(LabStep::name).orElse(""), languageFor(lab));
         lastStep.ifPresentOrElse(this::printFilledSteps, () -> printLine(Text.format("skeleton.fresh", name)));
-        saved.ifPresent(path -> printWayBack(lab, path));
+        saved.ifPresent(path -> {
+            printLine(Text.format("skeleton.compare", quoted(path), quotedFolderOf(lab)));
+            printWayBack(lab, path);
+        });
         if (lab.isInClone()) {
             lastStep.flatMap(step -> new TestCatalogue().stepAfter(step))
                     .ifPresent(next -> printLine(Text.format("skeleton.next-step", next.name())));
@@ -179,10 +220,12 @@ final class SkeletonCommand extends Subcommand {
 
     private void printWayBack(LabPackage lab, Path saved) {
         boolean isWindows = File.separatorChar == '\\';
-        String mine = quoted(saved);
-        String replaced = quoted(folder.resolve(lab.folder()).normalize());
-        printLine(Text.format("skeleton.compare", mine, replaced));
-        printLine(Text.format(isWindows ? "skeleton.go-back-on-windows" : "skeleton.go-back", mine, replaced));
+        printLine(Text.format(
+                isWindows ? "skeleton.go-back-on-windows" : "skeleton.go-back", quoted(saved), quotedFolderOf(lab)));
+    }
+
+    private String quotedFolderOf(LabPackage lab) {
+        return quoted(folder.resolve(lab.folder()).normalize());
     }
 
     private void write(LabPackage lab, String lastStep, Language language) {

@@ -2,6 +2,7 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.Course;
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.launcher.ExitCode;
@@ -12,6 +13,7 @@ import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.Subcommand;
+import io.multiraft.grader.progress.OwnDesign;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.run.TestCatalogue;
@@ -23,7 +25,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Lists the methods that a student still has to write. */
+/** Lists the tasks and the methods that a student still has to write. */
 @Command(name = "todo")
 final class TodoCommand extends Subcommand {
     @Parameters(paramLabel = "STEP", descriptionKey = "STEP", arity = "0..1")
@@ -36,7 +38,61 @@ final class TodoCommand extends Subcommand {
             printLine(Text.format("cli.lab-is-given", step.lab()));
             return ExitCode.OK;
         }
-        List<UnwrittenMethod> open = methodsToWrite(step);
+        if (SourceTree.ofStudent(LabHome.path(), Layer.firstOf(step.lab()))
+                .files()
+                .isEmpty()) {
+            printLine(SourceTree.emptyPackage(step.lab()).shown());
+        } else if (!step.isWarmUp() && !LabHome.isHunt(LabHome.path()) && hasOwnDesign(step)) {
+            printTasks(step, methodsToWrite(step));
+        } else {
+            printGaps(step, methodsToWrite(step));
+        }
+        return ExitCode.OK;
+    }
+
+    private static boolean hasOwnDesign(LabStep step) {
+        return LabDescription.ALL.stream()
+                .anyMatch(lab -> step.changes(lab.name()) && OwnDesign.isIn(LabHome.path(), lab.name()));
+    }
+
+    /** For a design of the learner's own, where only the checks tell what is left. */
+    private void printTasks(LabStep step, List<UnwrittenMethod> open) {
+        TaskProgress progress = new ProgressFile(LabHome.path()).tasksOf(step.name());
+        List<LabTask> tasks = LabTask.of(step.name());
+        boolean isDone = hasPassed(step);
+        printLine(Text.format(isDone ? "tasks.step-passed" : "tasks.own-design", step.name(), step.title()));
+        if (!isDone && !tasks.isEmpty()) {
+            printLine("");
+            tasks.forEach(task -> printHeading(task, progress));
+        }
+        if (!open.isEmpty()) {
+            printLine("");
+            printLine(Text.format("tasks.marked-as-unwritten"));
+            open.forEach(this::print);
+        }
+        printLine("");
+        if (!isDone && tasks.isEmpty()) {
+            printLine(Text.format("tasks.see-rules", Text.page(step.handout())));
+        }
+        progress.current()
+                .filter(task -> !isDone)
+                .ifPresentOrElse(this::printCurrent, () -> printLine(Text.format("cli.run-tests", step.name())));
+    }
+
+    private void printHeading(LabTask task, TaskProgress progress) {
+        printLine(
+                progress.isDone(task)
+                        ? Text.format("tasks.done", task.heading())
+                        : task.heading().shown());
+    }
+
+    private void printCurrent(LabTask task) {
+        printLine(Text.format("tasks.current", task.heading()));
+        printLine("  " + Text.format("tasks.recipe", Text.page(task.handout())));
+        printLine("  " + Text.format("tasks.check", task.command()));
+    }
+
+    private void printGaps(LabStep step, List<UnwrittenMethod> open) {
         printLine(
                 open.isEmpty()
                         ? Text.format("cli.nothing-to-write", step.name(), step.title())
@@ -56,10 +112,7 @@ final class TodoCommand extends Subcommand {
         if (showsTasks) {
             for (LabTask task : LabTask.of(step.name())) {
                 printLine("");
-                printLine(
-                        progress.isDone(task)
-                                ? Text.format("tasks.done", task.heading())
-                                : task.heading().shown());
+                printHeading(task, progress);
                 task.gapsAmong(open).forEach(this::print);
                 if (task.gaps().isEmpty() && !progress.isDone(task)) {
                     task.methods().forEach(method -> printLine("  " + Text.format("tasks.change", method)));
@@ -73,15 +126,12 @@ final class TodoCommand extends Subcommand {
         }
         printLine("");
         if (showsTasks) {
-            printLine(Text.format("tasks.current", current.get().heading()));
-            printLine("  " + Text.format("tasks.recipe", Text.page(current.get().handout())));
-            printLine("  " + Text.format("tasks.check", current.get().command()));
+            printCurrent(current.get());
         } else if (open.isEmpty()) {
             printLine(Text.format("cli.run-tests", step.name()));
         } else {
             printLine(Text.format("cli.see-handout", Text.page(step.handout())));
         }
-        return ExitCode.OK;
     }
 
     private void print(UnwrittenMethod method) {

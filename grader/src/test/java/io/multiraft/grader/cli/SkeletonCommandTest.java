@@ -3,9 +3,16 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.Gaps;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.progress.OwnDesign;
 import io.multiraft.grader.text.Language;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SkeletonCommandTest {
     private static final String QUORUM = "lab1-raft/src/main/java/io/multiraft/lab1/Quorum.java";
     private static final String KEYS = "lab4-shardkv/src/main/java/io/multiraft/lab4/BucketKeys.java";
+
+    private static final String SERVER = QUORUM.replace("Quorum", "RaftServer");
 
     @TempDir
     private Path folder;
@@ -32,6 +41,57 @@ class SkeletonCommandTest {
 
     private void edit(String file, String comment) {
         FileAccess.write(folder.resolve(file), text(file) + "// " + comment + "\n");
+    }
+
+    @Test
+    void theEmptyStartOfEachLabCompilesInBothLanguagesAndAsksForItsFirstStep() {
+        for (String language : List.of("en", "zh")) {
+            assertThat(skeleton(0, "--empty --lang " + language)).doesNotContain(".lab");
+            for (LabDescription lab : LabDescription.ALL) {
+                Gaps gaps = new LayerCompiler(folder).gaps(SourceTree.ofStudent(folder, Layer.firstOf(lab.name())));
+                assertThat(gaps.compilerError()).isEmpty();
+                assertThat(gaps.unfinishedSteps().firstKey()).matches("\\dA");
+                assertThat(OwnDesign.isIn(folder, lab.name())).isTrue();
+            }
+        }
+        assertThat(text(SERVER)).containsPattern("\\p{IsHan}").doesNotContain("the handout", "the role");
+    }
+
+    @Test
+    void theEmptyStartSavesEditedFilesAndKeepsTheWarmUpAndOtherLabs() {
+        String warmUp = QUORUM.replace("Quorum", "WarmUpNode");
+        skeleton(0, "");
+        edit(warmUp, "done");
+        edit(QUORUM, "mine");
+        edit(KEYS, "other lab");
+        assertThat(OwnDesign.isIn(folder, "lab1")).isFalse();
+
+        assertThat(skeleton(0, "--empty --lab lab1")).contains("saved your files of lab1", "#the-contract");
+        assertThat(text(".lab/saved/lab1-1/Quorum.java")).contains("// mine");
+        assertThat(folder.resolve(QUORUM)).doesNotExist();
+        assertThat(text(warmUp)).contains("// done");
+        assertThat(text(KEYS)).contains("// other lab");
+
+        assertThat(skeleton(0, "--empty --lab lab1")).doesNotContain("saved");
+        FileAccess.write(folder.resolve(SERVER).resolveSibling("notes.txt"), "my design");
+        skeleton(0, "--empty --lab lab1");
+        assertThat(text(".lab/saved/lab1-2/notes.txt")).isEqualTo("my design");
+    }
+
+    @Test
+    void noFileOfTheSkeletonIsMixedIntoADesignOfOnesOwn() {
+        skeleton(0, "--empty --lab lab1");
+        edit(SERVER, "mine");
+
+        assertThat(skeleton(0, "--up-to 2A --keep-edited")).contains("lab1 does not follow", "--lab lab1 --up-to 1G");
+        assertThat(folder.resolve(QUORUM)).doesNotExist();
+        assertThat(folder.resolve(KEYS)).exists();
+        assertThat(skeleton(2, "--empty --up-to 1A")).hasLineCount(1);
+        assertThat(skeleton(2, "--empty --keep-edited")).hasLineCount(1);
+
+        skeleton(0, "--lab lab1 --replace-lab");
+        assertThat(folder.resolve(QUORUM)).exists();
+        assertThat(text(".lab/saved/lab1-1/RaftServer.java")).contains("// mine");
     }
 
     @Test

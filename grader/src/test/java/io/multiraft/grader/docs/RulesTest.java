@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.RuleKind;
 import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.mutants.BadPatchException;
 import io.multiraft.grader.mutants.PatchFile;
@@ -69,6 +71,18 @@ class RulesTest {
                         .hasSameElementsAs(step.rules().keySet());
             }
         }
+    }
+
+    @Test
+    void aFailureIsOnlyWasteIfARuleOfCostExplainsIt() {
+        assertThat(RuleKind.isOnlyCost(Property.PROTOCOL, List.of("1B.16"))).isTrue();
+        assertThat(RuleKind.isOnlyCost(Property.RPC_BUDGET, List.of("1B.11", "1B.15")))
+                .isTrue();
+        assertThat(RuleKind.isOnlyCost(Property.DURABILITY, List.of("1C.3", "1D.1")))
+                .isFalse();
+        assertThat(RuleKind.isOnlyCost(Property.RPC_BUDGET, List.of("general.resources")))
+                .isFalse();
+        assertThat(RuleKind.isOnlyCost(Property.SIZE_BUDGET, List.of())).isFalse();
     }
 
     @Test

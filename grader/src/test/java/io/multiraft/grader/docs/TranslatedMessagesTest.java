@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.load.SourceMethods;
+import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.skeleton.Start;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -22,7 +25,9 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Each message exists in each language, with the same values. */
 class TranslatedMessagesTest {
@@ -112,10 +117,15 @@ class TranslatedMessagesTest {
     }
 
     @Test
-    void theToDoTextsAreGeneratedFromTheSkeleton() throws IOException {
+    void theToDoTextsAreGeneratedFromBothStarts(@TempDir Path empty) throws IOException {
+        for (String lab : Skeleton.labs(GraderSources.HOME)) {
+            new SkeletonFolder(empty).write(Start.EMPTY.of(GraderSources.HOME, lab));
+        }
         Path file = GraderSources.files("resources/.*/todo.properties").get(0);
-        String generated = SourceMethods.unwrittenMethods(GraderSources.HOME).stream()
+        String generated = Stream.of(GraderSources.HOME, empty)
+                .flatMap(home -> SourceMethods.unwrittenMethods(home).stream())
                 .map(method -> "todo." + method.name() + " = " + method.instruction() + "\n")
+                .distinct()
                 .collect(Collectors.joining("", "# Generated from the reference; see docs/changing-labs.md.\n", ""));
         if ("update".equals(System.getProperty("handouts"))) {
             Files.writeString(file, generated);

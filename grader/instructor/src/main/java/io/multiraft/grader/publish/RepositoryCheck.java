@@ -35,8 +35,8 @@ public record RepositoryCheck(Path home) {
                     + Layer.RAFT.module() + "; ./lab course new creates one");
         }
         List<String> problems = new ArrayList<>(new LeakSearch(home, folder, notes).leaks());
-        problems.addAll(new GivenFiles(new StudentRepository(home, labs, StudentRepository.languageOf(folder)).files())
-                .problemsIn(folder));
+        problems.addAll(
+                new GivenFiles(StudentRepository.like(folder, home, labs).files()).problemsIn(folder));
         return problems;
     }
 }

@@ -16,6 +16,7 @@ import io.multiraft.grader.run.Scenarios;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.skeleton.Start;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -38,6 +40,12 @@ public final class StudentRepository {
 
     /** Has the code of the repository's language, unless that is English. */
     private static final String LANGUAGE = "grader/language.txt";
+
+    /** Exists if students get the {@linkplain Start#EMPTY empty start}. */
+    private static final String EMPTY_START = "grader/empty-start.txt";
+
+    /** A lab's README describes the skeleton in this section, which is its first. */
+    private static final Pattern SKELETON_SECTION = Pattern.compile("(?s)\n## .*?(?=\n## )");
 
     private static final List<String> UNCHANGED_FILES =
             List.of("LICENSE", ".editorconfig", ".gitattributes", LAUNCHER, ".vscode/launch.json");
@@ -85,6 +93,7 @@ public final class StudentRepository {
     private final Path home;
     private final List<String> labs;
     private final Language language;
+    private final Start start;
     private final TestCatalogue catalogue;
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
@@ -94,14 +103,19 @@ public final class StudentRepository {
      * @param home root of the instructor's repository, which must contain the reference
      * @param labs names of the labs that students do
      * @param language language of the READMEs and of the skeletons; the handouts come in all
+     * @param start what the students' packages contain
      */
-    public StudentRepository(Path home, List<String> labs, Language language) {
+    public StudentRepository(Path home, List<String> labs, Language language, Start start) {
         this.home = home;
         this.labs = labs;
         this.language = language;
+        this.start = start;
         catalogue = new TestCatalogue(home);
         if (language != Language.ENGLISH) {
             add(LANGUAGE, language.code() + "\n");
+        }
+        if (start == Start.EMPTY) {
+            add(EMPTY_START, "This repository was created with ./lab course new --empty.\n");
         }
         GraderProgram.files().forEach((name, content) -> files.put("grader/" + name, content));
         addCode();
@@ -112,8 +126,13 @@ public final class StudentRepository {
         addTestKit();
     }
 
-    /** The language with which the repository in {@code folder} was created. */
-    public static Language languageOf(Path folder) {
+    /** The content for {@code labs}, with the language and the start with which {@code folder} was created. */
+    public static StudentRepository like(Path folder, Path home, List<String> labs) {
+        Start start = Files.exists(folder.resolve(EMPTY_START)) ? Start.EMPTY : Start.SKELETON;
+        return new StudentRepository(home, labs, languageOf(folder), start);
+    }
+
+    private static Language languageOf(Path folder) {
         return Optional.of(folder.resolve(LANGUAGE))
                 .filter(Files::exists)
                 .flatMap(file -> Language.named(TextFile.read(file)))
@@ -134,7 +153,7 @@ public final class StudentRepository {
     }
 
     private void addCode() {
-        Map<String, Skeleton> skeletons = Maps.toMap(labs, lab -> Skeleton.of(home, lab));
+        Map<String, Skeleton> skeletons = Maps.toMap(labs, lab -> start.of(home, lab));
         add(Skeleton.PUBLISHED, Json.toIndentedText(skeletons.values()));
         for (String lab : labs) {
             Skeleton skeleton = skeletons.get(lab);
@@ -234,8 +253,8 @@ public final class StudentRepository {
             String module = Skeleton.of(home, lab).module();
             String translation = module + "/README." + Language.CHINESE.tag() + ".md";
             String readme = module + "/README.md";
-            addPage(readme, read(language == Language.ENGLISH ? readme : existing(translation, readme)));
-            addPage(translation, read(existing(translation, readme)));
+            addPage(readme, readmeOfLab(language == Language.ENGLISH ? readme : existing(translation, readme)));
+            addPage(translation, readmeOfLab(existing(translation, readme)));
             LabDescription.named(lab).steps().forEach(step -> addPage(step.page(), read(step.page())));
         }
         PAGES.forEach(page -> addPage(page, read(page)));
@@ -255,12 +274,20 @@ public final class StudentRepository {
         }
     }
 
+    private String readmeOfLab(String name) {
+        return start == Start.EMPTY ? SKELETON_SECTION.matcher(read(name)).replaceFirst("") : read(name);
+    }
+
     private String textOf(String name) {
         return new String(files.get(name), StandardCharsets.UTF_8);
     }
 
     private String readme(String name) {
         return FileAccess.resource(StudentRepository.class, name + language.suffix() + ".md")
+                .replace(
+                        "{start}",
+                        Text.of(start == Start.EMPTY ? "skeleton.readme-empty" : "skeleton.readme")
+                                .in(language))
                 .replace("{first}", catalogue.course().assignments().get(0).name())
                 .replace(
                         "{step}", new StudentCourse(home, catalogue).firstStep().name());

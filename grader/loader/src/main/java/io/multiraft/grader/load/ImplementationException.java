@@ -43,6 +43,18 @@ public final class ImplementationException extends RuntimeException {
         this(kind, Text.verbatim(message));
     }
 
+    /** Says that no class implements {@code factory}. Such code is unfinished, not wrong. */
+    public static ImplementationException missing(Class<?> factory) {
+        String lab = Layer.providing(factory).lab();
+        return new ImplementationException(
+                Text.of("skeleton.no-factory", Layer.stepOf(factory), factory.getSimpleName(), "io.multiraft." + lab));
+    }
+
+    /** Whether this exception is about a {@link #missing} factory. Its text then is a task, which begins with a step. */
+    public boolean isMissingFactory() {
+        return text.has("skeleton.no-factory");
+    }
+
     /** The message as a value. Like the message, it has no control characters. */
     public Text text() {
         return text;

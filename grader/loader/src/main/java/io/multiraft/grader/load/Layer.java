@@ -18,27 +18,29 @@ import java.util.stream.Stream;
 /** A part of the system whose implementation can be chosen separately. */
 public enum Layer {
     /** The Raft consensus protocol. */
-    RAFT("lab1", "lab1-raft", "raft", RaftFactory.class),
+    RAFT("lab1", "1A", "lab1-raft", "raft", RaftFactory.class),
     /** The replicated service and the key-value store. */
-    KV("lab2", "lab2-kv", "kv", ServiceFactory.class, KvStoreFactory.class),
+    KV("lab2", "2A", "lab2-kv", "kv", ServiceFactory.class, KvStoreFactory.class),
     /** The client of the key-value store. */
-    KV_CLIENT("lab2", "lab2-kv", "client", KvClientFactory.class),
+    KV_CLIENT("lab2", "2B", "lab2-kv", "client", KvClientFactory.class),
     /** The config server. */
-    CONFIG("lab3", "lab3-configserver", "config", ConfigFactory.class),
+    CONFIG("lab3", "3A", "lab3-configserver", "config", ConfigFactory.class),
     /** The sharded service: ownership and transfer of buckets. */
-    SHARD("lab4", "lab4-shardkv", "shard", ShardFactory.class),
+    SHARD("lab4", "4A", "lab4-shardkv", "shard", ShardFactory.class),
     /** The client of the sharded key-value store. */
-    SHARD_CLIENT("lab4", "lab4-shardkv", "client", ShardClientFactory.class);
+    SHARD_CLIENT("lab4", "4A", "lab4-shardkv", "client", ShardClientFactory.class);
 
     private final String lab;
+    private final String firstStep;
     private final String module;
     private final String label;
 
     @SuppressWarnings("ImmutableEnumChecker") // made by List.of
     private final List<Class<?>> factories;
 
-    Layer(String lab, String module, String label, Class<?>... factories) {
+    Layer(String lab, String firstStep, String module, String label, Class<?>... factories) {
         this.lab = lab;
+        this.firstStep = firstStep;
         this.module = module;
         this.label = label;
         this.factories = List.of(factories);
@@ -85,6 +87,11 @@ public enum Layer {
                 .filter(layer -> layer.factories.contains(factory))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** The step in which students write {@code factory}, which is not an optional one of lab 4. */
+    static String stepOf(Class<?> factory) {
+        return factory == WarmUp.class ? "0A" : providing(factory).firstStep;
     }
 
     /** Whether the layer is written in {@code labName}. */

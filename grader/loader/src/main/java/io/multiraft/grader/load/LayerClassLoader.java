@@ -128,14 +128,14 @@ final class LayerClassLoader extends URLClassLoader {
                 .toList();
         if (found.isEmpty() && factory == TxnFactory.class) {
             return factory.cast(new NoTransactions());
-        } else if (found.size() != 1) {
+        } else if (found.isEmpty()) {
+            throw ImplementationException.missing(factory);
+        } else if (found.size() > 1) {
             throw new ImplementationException(Text.of(
                     "load.not-one-factory",
                     ownPackage.substring(0, ownPackage.length() - 1),
                     factory.getSimpleName(),
-                    found.isEmpty()
-                            ? Text.of("load.no-classes")
-                            : Text.list(found.stream().map(Class::getName).toList())));
+                    Text.list(found.stream().map(Class::getName).toList())));
         }
         Class<?> type = found.get(0);
         instantiate(factory, type); // reports an error before the first run

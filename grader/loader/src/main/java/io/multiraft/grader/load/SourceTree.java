@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The source files of one lab of one implementation; they may contain several {@link Layer}s.
@@ -50,11 +51,23 @@ public record SourceTree(Path root, String packageName) {
         if (tree.files().isEmpty()) {
             throw new ImplementationException(
                     ImplementationException.Kind.NOT_FOUND,
-                    implementation.equals("reference")
-                            ? noReference(home, layer.lab())
-                            : Text.of("load.no-sources", layer.label(), tree.folder()));
+                    switch (implementation) {
+                        case "mine" -> emptyPackage(layer.lab());
+                        case "reference" -> noReference(home, layer.lab());
+                        default -> Text.of("load.no-sources", layer.label(), tree.folder());
+                    });
         }
         return tree;
+    }
+
+    /** Says that the learner's package of {@code lab} has no sources, and what it needs. */
+    public static Text emptyPackage(String lab) {
+        List<String> factories = Stream.of(Layer.values())
+                .filter(layer -> layer.belongsTo(lab))
+                .flatMap(layer -> layer.factories().stream())
+                .map(Class::getSimpleName)
+                .toList();
+        return Text.of("skeleton.empty-package", "io.multiraft." + lab, Text.list(factories), lab);
     }
 
     /** With a course file, the jars are not named after the labs. */

@@ -4,6 +4,7 @@ package io.multiraft.grader.skeleton;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.text.Language;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What a learner's package of one lab contains: which files are edited, and what the others were generated with. */
 public final class LabPackage {
@@ -114,6 +116,66 @@ public final class LabPackage {
         }
         return Optional.of(
                 generated.values().stream().anyMatch(CHINESE.asPredicate()) ? Language.CHINESE : Language.ENGLISH);
+    }
+
+    /**
+     * Whether the package has classes of its own in place of the skeleton's, as after the empty start. Files of the
+     * skeleton would not fit in.
+     */
+    public boolean hasOwnDesign() {
+        List<String> design = plain.files().keySet().stream()
+                .filter(name -> !Start.isInBoth(name))
+                .toList();
+        return design.stream().noneMatch(generated::containsKey)
+                && !edited.keySet().containsAll(design)
+                && presentFiles().stream()
+                        .anyMatch(
+                                name -> name.endsWith(".java") && !plain.files().containsKey(name));
+    }
+
+    /** The paths in the module of all files of the package. */
+    private List<String> presentFiles() {
+        return FileAccess.filesIn(root.resolve(folder())).stream()
+                .map(file -> FileAccess.relativePath(root.resolve(plain.module()), file))
+                .toList();
+    }
+
+    /**
+     * Replaces the package by the empty start, except for an edited warm-up. If that would lose anything that the
+     * learner has written, it first {@linkplain #moveAside saves} the package, and returns where.
+     */
+    public Optional<Path> writeEmptyStart(Language language) {
+        Skeleton empty = Start.emptied(plain, lab);
+        Path module = root.resolve(plain.module());
+        Map<String, byte[]> kept = new TreeMap<>();
+        edited.keySet().stream()
+                .filter(Start::isInBoth)
+                .forEach(name -> kept.put(name, FileAccess.readBytes(module.resolve(name))));
+        Optional<Path> saved = Optional.empty();
+        List<String> present = presentFiles();
+        if (present.stream().allMatch(name -> kept.containsKey(name) || isGenerated(name, empty))) {
+            present.stream()
+                    .filter(name -> !empty.files().containsKey(name))
+                    .forEach(name -> FileAccess.runUnchecked(() -> Files.delete(module.resolve(name))));
+        } else {
+            saved = moveAside();
+        }
+        empty.in(language)
+                .files()
+                .forEach((name, text) -> FileAccess.write(
+                        module.resolve(name), kept.getOrDefault(name, text.getBytes(StandardCharsets.UTF_8))));
+        return saved;
+    }
+
+    /** Whether a command has written the file as it is, for the skeleton or for the {@code empty} start. */
+    private boolean isGenerated(String name, Skeleton empty) {
+        if (generated.containsKey(name) || !empty.files().containsKey(name)) {
+            return generated.containsKey(name);
+        }
+        String text = TextFile.decode(FileAccess.readBytes(root.resolve(pathOf(name))))
+                .text();
+        return Stream.of(Language.values())
+                .anyMatch(language -> empty.in(language).files().get(name).equals(text));
     }
 
     /** Whether the root is a clone of this project, into which Git will merge later releases. */

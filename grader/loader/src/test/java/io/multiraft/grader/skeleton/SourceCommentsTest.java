@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,8 @@ class SourceCommentsTest {
             Pattern.compile("\\{@code [^}]*|@(link|linkplain|param|throws) [^ }]+|@return|<p>|§[\\d.]*\\d");
     private static final List<Skeleton> SKELETONS =
             Skeleton.labs(HOME).stream().map(lab -> Skeleton.of(HOME, lab)).toList();
+    private static final List<Skeleton> EMPTY_STARTS =
+            Skeleton.labs(HOME).stream().map(lab -> Start.EMPTY.of(HOME, lab)).toList();
 
     private static List<String> tags(String words) {
         return TAG.matcher(words).results().map(MatchResult::group).sorted().toList();
@@ -30,7 +33,7 @@ class SourceCommentsTest {
     @Test
     void exactlyTheCurrentCommentsAreTranslatedWithAllTheirTags() {
         Map<String, String> chinese = SourceComments.translations(Language.CHINESE);
-        Map<String, String> english = SKELETONS.stream()
+        Map<String, String> english = Stream.concat(SKELETONS.stream(), EMPTY_STARTS.stream())
                 .flatMap(skeleton -> skeleton.files().values().stream())
                 .flatMap(source -> SourceComments.in(source).stream())
                 .distinct()

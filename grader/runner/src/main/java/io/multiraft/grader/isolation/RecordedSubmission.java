@@ -40,7 +40,7 @@ public final class RecordedSubmission extends SubmissionProxy {
             endMessage();
         } catch (ImplementationException e) {
             out.writeByte(CallProtocol.THROW);
-            out.writeText(e.getMessage());
+            out.writeText(e.isMissingFactory() ? "" : e.getMessage()); // the judge knows these words
             endMessage();
             throw e;
         }

@@ -57,7 +57,10 @@ public final class ReplayedSubmission extends SubmissionProxy {
             if (!record.hasNext()) {
                 throw new RecordEndedException();
             } else if (record.readNumber(CallProtocol.THROW) == CallProtocol.THROW) {
-                throw new ImplementationException(ImplementationException.Kind.CODE, record.readText());
+                String message = record.readText();
+                throw message.isEmpty()
+                        ? ImplementationException.missing(type)
+                        : new ImplementationException(ImplementationException.Kind.CODE, message);
             }
         } catch (InvalidRecordException e) {
             problem = e.problem();

@@ -45,11 +45,27 @@ public final class WrittenSteps {
             if (step.isWarmUp() && !compiler.hasWarmUp(ImplementationChoice.all("mine"))) {
                 return false;
             }
-            return Stream.concat(Stream.of(Layer.firstOf(step.lab())), step.extendsLayer().stream())
-                    .allMatch(layer -> isWritten(step, SourceTree.of(home, "mine", layer)));
+            return (step.isWarmUp() || !OwnDesign.isIn(home, step.lab()) || seemsFinished(step))
+                    && Stream.concat(Stream.of(Layer.firstOf(step.lab())), step.extendsLayer().stream())
+                            .allMatch(layer -> isWritten(step, SourceTree.of(home, "mine", layer)));
         } catch (ImplementationException e) {
             return false; // a grading says what is wrong with the files
         }
+    }
+
+    /**
+     * A design of the learner's own has no gaps for most tasks, written or not. So it counts as written only as a whole:
+     * if no gap of its lab is left, and none of its checks has passed here.
+     */
+    private boolean seemsFinished(LabStep step) {
+        List<String> steps = LabStep.namesOf(LabStep.REQUIRED.stream()
+                .filter(each -> each.lab().equals(step.lab()))
+                .toList());
+        ProgressFile progress = new ProgressFile(home);
+        return !step.optional()
+                && SourceMethods.unwrittenMethods(SourceTree.ofStudent(home, Layer.firstOf(step.lab()))).stream()
+                        .noneMatch(gap -> steps.contains(gap.step()))
+                && steps.stream().allMatch(name -> progress.tasksOf(name).lastPassedNumber() == 0);
     }
 
     private boolean isWritten(LabStep step, SourceTree tree) {

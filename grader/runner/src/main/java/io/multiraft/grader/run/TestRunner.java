@@ -274,7 +274,11 @@ final class TestRunner {
     static RunOutcome outcome(GradingSession session, RunTotals totals, Throwable reported) {
         Throwable thrown = unwrap(reported);
         Optional<ImplementationException> implementationError = implementationError(thrown);
-        if (implementationError.isPresent()) {
+        if (implementationError
+                .filter(ImplementationException::isMissingFactory)
+                .isPresent()) {
+            return new RunOutcome.NotStarted(totals, implementationError.get().text(), /* run= */ null);
+        } else if (implementationError.isPresent()) {
             return crash(session, totals, thrown, implementationError.get().text());
         } else if (thrown instanceof TodoException todo) {
             Text task = Text.of(

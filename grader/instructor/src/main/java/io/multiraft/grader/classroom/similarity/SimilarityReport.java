@@ -14,6 +14,7 @@ import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.skeleton.Start;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
@@ -66,6 +67,7 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
             sources(FileAccess.readAll(home.resolve(StudentCode.folderOf(lab))), "")
                     .values()
                     .forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
+            Start.entryPoints(lab).values().forEach(source -> skeleton.addAll(Fingerprints.allHashes(source)));
         }
         Function<String, Fingerprints> fingerprints = name -> {
             Fingerprints found = new Fingerprints();

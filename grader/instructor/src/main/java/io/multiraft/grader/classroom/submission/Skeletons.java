@@ -6,6 +6,7 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.skeleton.Start;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares a student's code with the skeleton in the repository {@code home}, in any language.
@@ -30,10 +32,11 @@ public record Skeletons(Path home) {
     /** Generating the skeleton from the reference takes too long to repeat it for each student. */
     private static final Map<Path, Map<String, String>> GENERATED = new ConcurrentHashMap<>();
 
-    /** Whether each of the {@code files} of {@code lab} has the code of a skeleton. */
+    /** Whether each of the {@code files} of {@code lab} has the code of the skeleton or of the empty start. */
     boolean isUnchanged(String lab, Collection<byte[]> files) {
-        Set<String> current =
-                filesOf(lab).values().stream().map(Skeletons::code).collect(Collectors.toSet());
+        Set<String> current = Stream.concat(filesOf(lab).values().stream(), Start.entryPoints(lab).values().stream())
+                .map(Skeletons::code)
+                .collect(Collectors.toSet());
         return files.stream().map(file -> code(TextFile.decode(file).text())).allMatch(current::contains);
     }
 
