@@ -169,7 +169,7 @@ final class GroupMember implements Raft {
 
     @Override
     public RaftStatus status() {
-        return new RaftStatus(role, term, leader, commitIndex, lastApplied, 1, log.size());
+        return new RaftStatus(role, term, leader, commitIndex, lastApplied, compactedIndex + 1, log.size());
     }
 
     @Override

@@ -41,6 +41,9 @@ final class CommitOracle extends RaftOracle {
         long matchedIndex;
         long leaderCommit;
         long commitIndex;
+
+        /** Requests of leaders that it has received, but not answered yet. Only the reply shows what it has accepted. */
+        int unansweredRequests;
     }
 
     /**
@@ -256,8 +259,14 @@ final class CommitOracle extends RaftOracle {
 
     // ---- entries that a server applies ----------------------------------------------------------------------------
 
+    /** A server receives an AppendEntries or an InstallSnapshot. */
+    void onRequestOfLeader(Message request) {
+        follower(request.to()).unansweredRequests++;
+    }
+
     @Override
     void onSent(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {
+        follower(message.from()).unansweredRequests--;
         if (reply.getTerm() == request.getTerm()) {
             long index = reply.getSuccess() ? request.getPrevLogIndex() + request.getEntriesCount() : 0;
             recordFollower(message, request.getTerm(), index, request.getLeaderCommit());
@@ -266,6 +275,7 @@ final class CommitOracle extends RaftOracle {
 
     @Override
     void onSent(Message message, InstallSnapshotRequest request, InstallSnapshotReply reply) {
+        follower(message.from()).unansweredRequests--;
         if (reply.getTerm() == request.getTerm()) {
             long index = request.getLastIncludedIndex();
             if (reply.getDone() && group.hasScriptedMembers()) {
@@ -314,12 +324,16 @@ final class CommitOracle extends RaftOracle {
     @Override
     void onCrash(SimNode node) {
         lastAppliedInEvent.remove(node.address());
+        follower(node.address()).unansweredRequests = 0;
     }
 
     @Override
     void afterDurabilityBarrier(SimNode node) {
+        if (lastAppliedInEvent.isEmpty() || follower(node.address()).unansweredRequests > 0) {
+            return;
+        }
         // the last applied index is the server's new commitIndex; checking it covers the others
-        Long last = lastAppliedInEvent.isEmpty() ? null : lastAppliedInEvent.remove(node.address());
+        Long last = lastAppliedInEvent.remove(node.address());
         if (last != null && last > follower(node.address()).commitIndex) {
             checkApplied(node.address(), last);
         }

@@ -266,10 +266,14 @@ public final class RaftMonitor implements Observer {
     @Override
     public void onDeliver(Message message) {
         boolean isSnapshot = message.methodName().equals("InstallSnapshot");
-        if ((isSnapshot || message.methodName().equals("AppendEntries")) && simulation.isScripted(message.from())) {
+        boolean isReplication = isSnapshot || message.methodName().equals("AppendEntries");
+        if (isReplication && simulation.isScripted(message.from())) {
             group.recordScriptedMember();
         }
         if (!message.isReply()) {
+            if (isReplication) {
+                commits.onRequestOfLeader(message);
+            }
             if (isSnapshot) {
                 InstallSnapshotRequest request = message.parse(InstallSnapshotRequest.parser());
                 oracles.forEach(oracle -> oracle.onDelivered(message, request));

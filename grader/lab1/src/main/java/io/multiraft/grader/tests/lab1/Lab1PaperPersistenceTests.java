@@ -92,7 +92,9 @@ final class Lab1PaperPersistenceTests {
             long term = n1.awaitElection().request().getTerm();
             n1.restart();
             expectVoteDenied(n1, peer(N2).inTerm(term));
-            expectVoteDenied(n1, peer(N3).inTerm(term - 1), /* currentTerm= */ term);
+            if (term > 1) { // no candidate has the term 0
+                expectVoteDenied(n1, peer(N3).inTerm(term - 1), /* currentTerm= */ term);
+            }
             long next = n1.awaitElection().request().getTerm();
             Text facts = Text.of("raft-tests.election-after-restart", term, next);
             n1.require(next == term + 1, Property.DURABILITY, TERM, facts);

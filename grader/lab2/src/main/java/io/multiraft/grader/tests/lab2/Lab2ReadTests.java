@@ -216,6 +216,7 @@ final class Lab2ReadTests {
         // a heartbeat from n5, the leader of the next term, deposes n1
         n1.receive(
                 peer(N5).inTerm(oldTerm + 1).heartbeat().after(index, oldTerm).leaderCommit(index));
+        n1.discardRequests(); // so the first replies to requests of the older term arrive during the next read
         becomeEstablishedLeader(n1, followers);
         long term = n1.leaderTerm();
         PendingResult<ReadIndex> read = startRead(n1);
@@ -226,6 +227,12 @@ final class Lab2ReadTests {
                 LINEARIZABILITY,
                 LEADERSHIP_RULE,
                 Text.of("kv-tests.read-index-from-old-term", term, oldTerm));
+        respond(n1, followers);
+        n1.require(
+                isReady(read) || hasSteppedDown(n1, read),
+                LIVENESS,
+                LEADERSHIP_RULE,
+                Text.of("kv-tests.no-read-index-in-new-term", read.text()));
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.1", runs = 3)
