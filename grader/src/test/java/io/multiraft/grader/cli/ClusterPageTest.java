@@ -7,9 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.testing.Polling;
+import io.multiraft.grader.testing.Tab;
 import io.multiraft.shard.Key2BucketID;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -68,7 +73,7 @@ class ClusterPageTest {
         if (browser == null) {
             browser = Browser.start(profile);
         }
-        browser.evaluate("delete document.body.dataset.ready");
+        browser.emulate(1280, 720, /* reducesMotion= */ true);
     }
 
     private String data() {
@@ -92,7 +97,7 @@ class ClusterPageTest {
         assertAgreesWithStatus();
 
         goToStep("key");
-        assertThat(execute("put")).isEqualTo("The key \"" + KEY + "\" is stored.");
+        assertThat(execute("put")).isEqualTo("The key \"" + KEY + "\" was stored with the value \"" + VALUE + "\".");
         int bucket = Key2BucketID.of(ByteString.copyFromUtf8(KEY), 4);
         assertThat(textOf("#result .steps")).matches("bucket " + bucket + " → group 1 → leader g1-\\d → index \\d+");
         assertThat(textOf("#result code")).startsWith("./lab kv put '" + KEY + "' ");
@@ -129,11 +134,11 @@ class ClusterPageTest {
         awaitWritesReadBack();
         act("[data-action=load]");
         assertThat(textOf("#load-counts")).endsWith(", 0 lost");
-        assertThat(execute("get")).isEqualTo("The key \"" + KEY + "\" has the value \"" + VALUE + "\".");
+        assertThat(execute("get")).isEqualTo("The key \"" + KEY + "\" had the value \"" + VALUE + "\".");
         assertThat(outputOf("kv get --impl reference", KEY, "--data", data())).isEqualTo(VALUE + "\n");
         assertAgreesWithStatus();
 
-        assertThat(browser.evaluate("document.querySelectorAll('img, #result b').length")
+        assertThat(browser.evaluate("document.querySelectorAll('img, #result .message *').length")
                         .asInt())
                 .isZero();
         assertThat(browser.consoleMessages()).isEmpty();
@@ -146,9 +151,97 @@ class ClusterPageTest {
     private static void moveTheKeyAndLetGroup1Leave(int bucket) throws Exception {
         await("#groups:not(:has(.frozen, .pulling))");
         click(".tile[data-bucket='" + bucket + "']");
-        assertThat(act("[data-action=move]")).startsWith("Version 3: bucket " + bucket + " belongs to group ");
+        assertThat(act("[data-action=move]")).startsWith("Version 3: bucket " + bucket + " has been given to group ");
+        await("#arrows .handover");
         assertThat(act("[data-gid='1'] [data-action=leave]")).isEqualTo("Version 4: group 1 has left.");
         await(".outside[data-gid='1']:not(:has(.tile))");
+    }
+
+    @Test
+    void overlappingActionsOfTwoTabsKeepTheirOutcomesUntilTheClusterIsStopped() throws Exception {
+        requireBrowser();
+        browser.emulate(640, 720, /* reducesMotion= */ true);
+        LabProcess cluster = servers.start("cluster up --port 0 --groups 1 --buckets 2", Path.of(data()));
+        URI address = open(cluster);
+        goToStep("key");
+        act("[value=put]");
+
+        browser.doubleClick("[data-gid='1'] .server:nth-child(1) [data-action=cut-off]");
+        await("[data-gid='1'] .cut-off");
+        act("[data-gid='1'] .server:nth-child(2) [data-action=crash]");
+        await(".tile.unavailable + .tile.unavailable");
+        assertThat(textOf("[data-gid='1'] .availability")).isEqualTo("unavailable: no majority");
+        browser.fill("[name=value]", "a   b");
+        browser.press("Enter");
+        await("#result li.unknown");
+        assertThat(textOf("#result li.unknown"))
+                .contains("Put \"greeting\" = \"a   b\"", "may still take effect", "Group 1 had no leader")
+                .contains("g1-2 was down. g1-1 was cut off.")
+                .doesNotContain("Put \"greeting\" = \"hello\"");
+        assertThat(browser.isOnScreen("#result .message")).isTrue();
+
+        // In slow motion, a client waits for 200 s.
+        act("#speed :last-child");
+        click("[value=put]");
+        browser.fill("[name=value]", "not written");
+        click("[name=key]");
+        browser.press("Enter");
+        await("#result li.waiting + li.waiting");
+        try (Tab other = browser.newTab()) {
+            other.open(address);
+            assertThat(other.texts("#result .waiting .title"))
+                    .containsExactly("Put \"greeting\" = \"a   b\"", "Get \"greeting\"");
+            other.click("[data-action=reconnect]");
+            other.click("[data-action=restart]");
+            other.await("#groups:not(:has(.unavailable))");
+            other.click("#speed :first-child");
+        }
+        browser.reload();
+        awaitOutcomes(10);
+        assertThat(browser.texts("#result .done .message"))
+                .containsSubsequence(
+                        "The key \"greeting\" had the value \"a   b\".",
+                        "The key \"greeting\" was stored with the value \"a   b\".");
+        assertThat(browser.texts("#result li")).hasSize(10);
+        assertThat(textOf("#tour h2")).startsWith("Tour 2/7");
+        browser.back();
+        awaitTrue("document.body.dataset.tour === 'groups'");
+
+        browser.doubleClick("[data-action=add-group]");
+        awaitOutcomes(11);
+        assertThat(browser.texts("#groups .group")).hasSize(2);
+
+        cluster.terminate();
+        await("#problem:not(:empty)");
+        assertThat(textOf("#problem")).startsWith("The cluster has been stopped");
+        assertThat(browser.isOnScreen("#problem")).isTrue();
+        assertThat(browser.texts(".server:is(.down, .leader), .tile.serving, #result .waiting"))
+                .isEmpty();
+        assertThat(browser.texts("#result li")).hasSize(11);
+    }
+
+    @Test
+    void theLoadNamesAWriteThatTheStoreHasLost() throws Exception {
+        requireBrowser();
+        Path student = folder.resolve("student");
+        Path sources = SourceTree.ofStudent(student, Layer.KV).folder();
+        SourceTree.of(LabHome.path(), "reference", Layer.KV)
+                .texts()
+                .forEach((file, text) -> FileAccess.write(
+                        sources.resolve(file.getFileName()),
+                        text.replace("multiraft.solutions.", "multiraft.")
+                                .replace(
+                                        "state.put(key, value);",
+                                        "if (state.get(key).isEmpty()) { state.put(key, value); }")));
+        open(servers.start("cluster up --port 0 --groups 0 --replicas 1 --kv " + student, Path.of(data())));
+
+        act("[data-action=load]");
+        await("#load-counts.failed");
+
+        assertThat(textOf("#load-problems"))
+                .matches(
+                        "The write of \"\\d+\" to \"page-load/.*\" was acknowledged, but a later read found \"\\d+\".");
+        assertThat(act("[data-action=load]")).containsPattern("and found [1-9]\\d* lost");
     }
 
     @Test
@@ -163,10 +256,9 @@ class ClusterPageTest {
             assertThat(textOf("#tour h2")).isEqualTo("导览 1/6：分组和日志");
             assertThat(execute("put")).contains(KEY, "已写入");
             Polling polling = new Polling();
-            while (!textOf("#result .failed").contains("1F")) { // an election can make the server the leader first
+            while (!textOf("#result li.failed").contains("1F")) { // an election can make the server the leader first
                 polling.pause("no transfer has failed");
-                click("[data-action=transfer]");
-                await("#result :is(.done, .failed)");
+                awaitOutcomeOf("[data-action=transfer]");
             }
 
             for (int i = 0; i < 3; i++) {
@@ -266,39 +358,41 @@ class ClusterPageTest {
 
     /** Puts or gets the key, and returns the message of the page. */
     private static String execute(String operation) throws Exception {
-        browser.evaluate("document.querySelector('[name=key]').value = " + Json.toSingleLine(KEY));
-        browser.evaluate("document.querySelector('[name=value]').value = " + Json.toSingleLine(VALUE));
+        browser.fill("[name=key]", KEY);
+        browser.fill("[name=value]", VALUE);
         return act("[value=" + operation + "]");
     }
 
     /** Clicks the button of an action that must succeed, and returns the message of the page. */
     private static String act(String selector) throws Exception {
+        awaitOutcomeOf(selector);
+        assertThat(textOf("#result .status")).as(textOf("#result li")).isIn("done", "完成");
+        return textOf("#result .message");
+    }
+
+    private static void awaitOutcomeOf(String selector) throws Exception {
+        int before = browser.texts("#result li").size();
         click(selector);
-        await("#result :is(.done, .failed)");
-        assertThat(textOf("#result .failed")).as(selector).isEmpty();
-        return textOf("#result .done");
+        awaitOutcomes(before + 1);
+    }
+
+    private static void awaitOutcomes(int count) throws Exception {
+        awaitTrue("document.querySelectorAll('#result li:not(.waiting)').length >= " + count);
     }
 
     private static void click(String selector) throws Exception {
-        awaitTrue("((button) => (button?.click(), button))(" + find(selector) + ")");
+        browser.click(selector);
     }
 
     private static void await(String selector) throws Exception {
-        awaitTrue(find(selector));
+        browser.await(selector);
     }
 
     private static void awaitTrue(String expression) throws Exception {
-        Polling polling = new Polling();
-        while (!browser.evaluate("Boolean(" + expression + ")").asBoolean()) {
-            polling.pause(expression + " is false");
-        }
+        browser.awaitTrue(expression);
     }
 
     private static String textOf(String selector) throws Exception {
-        return browser.evaluate(find(selector) + "?.textContent ?? ''").asText();
-    }
-
-    private static String find(String selector) {
-        return "document.querySelector(" + Json.toSingleLine(selector) + ")";
+        return browser.text(selector);
     }
 }

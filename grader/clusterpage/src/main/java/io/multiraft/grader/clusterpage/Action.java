@@ -6,8 +6,10 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** A request of the page. It cannot name a file or a command: servers and groups are only looked up in the cluster. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "action")
@@ -33,40 +35,114 @@ sealed interface Action {
         String server();
     }
 
+    /** A command of the client. */
+    sealed interface OnKey extends Action {
+        String key();
+    }
+
     /** An action that only a sharded cluster has. */
     sealed interface OnGroups extends Action {}
 
-    record Put(String key, String value) implements Action {}
+    record Put(String key, String value) implements OnKey {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.put", Quotation.of(key), Quotation.of(value));
+        }
+    }
 
-    record Get(String key) implements Action {}
+    record Get(String key) implements OnKey {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.get", Quotation.of(key));
+        }
+    }
 
-    record SetLoad(boolean running) implements Action {}
+    record SetLoad(boolean running) implements Action {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of(running ? "clusterpage.ui.start-load" : "clusterpage.ui.stop-load");
+        }
+    }
 
-    record SetSpeed(int slowdown) implements Action {}
+    record SetSpeed(int slowdown) implements Action {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.ui.speed");
+        }
+    }
 
-    record Crash(String server) implements OnServer {}
+    record Crash(String server) implements OnServer {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.crash", names.apply(server));
+        }
+    }
 
-    record Restart(String server) implements OnServer {}
+    record Restart(String server) implements OnServer {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.restart", names.apply(server));
+        }
+    }
 
-    record CutOff(String server) implements OnServer {}
+    record CutOff(String server) implements OnServer {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.cut-off", names.apply(server));
+        }
+    }
 
-    record Reconnect(String server) implements OnServer {}
+    record Reconnect(String server) implements OnServer {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.reconnect", names.apply(server));
+        }
+    }
 
     /** Makes the server the leader of its group. */
-    record Transfer(String server) implements OnServer {}
+    record Transfer(String server) implements OnServer {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.transfer", names.apply(server));
+        }
+    }
 
-    record AddGroup() implements OnGroups {}
+    /** It names the new group, so that a repetition starts no second one. */
+    record AddGroup(long gid) implements OnGroups {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.add-group", gid);
+        }
+    }
 
-    record Join(long gid) implements OnGroups {}
+    record Join(long gid) implements OnGroups {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.join", gid);
+        }
+    }
 
-    record Leave(long gid) implements OnGroups {}
+    record Leave(long gid) implements OnGroups {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.leave", gid);
+        }
+    }
 
-    record Move(int bucket, long gid) implements OnGroups {}
+    record Move(int bucket, long gid) implements OnGroups {
+        @Override
+        public Text title(UnaryOperator<String> names) {
+            return Text.of("clusterpage.title.move", bucket, gid);
+        }
+    }
 
     /** Whether the action has no result while a group has no leader. */
     default boolean waitsForLeader() {
-        return this instanceof Put || this instanceof Get || this instanceof Transfer || this instanceof OnGroups;
+        return this instanceof OnKey || this instanceof Transfer || this instanceof OnGroups;
     }
+
+    /** What the list of actions calls this one. {@code names} turns the address of a server into its name. */
+    Text title(UnaryOperator<String> names);
 
     /** Parses the body of a request; empty unless it has exactly the fields of an action. */
     static Optional<Action> parse(byte[] json) {

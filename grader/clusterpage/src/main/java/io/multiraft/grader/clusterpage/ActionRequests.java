@@ -1,41 +1,90 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.clusterpage;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.grader.pageserver.PageServer.Response;
 import io.multiraft.grader.text.Text;
 import java.net.HttpURLConnection;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** Answers the requests in which the page asks for an {@link Action}. */
+/** Answers the requests in which the page asks for an {@link Action}. Its outcome goes into the {@link ActionLog}. */
 final class ActionRequests {
-    /** An action can wait long for a group without a leader. The server's other threads remain for the view. */
-    static final int MAX_WAITING_ACTIONS = 4;
+    /** An action can wait long for a group without a leader, and has a thread and a client meanwhile. */
+    static final int MAX_WAITING_ACTIONS = 8;
+
+    private static final Executor THREADS = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+            .setNameFormat("page-action-%d")
+            .setDaemon(true)
+            .build());
 
     private final Semaphore actionPermits = new Semaphore(MAX_WAITING_ACTIONS);
+    /** The end of the last command on each key that has one waiting. */
+    private final Map<String, CompletableFuture<Void>> lastCommands = new ConcurrentHashMap<>();
+
+    private final ActionLog log;
+    private final Function<Action, Text> titles;
     private final Function<Action, ActionResult> actions;
 
-    ActionRequests(Function<Action, ActionResult> actions) {
+    ActionRequests(ActionLog log, Function<Action, Text> titles, Function<Action, ActionResult> actions) {
+        this.log = log;
+        this.titles = titles;
         this.actions = actions;
     }
 
     Response respond(byte[] body) {
-        Optional<Action> action = Action.parse(body);
-        if (action.isEmpty()) {
+        Optional<Action> parsed = Action.parse(body);
+        if (parsed.isEmpty()) {
             return Response.refusal(HttpURLConnection.HTTP_BAD_REQUEST, Text.of("pageserver.no-action"));
         }
-        // an action that repairs the cluster must not wait for those that wait for the repair
-        if (!action.get().waitsForLeader()) {
-            return Response.json(HttpURLConnection.HTTP_OK, actions.apply(action.get()));
-        } else if (!actionPermits.tryAcquire()) {
-            return Response.refusal(
-                    HttpURLConnection.HTTP_UNAVAILABLE, Text.of("clusterpage.busy", MAX_WAITING_ACTIONS));
+        Action action = parsed.get();
+        log.begin(action, titles.apply(action)).ifPresent(number -> start(number, action));
+        return Response.json(HttpURLConnection.HTTP_OK, Map.of("ok", true));
+    }
+
+    /** An action that repairs the cluster must not wait for those that wait for the repair. */
+    private void start(long number, Action action) {
+        if (!action.waitsForLeader()) {
+            log.finish(number, perform(action));
+        } else if (actionPermits.tryAcquire()) {
+            startInBackground(number, action);
+        } else {
+            log.finish(number, ActionResult.failed(Text.of("clusterpage.busy", MAX_WAITING_ACTIONS)));
         }
+    }
+
+    /** Commands on the same key run one after the other, so that a Get sees the Put that was clicked before it. */
+    private void startInBackground(long number, Action action) {
+        Runnable work = () -> performWithPermit(number, action);
+        if (action instanceof Action.OnKey command) {
+            CompletableFuture<Void> end = lastCommands.compute(
+                    command.key(),
+                    (key, last) -> last == null
+                            ? CompletableFuture.runAsync(work, THREADS)
+                            : last.thenRunAsync(work, THREADS));
+            CompletableFuture<?> unused = end.thenRun(() -> lastCommands.remove(command.key(), end));
+        } else {
+            THREADS.execute(work);
+        }
+    }
+
+    private void performWithPermit(long number, Action action) {
+        ActionResult result = perform(action);
+        actionPermits.release();
+        log.finish(number, result);
+    }
+
+    private ActionResult perform(Action action) {
         try {
-            return Response.json(HttpURLConnection.HTTP_OK, actions.apply(action.get()));
-        } finally {
-            actionPermits.release();
+            return actions.apply(action);
+        } catch (RuntimeException e) {
+            return ActionResult.unknown(Text.of("pageserver.request-failed", e.toString()));
         }
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.clusterpage;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.cluster.LoadKeys;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvCommands;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
@@ -46,9 +48,10 @@ final class CheckedLoad {
      * The results of the last run.
      *
      * @param checked number of acknowledged writes that were read back
-     * @param failure why the clients have stopped by themselves; null if they have not
+     * @param firstLoss describes the first lost write; null if there is none
+     * @param failure why the load has stopped by itself; null if it has not
      */
-    record Counts(boolean running, long acknowledged, long checked, long lost, String failure) {}
+    record Counts(boolean running, long acknowledged, long checked, long lost, String firstLoss, String failure) {}
 
     /** {@code openClients} starts the given number of clients. */
     CheckedLoad(IntFunction<ClientHost<KvClient>> openClients) {
@@ -71,8 +74,14 @@ final class CheckedLoad {
         return ended.copy();
     }
 
+    /** Notes why a load that runs is about to be stopped without the user's wish. Returns whether it runs. */
+    synchronized boolean explainStop(Text reason) {
+        run.filter(each -> each.running).ifPresent(each -> each.failure = reason.shown());
+        return counts().running();
+    }
+
     Counts counts() {
-        return run.map(Run::counts).orElse(new Counts(false, 0, 0, 0, null));
+        return run.map(Run::counts).orElse(new Counts(false, 0, 0, 0, null, null));
     }
 
     /** Whether a read with {@code result} proves that the write of {@code acknowledged} is lost. */
@@ -91,6 +100,7 @@ final class CheckedLoad {
         private final AtomicLong acknowledged = new AtomicLong();
         private final AtomicLong checked = new AtomicLong();
         private final AtomicLong lost = new AtomicLong();
+        private final AtomicReference<String> firstLoss = new AtomicReference<>();
         private volatile boolean running = true;
         private volatile String failure;
 
@@ -163,8 +173,19 @@ final class CheckedLoad {
             }
             return execute(client, KvCommands.command(Operation.GET, key, "")).thenAccept(result -> {
                 checked.addAndGet(result instanceof KvResult.GaveUp ? 0 : 1);
-                lost.addAndGet(isLost(expected, result) ? 1 : 0);
+                if (isLost(expected, result)) {
+                    firstLoss.compareAndSet(
+                            null, describeLoss(key, expected, result).shown());
+                    lost.incrementAndGet();
+                }
             });
+        }
+
+        private static Text describeLoss(String key, long expected, KvResult result) {
+            Text read = result instanceof KvResult.Found found
+                    ? Quotation.of(found.value())
+                    : Text.of("clusterpage.no-value");
+            return Text.of("clusterpage.lost-write", Quotation.of(key), Quotation.of(Long.toString(expected)), read);
         }
 
         private CompletableFuture<Void> write(int client, String key) {
@@ -187,7 +208,7 @@ final class CheckedLoad {
         }
 
         Counts counts() {
-            return new Counts(running, acknowledged.get(), checked.get(), lost.get(), failure);
+            return new Counts(running, acknowledged.get(), checked.get(), lost.get(), firstLoss.get(), failure);
         }
     }
 }

@@ -24,6 +24,7 @@ public final class ClusterPage {
             ClusterPage.class,
             "clusterpage.ui.",
             List.of(
+                    "actions.js",
                     "api.js",
                     "arrows.js",
                     "charts.js",
@@ -74,7 +75,7 @@ public final class ClusterPage {
                 cluster, () -> clientCode.apply(cluster.destination().layers()), conditions);
         PageBackend backend = new PageBackend(cluster, conditions, observations, clients, new CommandLines(data));
         cluster.servers().beforeStop(backend::close);
-        server.start(ASSETS, backend::view, new ActionRequests(backend::perform)::respond);
+        server.start(ASSETS, backend::view, backend.requests()::respond);
         return server.address();
     }
 }

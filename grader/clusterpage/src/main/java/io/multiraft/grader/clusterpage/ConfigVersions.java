@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.LongStream;
@@ -65,6 +66,11 @@ final class ConfigVersions {
     /** The latest known version; empty before the first reply. */
     Optional<Config> latest() {
         return Optional.ofNullable(versions.lastEntry()).map(Map.Entry::getValue);
+    }
+
+    /** The known versions, by their numbers. */
+    NavigableMap<Long, Config> all() {
+        return new TreeMap<>(versions);
     }
 
     List<ClusterView.Configuration> view() {

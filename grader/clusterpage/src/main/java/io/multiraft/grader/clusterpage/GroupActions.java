@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Starts groups and changes the configuration of a sharded cluster. */
-record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions configs, CommandLines commands) {
+record GroupActions(
+        RunningCluster cluster, Clients clients, ConfigVersions configs, Obstacles obstacles, CommandLines commands) {
     /** More groups would not fit on the page, and each takes threads and memory. */
     private static final int MAX_GROUPS = 12;
 
@@ -32,17 +34,15 @@ record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions conf
                             Text.of("clusterpage.moved", move.bucket(), move.gid()))
                     .withCommand(commands.forCluster("config", "move", move.bucket(), move.gid()));
         }
-        return addGroup();
+        return addGroup(((Action.AddGroup) action).gid());
     }
 
-    private ActionResult addGroup() {
+    private ActionResult addGroup(long gid) {
         if (cluster.layout().groups().size() >= MAX_GROUPS) {
             return ActionResult.failed(Text.of("clusterpage.too-many-groups", MAX_GROUPS));
+        } else if (!cluster.addGroup(gid, configs.latest())) {
+            return ActionResult.failed(Text.of("clusterpage.not-next-group", gid));
         }
-        long usedGid = configs.latest().stream()
-                .flatMap(config -> config.groups().keySet().stream())
-                .reduce(0L, Math::max);
-        long gid = cluster.addGroup(usedGid);
         RunningCluster.Layout layout = cluster.layout();
         return ActionResult.done(Text.of("clusterpage.group-started", gid))
                 .withCommand(CommandLines.of(List.of(
@@ -81,11 +81,26 @@ record GroupActions(RunningCluster cluster, Clients clients, ConfigVersions conf
             if (result instanceof ConfigResult.Changed changed) {
                 return ActionResult.done(Text.of("clusterpage.new-version", changed.version(), effect));
             } else if (result instanceof ConfigResult.Refused refused) {
-                return ActionResult.failed(Text.of("cluster.change-refused", refused.message()));
+                return ActionResult.failed(
+                        explainRefusal(command).orElseGet(() -> Text.of("clusterpage.refused", refused.message())));
             }
-            return ActionResult.failed(Text.of(
-                    "cluster.change-may-take-effect",
-                    result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result.toString()));
+            Text reason = obstacles.ofChange(
+                    result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result.toString());
+            return ActionResult.unknown(Text.sentences(Text.of("clusterpage.change-gave-up"), reason));
         }
+    }
+
+    /** The reason of the config servers is in English. The usual one is that another tab or a command was quicker. */
+    private Optional<Text> explainRefusal(ConfigCommand command) {
+        Optional<Set<Long>> members =
+                configs.latest().map(config -> config.groups().keySet());
+        if (command.hasJoin()) {
+            long gid = command.getJoin().getGroups(0).getGid();
+            return members.filter(all -> all.contains(gid)).map(all -> Text.of("clusterpage.has-joined", gid));
+        }
+        long gid = command.hasMove()
+                ? command.getMove().getGid()
+                : command.getLeave().getGids(0);
+        return members.filter(all -> !all.contains(gid)).map(all -> Text.of("clusterpage.has-not-joined", gid));
     }
 }

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The buckets of a group, according to one of its servers.
@@ -63,6 +65,18 @@ record GroupBuckets(long configVersion, List<ShardedStatusQuery.BucketInfo> buck
     /** Whether no bucket changes its status before there is a configuration after {@code latestVersion}. */
     boolean isSettled(long latestVersion) {
         return configVersion >= latestVersion && buckets.stream().allMatch(GroupBuckets::isServed);
+    }
+
+    boolean serves(int bucket) {
+        return buckets.stream().anyMatch(each -> each.bucket() == bucket && isServed(each));
+    }
+
+    /** The buckets that wait for their data. */
+    Set<Integer> pulling() {
+        return buckets.stream()
+                .filter(each -> each.status().equals("pulling"))
+                .map(ShardedStatusQuery.BucketInfo::bucket)
+                .collect(Collectors.toSet());
     }
 
     /** At most {@code limit} buckets, in ascending order. Those that are being handed over are chosen first. */

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.clusterpage;
 
-import com.google.common.base.Ascii;
-import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.BlockingKvClient;
+import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
@@ -15,9 +14,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Puts or gets a key with a new client, as {@code ./lab kv} does, and follows the command to its log entry. */
-record KeyActions(RunningCluster cluster, Clients clients, Observations observations, CommandLines commands) {
-    private static final int MAX_SHOWN_CHARACTERS = 200;
-
+record KeyActions(
+        RunningCluster cluster,
+        Clients clients,
+        Observations observations,
+        Obstacles obstacles,
+        CommandLines commands) {
     ActionResult put(String key, String value) {
         return execute(KvCommands.command(Operation.PUT, key, value))
                 .withCommand(commands.forCluster("kv", "put", key, value));
@@ -31,38 +33,51 @@ record KeyActions(RunningCluster cluster, Clients clients, Observations observat
         FollowedCommand followed = new FollowedCommand(command);
         observations.followed().add(followed);
         try (BlockingKvClient client = clients.openKvClient()) {
-            KvResult result = client.execute(command.getOperation(), command.getKey(), command.getValue());
-            return describe(command, result).withRoute(routeOf(followed));
+            return executeWith(client, command).withRoute(routeOf(followed));
         } finally {
             observations.followed().remove(followed);
         }
     }
 
-    private static ActionResult describe(KvCommand command, KvResult result) {
-        String key = shortened(command.getKey());
+    private ActionResult executeWith(BlockingKvClient client, KvCommand command) {
+        try {
+            return describe(command, client.execute(command.getOperation(), command.getKey(), command.getValue()));
+        } catch (CannotRunException e) {
+            return withoutResult(command, Text.verbatim(e.getMessage()).asSentence());
+        }
+    }
+
+    private ActionResult describe(KvCommand command, KvResult result) {
+        Text key = Quotation.of(command.getKey());
         if (result instanceof KvResult.Done) {
-            return ActionResult.done(Text.of("clusterpage.stored", key));
+            return ActionResult.done(Text.of("clusterpage.stored", key, Quotation.of(command.getValue())));
         } else if (result instanceof KvResult.Found found) {
-            return ActionResult.done(Text.of("clusterpage.found", key, shortened(found.value())));
+            return ActionResult.done(Text.of("clusterpage.found", key, Quotation.of(found.value())));
         } else if (result instanceof KvResult.NoSuchKey) {
             return ActionResult.done(Text.of("clusterpage.no-such-key", key));
         } else if (result instanceof KvResult.TooLarge tooLarge) {
-            return ActionResult.failed(Text.of("cluster.too-large", tooLarge.limitBytes()));
+            return ActionResult.failed(
+                    Text.of("cluster.too-large", tooLarge.limitBytes()).asSentence());
         }
-        String reason = ((KvResult.GaveUp) result).reason();
-        return ActionResult.failed(Text.of(
-                command.getOperation() == Operation.GET ? "clusterpage.read-gave-up" : "clusterpage.write-gave-up",
-                reason));
+        return withoutResult(
+                command, obstacles.ofCommand(bucketOf(command, cluster.layout()), ((KvResult.GaveUp) result).reason()));
     }
 
-    private static String shortened(ByteString text) {
-        return Ascii.truncate(text.toStringUtf8(), MAX_SHOWN_CHARACTERS, "…");
+    private static ActionResult withoutResult(KvCommand command, Text reason) {
+        return command.getOperation() == Operation.GET
+                ? ActionResult.failed(Text.sentences(Text.of("clusterpage.read-gave-up"), reason))
+                : ActionResult.unknown(Text.sentences(Text.of("clusterpage.write-gave-up"), reason));
+    }
+
+    /** Null if the cluster is a single group. */
+    private static Integer bucketOf(KvCommand command, RunningCluster.Layout layout) {
+        return layout.isSharded() ? Key2BucketID.of(command.getKey(), layout.buckets()) : null;
     }
 
     private ActionResult.Route routeOf(FollowedCommand followed) {
         RunningCluster.Layout layout = cluster.layout();
         List<Text> steps = new ArrayList<>();
-        Integer bucket = layout.isSharded() ? Key2BucketID.of(followed.command().getKey(), layout.buckets()) : null;
+        Integer bucket = bucketOf(followed.command(), layout);
         if (bucket != null) {
             steps.add(Text.of("clusterpage.route.bucket", bucket));
         }

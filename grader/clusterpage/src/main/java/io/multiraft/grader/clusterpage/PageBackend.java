@@ -4,6 +4,8 @@ package io.multiraft.grader.clusterpage;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.text.Text;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -15,6 +17,10 @@ final class PageBackend {
     private static final long IDLE_SECONDS = 30;
     private static final long CLOSE_SECONDS = 5;
 
+    /** A visible page asks for the view more often than this. */
+    private static final long FAREWELL_MILLIS = 600;
+
+    private final RunningCluster cluster;
     private final Conditions conditions;
     private final Observations observations;
     private final CommandLines commands;
@@ -24,7 +30,14 @@ final class PageBackend {
     private final KeyActions keyActions;
     private final ServerActions serverActions;
     private final GroupActions groupActions;
-    private CompletableFuture<Boolean> idle = new CompletableFuture<>();
+    private final ActionLog log = new ActionLog();
+    private final Handovers handovers = new Handovers();
+    private final CompletableFuture<Void> stopWasSeen = new CompletableFuture<>();
+    private CompletableFuture<Boolean> idle = CompletableFuture.completedFuture(true);
+    private volatile boolean isStopping;
+
+    /** Replaces the view while the servers are being stopped, because they would seem to crash one by one. */
+    record Farewell(boolean stopped, ActionLog.View actions) {}
 
     PageBackend(
             RunningCluster cluster,
@@ -32,20 +45,65 @@ final class PageBackend {
             Observations observations,
             Clients clients,
             CommandLines commands) {
+        this.cluster = cluster;
         this.conditions = conditions;
         this.observations = observations;
         this.commands = commands;
         this.configs = new ConfigVersions(clients);
         this.load = new CheckedLoad(clients::openKvClients);
         this.watcher = new ClusterWatcher(cluster, conditions, observations, configs);
-        this.keyActions = new KeyActions(cluster, clients, observations, commands);
+        Obstacles obstacles = new Obstacles(watcher, configs, observations);
+        this.keyActions = new KeyActions(cluster, clients, observations, obstacles, commands);
         this.serverActions = new ServerActions(cluster, conditions, observations, commands);
-        this.groupActions = new GroupActions(cluster, clients, configs, commands);
+        this.groupActions = new GroupActions(cluster, clients, configs, obstacles, commands);
     }
 
-    ClusterView view() {
+    ActionRequests requests() {
+        return new ActionRequests(log, action -> action.title(observations::withNames), this::perform);
+    }
+
+    /** A {@link ClusterView} or a {@link Farewell}. */
+    Object view() {
         restartIdleTimer();
-        return watcher.view(load.counts());
+        ClusterView view = isStopping ? null : collectView();
+        if (isStopping) {
+            stopWasSeen.complete(null);
+            return new Farewell(/* stopped= */ true, log.view());
+        }
+        return view;
+    }
+
+    private ClusterView collectView() {
+        ActionLog.View actions = log.view(); // first, so that the view has the effects of all actions that are done
+        ClusterWatcher.Groups groups = watcher.groups();
+        return new ClusterView(
+                groups.config(),
+                groups.others(),
+                cluster.layout().nextGid(configs.latest()),
+                configs.view(),
+                findHandovers(),
+                log.lastRoute()
+                        .flatMap(route -> leaderFor(route.bucket(), groups))
+                        .orElse(null),
+                actions,
+                observations.meter().read(System.nanoTime()),
+                observations.events().view(),
+                load.counts(),
+                conditions.slowdown());
+    }
+
+    private List<Handovers.Handover> findHandovers() {
+        synchronized (handovers) {
+            return handovers.view(configs.all(), watcher::bucketsOf, System.nanoTime());
+        }
+    }
+
+    private Optional<String> leaderFor(Integer bucket, ClusterWatcher.Groups groups) {
+        Optional<ClusterView.Group> owner = bucket == null
+                ? groups.others().stream().findFirst()
+                : configs.latest()
+                        .flatMap(config -> groups.find(config.buckets().get(bucket)));
+        return owner.flatMap(ClusterView.Group::findLeader).map(ClusterView.Member::address);
     }
 
     private synchronized void restartIdleTimer() {
@@ -53,7 +111,11 @@ final class PageBackend {
         idle = new CompletableFuture<Boolean>().completeOnTimeout(true, IDLE_SECONDS, TimeUnit.SECONDS);
         CompletableFuture<?> unused = idle.thenAccept(isIdle -> {
             if (isIdle) {
-                stopLoad();
+                if (load.explainStop(Text.of("clusterpage.no-page-visible", IDLE_SECONDS))) {
+                    Text reason =
+                            Text.of("clusterpage.ui.load-failed", load.counts().failure());
+                    log.add("", ActionResult.done(Text.sentences(reason, stopLoad())));
+                }
                 configs.pause();
                 observations.meter().turnOff();
             }
@@ -61,12 +123,15 @@ final class PageBackend {
     }
 
     /** Returns when the action has its result. */
-    ActionResult perform(Action action) {
+    private ActionResult perform(Action action) {
+        if (isStopping) {
+            return ActionResult.failed(Text.of("clusterpage.ui.stopped"));
+        }
         restartIdleTimer();
         try {
             return dispatch(action);
         } catch (CannotRunException e) {
-            return ActionResult.failed(Text.verbatim(e.getMessage()));
+            return ActionResult.failed(Text.verbatim(observations.withNames(e.getMessage())));
         } catch (ImplementationException e) {
             return ActionResult.failed(e.text());
         }
@@ -91,21 +156,31 @@ final class PageBackend {
 
     private ActionResult setLoad(boolean running) {
         if (!running) {
-            stopLoad();
-            return ActionResult.done(Text.of("clusterpage.load-stopped"));
+            return ActionResult.done(Text.sentences(Text.of("clusterpage.load-stopped"), stopLoad()));
         }
         return ActionResult.done(Text.of("clusterpage.load-started", load.start()))
                 .withCommand(commands.forCluster("bench", "mixed"));
     }
 
-    private void stopLoad() {
+    /** Returns what the load has found, which the next one would otherwise replace on the page. */
+    private Text stopLoad() {
         CompletableFuture<?> unused = load.stop().thenRun(watcher::keysHaveChanged);
+        CheckedLoad.Counts counts = load.counts();
+        return Text.of("clusterpage.load-result", counts.checked(), counts.lost());
     }
 
-    /** Gives the load a few seconds to delete its keys. To be called before the servers stop. */
+    /** Gives the load a few seconds to delete its keys, and tells the page. To be called before the servers stop. */
     void close() {
+        isStopping = true;
+        CompletableFuture<?> told =
+                stopWasSeen.copy().completeOnTimeout(null, hasPage() ? FAREWELL_MILLIS : 0, TimeUnit.MILLISECONDS);
         conditions.setSlowdown(1);
         load.stop().completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS).join();
+        told.join();
+    }
+
+    private synchronized boolean hasPage() {
+        return !idle.isDone();
     }
 
     private ActionResult setSpeed(int slowdown) {

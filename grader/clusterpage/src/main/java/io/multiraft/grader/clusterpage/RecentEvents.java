@@ -83,6 +83,8 @@ final class RecentEvents {
         events.addFirst(new Event(System.currentTimeMillis(), kind, subject, text));
         if (events.size() > MAX_EVENTS) {
             events.removeLast();
+            Event oldest = events.removeLast();
+            events.addLast(new Event(oldest.timeMillis(), "omission", "", Text.of("clusterpage.event.older")));
         }
     }
 

@@ -50,9 +50,10 @@ final class RemoteGroups {
                 .map(server -> new ClusterView.Member(
                         server.address(),
                         server.reachable() ? ClusterView.nameOf(server.server()) : server.address(),
-                        false,
-                        !server.reachable(),
-                        false,
+                        /* local= */ false,
+                        /* down= */ false,
+                        /* silent= */ !server.reachable(),
+                        /* cutOff= */ false,
                         null,
                         server.reachable() ? raftOf(server) : null))
                 .toList();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.clusterpage;
 
+import io.multiraft.config.Config;
 import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ForegroundServers;
@@ -11,6 +12,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
@@ -44,6 +46,14 @@ public final class RunningCluster {
     record Layout(List<Address> configServers, SortedMap<Long, List<Address>> groups, int buckets) {
         boolean isSharded() {
             return !configServers.isEmpty();
+        }
+
+        /** The gid after all that this cluster or the {@code latest} configuration has. */
+        long nextGid(Optional<Config> latest) {
+            return 1
+                    + latest.stream()
+                            .flatMap(config -> config.groups().keySet().stream())
+                            .reduce(groups.lastKey(), Math::max);
         }
 
         /** The servers of the group to which {@code server} belongs; none if it has been removed. */
@@ -80,30 +90,33 @@ public final class RunningCluster {
     }
 
     /**
-     * Starts {@code server} with its data, unless it runs.
+     * Starts {@code server} with its data. Returns false if it already runs.
      *
      * @throws CannotRunException if it does not start
      */
-    synchronized void restart(Address server) {
-        if (servers.running(server).isEmpty()) {
-            cluster.restart(server, code, servers, routes);
-            requireRunning(server);
+    synchronized boolean restart(Address server) {
+        if (servers.running(server).isPresent()) {
+            return false;
         }
+        cluster.restart(server, code, servers, routes);
+        requireRunning(server);
+        return true;
     }
 
     /**
      * Starts the servers of a new group, which does not join yet. From now on, they belong to the cluster's folder.
      *
-     * @param usedGid the highest gid that the configuration knows
-     * @return the gid of the group
+     * @return false, without any effect, unless {@code gid} is {@linkplain Layout#nextGid the next one}
      * @throws CannotRunException if a server does not start
      */
-    synchronized long addGroup(long usedGid) {
-        long gid = Math.max(usedGid, members.groups().lastKey()) + 1;
+    synchronized boolean addGroup(long gid, Optional<Config> latest) {
+        if (gid != layout().nextGid(latest)) {
+            return false;
+        }
         members.addGroup(gid);
         servers.runRepeatedTask(); // starts the servers that are new in the cluster's file
         members.groups().get(gid).forEach(this::requireRunning);
-        return gid;
+        return true;
     }
 
     private void requireRunning(Address server) {

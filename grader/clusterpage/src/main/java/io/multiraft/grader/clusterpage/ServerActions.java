@@ -27,8 +27,9 @@ record ServerActions(RunningCluster cluster, Conditions conditions, Observations
             cluster.crash(server);
             return report(Text.of("clusterpage.crashed", name));
         } else if (action instanceof Action.Restart) {
-            cluster.restart(server);
-            return report(Text.of("clusterpage.restarted", name));
+            return cluster.restart(server)
+                    ? report(Text.of("clusterpage.restarted", name))
+                    : ActionResult.failed(Text.of("clusterpage.already-runs", name));
         } else if (action instanceof Action.Transfer) {
             return transferTo(server, name).withCommand(commands.forCluster("group", "transfer", server.text()));
         } else if (action instanceof Action.CutOff) {
@@ -49,7 +50,10 @@ record ServerActions(RunningCluster cluster, Conditions conditions, Observations
             admin.transfer(Optional.of(server));
             return report(Text.of("clusterpage.transferred", name));
         } catch (GroupChangeException e) {
-            return ActionResult.failed(Text.verbatim(e.getMessage()));
+            Text reason = Text.verbatim(observations.withNames(e.getMessage())).asSentence();
+            return e.reason() == GroupChangeException.Reason.TIMED_OUT
+                    ? ActionResult.unknown(reason)
+                    : ActionResult.failed(reason);
         }
     }
 

@@ -6,7 +6,10 @@ import { part, redraw } from '../pageserver/redraw.js';
 import { svg } from '../timeline/elements.js';
 import { say } from '../timeline/messages.js';
 
-/** @typedef {[number, number]} Point */
+/**
+ * @typedef {[number, number]} Point
+ * @typedef {import('./api.js').Handover} Handover
+ */
 
 /**
  * A point of an element, in the coordinates of the picture.
@@ -39,59 +42,48 @@ function routeArrow(address) {
 }
 
 /**
- * @param {number} fromGid
- * @param {number} toGid
- * @param {number[]} buckets
- * @param {number} position of the arrow among all handovers
+ * The arrow leaves one group at the bottom, and enters the other there. It changes rows in the gap left of the receiver.
+ *
+ * @param {Handover} handover
+ * @param {Handover[]} all
  */
-function handoverArrow(fromGid, toGid, buckets, position) {
-  const [from, to] = [
-    pointOf(`[data-gid="${fromGid}"]`, 0.5, 1),
-    pointOf(`[data-gid="${toGid}"]`, 0.3 + (position % 4) * 0.15, 1),
+function handoverArrow(handover, all) {
+  const { buckets, count, isDone } = handover;
+  const [outgoing, incoming] = [
+    all.filter(({ from }) => from === handover.from),
+    all.filter(({ to }) => to === handover.to),
   ];
-  if (!from || !to) return undefined;
-  const label = say('handover', {
-    buckets: buckets.slice(0, 4).join(', ') + (buckets.length > 4 ? ' …' : ''),
-    count: buckets.length,
+  const from = pointOf(`[data-gid="${handover.from}"]`, 0.06 + (outgoing.indexOf(handover) % 5) * 0.05, 1);
+  const to = pointOf(`[data-gid="${handover.to}"]`, 0.94 - (incoming.indexOf(handover) % 5) * 0.07, 1);
+  const corner = pointOf(`[data-gid="${handover.to}"]`, 0, 1);
+  if (!from || !to || !corner) return undefined;
+  const depth = 17 + (all.indexOf(handover) % 3) * 4;
+  const detour = Math.abs(from[1] - to[1]) < 1 ? '' : `H${corner[0] - 6} V${to[1] + depth}`;
+  const label = say(isDone ? 'handover-done' : 'handover', {
+    buckets: buckets.join(', ') + (count > buckets.length ? ' …' : ''),
+    count,
   });
+  // the label stands at the end that has room for it
+  const row = all.filter((other) => other.from === handover.from && other.to === handover.to).indexOf(handover);
+  const down = 12 + 11 * row;
+  const place =
+    outgoing.length > incoming.length
+      ? { x: to[0] - 8, y: to[1] + down, 'text-anchor': 'end' }
+      : { x: from[0] + 5, y: from[1] + down };
   return svg(
     'g',
-    { class: 'handover' },
-    svg('path', { d: `M${from} V${to[1] + 17 + (position % 3) * 4} H${to[0]} V${to[1] + 6}` }),
+    { class: isDone ? 'handover done' : 'handover' },
+    svg('path', { d: `M${from} v${depth} ${detour} H${to[0]} V${to[1] + 6}` }),
     svg('path', { class: 'head', d: `M${to} l-5,8 h10 z` }),
-    svg('text', { x: from[0] + 5, y: from[1] + 12 }, label),
+    svg('text', place, label),
   );
 }
 
-/**
- * A handover is in progress while one group waits for a bucket of which another one has a frozen copy.
- *
- * @param {import('./api.js').Group[]} groups
- */
-function handovers(groups) {
-  const withStatus = (/** @type {import('./api.js').Group} */ group, /** @type {string} */ status) =>
-    group.buckets.filter((each) => each.status === status).map((each) => each.bucket);
-  return groups
-    .flatMap((to) =>
-      groups.map((from) => ({
-        from,
-        to,
-        buckets: withStatus(to, 'pulling').filter((bucket) => withStatus(from, 'frozen').includes(bucket)),
-      })),
-    )
-    .filter(({ buckets }) => buckets.length);
-}
-
-/**
- * @param {import('./api.js').View} view
- * @param {?import('./api.js').Route | undefined} route
- */
-export function drawArrows(view, route) {
+/** @param {import('./api.js').View} view */
+export function drawArrows({ followedLeader, handovers }) {
   redraw(
     'arrows',
-    route?.server ? routeArrow(route.server) : undefined,
-    ...handovers(view.groups).map(({ from, to, buckets }, position) =>
-      handoverArrow(from.gid, to.gid, buckets, position),
-    ),
+    followedLeader ? routeArrow(followedLeader) : undefined,
+    ...handovers.map((handover) => handoverArrow(handover, handovers)),
   );
 }

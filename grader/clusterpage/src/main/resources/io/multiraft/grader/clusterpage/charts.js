@@ -62,7 +62,7 @@ export function drawCharts(samples) {
   redraw(
     'throughput',
     html('h2', {}, say('throughput')),
-    html('p', {}, (last?.perSecond ?? 0).toFixed(0)),
+    html('p', {}, last?.perSecond.toFixed(0) ?? say('not-measured')),
     chart({ main: samples.map((sample) => sample.perSecond) }, '/s'),
   );
   redraw(
@@ -73,7 +73,7 @@ export function drawCharts(samples) {
       {},
       last?.perSecond
         ? say('latency-now', { median: millis(last.medianMicros), slowest: millis(last.p99Micros) })
-        : say('no-commands'),
+        : say(last ? 'no-commands' : 'not-measured'),
     ),
     chart({ tail: latencies('p99Micros'), main: latencies('medianMicros') }, 'ms'),
   );

@@ -1,11 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// The controls of the whole cluster, the client, and the result of the last action.
+// The controls of the whole cluster and the client.
 
-import { actionButton, redraw } from '../pageserver/redraw.js';
+import { actionButton, part, redraw } from '../pageserver/redraw.js';
 import { html } from '../timeline/elements.js';
 import { say } from '../timeline/messages.js';
 
 const SLOWDOWNS = [1, 5, 20];
+
+/** @type {Record<string, string>} what the user has typed; it survives a reload */
+export const fields = {
+  key: sessionStorage.getItem('key') ?? 'greeting',
+  value: sessionStorage.getItem('value') ?? 'hello',
+};
+
+part('client').addEventListener('input', ({ target }) => {
+  const { name, value } = /** @type {HTMLInputElement} */ (target);
+  fields[name] = value;
+  sessionStorage.setItem(name, value);
+});
 
 /** @param {import('./api.js').View} view */
 export function drawControls(view) {
@@ -20,19 +32,27 @@ export function drawControls(view) {
     'controls',
     html('h1', {}, say('title')),
     html('span', { id: 'speed' }, say('speed'), speeds),
-    view.configGroup ? actionButton(say('add-group'), { action: 'add-group' }) : undefined,
+    view.configGroup ? actionButton(say('add-group'), { action: 'add-group', gid: view.nextGid }) : undefined,
   );
 }
 
 /** @param {import('./api.js').Load} load */
-export function drawClient({ running, acknowledged, checked, lost, failure }) {
-  const field = (/** @type {string} */ name, /** @type {string} */ value) =>
-    html('input', { name, value, placeholder: say(name), 'aria-label': say(name), autocomplete: 'off' });
-  const counts = failure
-    ? say('load-failed', { reason: failure })
-    : running || acknowledged
-      ? say('load-counts', { acknowledged, checked, lost })
-      : '';
+export function drawClient({ running, acknowledged, checked, lost, firstLoss, failure }) {
+  const form = (/** @type {string} */ name, /** @type {string} */ action) =>
+    html(
+      'form',
+      {},
+      html('input', {
+        name,
+        value: fields[name],
+        placeholder: say(name),
+        'aria-label': say(name),
+        autocomplete: 'off',
+      }),
+      html('button', { value: action }, say(action)),
+    );
+  const counts = running || acknowledged ? say('load-counts', { acknowledged, checked, lost }) : '';
+  const problems = [firstLoss, failure && say('load-failed', { reason: failure })].filter(Boolean).join(' ');
   redraw(
     'client',
     html(
@@ -41,36 +61,8 @@ export function drawClient({ running, acknowledged, checked, lost, failure }) {
       say('client'),
       actionButton(say(running ? 'stop-load' : 'start-load'), { action: 'load', running: !running }),
     ),
-    html(
-      'form',
-      {},
-      field('key', 'greeting'),
-      field('value', 'hello'),
-      html('button', { value: 'put' }, say('put')),
-      html('button', { value: 'get' }, say('get')),
-    ),
-    html('p', { id: 'load-counts', class: lost || failure ? 'failed' : '' }, counts),
-  );
-}
-
-/** @param {import('./api.js').Result | 'waiting' | undefined} result */
-export function drawResult(result) {
-  const heading = html('h2', {}, say('last-action'));
-  if (typeof result !== 'object') {
-    redraw('result', heading, html('p', { class: 'remark' }, say(result ? 'waiting' : 'no-action-yet')));
-    return;
-  }
-  redraw(
-    'result',
-    heading,
-    html('p', { class: result.ok ? 'done' : 'failed' }, result.message),
-    result.route?.steps.length
-      ? html(
-          'p',
-          { class: 'steps' },
-          result.route.steps.flatMap((step, at) => [at ? ' → ' : '', html('span', {}, step)]),
-        )
-      : undefined,
-    result.command ? html('code', {}, result.command) : undefined,
+    html('div', { class: 'commands' }, form('key', 'get'), form('value', 'put')),
+    html('p', { id: 'load-counts', class: lost ? 'failed' : '' }, counts),
+    html('p', { id: 'load-problems', class: lost ? 'failed' : '' }, problems),
   );
 }

@@ -15,6 +15,9 @@ import { legend, statusName } from '../timeline/notation.js';
 
 const MOVE_MILLIS = 900;
 
+/** What a bucket can be on this page, besides what its group reports. */
+const OWN_STATUSES = ['unavailable', 'unknown'];
+
 /**
  * @param {import('./api.js').Raft} raft
  * @param {?number | undefined} followedIndex
@@ -44,24 +47,31 @@ function serverButtons({ address: server, local, down, cutOff, raft }) {
     : buttons;
 }
 
+/** @param {Member} server */
+function stateOf({ down, silent, stopped, raft }) {
+  if (down) return { className: 'down', words: say('legend-crash') };
+  if (stopped || silent) return { className: 'silent', words: say(stopped ? 'server.stopped' : 'server.silent') };
+  return raft ? { className: raft.role, words: roleName(raft.role) } : { className: '', words: say('starting') };
+}
+
 /**
  * @param {Member} server
  * @param {?number | undefined} followedIndex
  */
 function serverCard(server, followedIndex) {
   const { raft } = server;
-  const role = server.down ? say('legend-crash') : raft ? roleName(raft.role) : say('starting');
+  const { className, words } = stateOf(server);
   return html(
     'div',
     {
-      class: `server ${server.down ? 'down' : (raft?.role ?? '')}${server.cutOff ? ' cut-off' : ''}`,
+      class: `server ${className}${server.cutOff ? ' cut-off' : ''}`,
       'data-address': server.address,
     },
     html(
       'div',
       { class: 'state' },
       html('b', { title: server.address }, server.name),
-      html('span', { class: 'role' }, role),
+      html('span', { class: 'role' }, words),
       html('span', { class: 'term' }, raft ? say('term', { term: raft.term }) : ''),
     ),
     raft ? log(raft, followedIndex) : html('div', { class: 'log failure' }, server.failure ?? ''),
@@ -70,22 +80,43 @@ function serverCard(server, followedIndex) {
 }
 
 /**
+ * A bucket is served only while its group can execute commands.
+ *
+ * @param {string} status as the group has reported it
+ * @param {Group} group
+ */
+function shownStatus(status, { availability }) {
+  if (availability === 'available' || status === 'frozen') return status;
+  return availability === 'unknown' ? 'unknown' : 'unavailable';
+}
+
+/**
  * @param {import('./api.js').Bucket} bucket
+ * @param {Group} group
  * @param {Marks} marks
  */
-function tile({ bucket, status, records, note }, marks) {
-  const words = statusName(status);
+function tile({ bucket, status: reported, records, note }, group, marks) {
+  const status = shownStatus(reported, group);
+  const details = OWN_STATUSES.includes(status)
+    ? say('bucket-without-count', { bucket, status: say(`bucket.${status}`) })
+    : say('bucket-details', { bucket, status: statusName(status), count: records });
   return html(
     'button',
     {
       type: 'button',
-      class: `tile ${status}${marks.route?.bucket === bucket ? ' followed' : ''}`,
+      class: `tile ${status}${marks.route?.bucket === bucket && status !== 'frozen' ? ' followed' : ''}`,
       'data-bucket': bucket,
       'aria-pressed': String(marks.bucket === bucket),
-      title: [say('bucket-details', { bucket, status: words, count: records }), note].join(' ').trim(),
+      title: [details, note].join(' ').trim(),
     },
     String(bucket),
   );
+}
+
+/** @param {Group} group */
+function availabilityOf({ availability }) {
+  const words = availability === 'available' ? '' : say(`availability.${availability}`);
+  return html('span', { class: `availability ${availability}` }, words);
 }
 
 /**
@@ -95,6 +126,8 @@ function tile({ bucket, status, records, note }, marks) {
 function buckets(group, marks) {
   const { bucket } = marks;
   const version = group.configVersion === null ? '' : say('at-version', { version: group.configVersion });
+  const isKnown = group.configVersion !== null || group.joined !== null;
+  const membership = group.joined === null ? say('config-unknown') : group.joined ? version : say('not-joined');
   const canReceive =
     bucket !== undefined &&
     group.joined &&
@@ -102,9 +135,10 @@ function buckets(group, marks) {
   return html(
     'div',
     { class: 'buckets' },
-    group.buckets.length ? group.buckets.map((each) => tile(each, marks)) : html('span', {}, say('no-buckets')),
+    group.buckets.map((each) => tile(each, group, marks)),
+    isKnown && !group.buckets.length ? html('span', {}, say('no-buckets')) : '',
     group.moreBuckets ? html('span', {}, say('more-buckets', { count: group.moreBuckets })) : '',
-    html('small', {}, group.joined ? version : say('not-joined')),
+    html('small', {}, membership),
     canReceive ? actionButton(say('move-here', { bucket }), { action: 'move', bucket, gid: group.gid }) : '',
   );
 }
@@ -131,8 +165,9 @@ function shardGroup(group, marks) {
   const action = joined ? 'leave' : 'join';
   return html(
     'section',
-    { class: `group${joined ? '' : ' outside'}`, 'data-gid': gid },
-    html('h2', {}, say('group', { gid }), actionButton(say(action), { action, gid })),
+    { class: `group${joined === false ? ' outside' : ''}`, 'data-gid': gid },
+    availabilityOf(group),
+    html('h2', {}, say('group', { gid }), joined === null ? '' : actionButton(say(action), { action, gid })),
     servers(group, marks),
     buckets(group, marks),
   );
@@ -171,7 +206,12 @@ function animateMoves() {
  */
 export function drawGroups({ configGroup, groups }, marks) {
   const plainGroup = (/** @type {Group} */ group, /** @type {string} */ title) =>
-    html('section', { class: 'group wide', 'data-gid': group.gid }, html('h2', {}, title), servers(group, marks));
+    html(
+      'section',
+      { class: 'group wide', 'data-gid': group.gid },
+      html('h2', {}, title, availabilityOf(group)),
+      servers(group, marks),
+    );
   redraw('config-group', configGroup ? plainGroup(configGroup, say('config-group')) : undefined);
   redraw(
     'groups',
@@ -182,5 +222,6 @@ export function drawGroups({ configGroup, groups }, marks) {
 
 /** @param {boolean} isSharded */
 export function drawLegend(isSharded) {
-  redraw('legend', ...legend(['roles', 'log', ...(isSharded ? ['buckets'] : [])]));
+  const own = OWN_STATUSES.map((status) => html('span', {}, html('i', { class: status }), say(`bucket.${status}`)));
+  redraw('legend', ...legend(['roles', 'log']), ...(isSharded ? [...legend(['buckets']), ...own] : []));
 }

@@ -7,10 +7,15 @@ import { say } from '../timeline/messages.js';
 
 const TIME = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 
+/** @param {number} millis */
+export function timeOf(millis) {
+  return TIME.format(millis);
+}
+
 /** @param {import('./api.js').Configuration[]} configs the newest first */
 export function drawVersions(configs) {
-  const rows = configs.map(({ version, owners, bucketCount }, position) => {
-    const before = configs[position + 1];
+  const rows = configs.map(({ version, owners, bucketCount }) => {
+    const before = configs.find((other) => other.version === version - 1);
     const cells = owners.map((gid, bucket) =>
       html('td', { class: before && before.owners[bucket] !== gid ? 'changed' : '' }, gid ? String(gid) : '–'),
     );
@@ -38,7 +43,7 @@ export function drawVersions(configs) {
 /** @param {import('./api.js').ClusterEvent[]} events the newest first */
 export function drawEvents(events) {
   const lines = events.map(({ timeMillis, kind, text }) =>
-    html('li', { class: kind }, html('time', {}, TIME.format(timeMillis)), html('span', {}, text)),
+    html('li', { class: kind }, html('time', {}, timeOf(timeMillis)), html('span', {}, text)),
   );
   redraw('events', html('h2', {}, say('events')), html('ul', {}, lines));
 }

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Asks for the view of the cluster while the page is visible, draws it, and sends the user's actions.
 
+import { endOfClick } from '../pageserver/clicks.js';
 import { part, redraw } from '../pageserver/redraw.js';
 import { say } from '../timeline/messages.js';
-import { fetchView, perform } from './api.js';
+import { drawActions } from './actions.js';
+import { fetchView, perform, withoutCluster } from './api.js';
 import { drawArrows } from './arrows.js';
 import { drawCharts } from './charts.js';
-import { drawClient, drawControls, drawResult } from './client.js';
+import { drawClient, drawControls, fields } from './client.js';
 import { drawGroups, drawLegend } from './groups.js';
-import { drawEvents, drawVersions } from './history.js';
+import { drawEvents, drawVersions, timeOf } from './history.js';
 import { drawTour } from './tour.js';
+
+/** @typedef {import('./api.js').LoggedAction} LoggedAction */
 
 const REFRESH_MILLIS = 250;
 
@@ -19,76 +23,111 @@ const BUSY_REFRESH_MILLIS = 2000;
 
 /** @type {import('./api.js').View | undefined} */
 let view;
-/** @type {import('./api.js').Result | 'waiting' | undefined} */
-let result;
+let viewMillis = 0;
+/** @type {'stopped' | 'unknown' | undefined} what has become of the cluster since the last view */
+let loss;
+/** @type {LoggedAction[]} the actions that the cluster has not accepted, so that its own list lacks them */
+const unaccepted = [];
 /** @type {number | undefined} the bucket that the user is about to move */
 let selectedBucket;
-let tourStep = 0;
-let lastAction = 0;
 let lastRefresh = 0;
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let timer;
 
+/** @param {import('./api.js').ActionLog} log */
+function withUnaccepted({ entries, omitted }) {
+  const all = [...unaccepted, ...entries];
+  const finished = all.filter(({ result }) => result).sort((one, other) => other.timeMillis - one.timeMillis);
+  return { entries: [...all.filter(({ result }) => !result), ...finished], omitted };
+}
+
 function draw() {
   if (!view) return;
-  const isSharded = view.configGroup !== null;
-  const route = typeof result === 'object' ? result.route : undefined;
+  const shown = loss ? withoutCluster(view, loss) : view;
+  const isSharded = shown.configGroup !== null;
+  const route = shown.actions.entries.find(({ result }) => result?.route)?.result?.route;
   document.body.classList.toggle('single', !isSharded);
-  drawControls(view);
-  drawClient(view.load);
-  drawGroups(view, { route, bucket: selectedBucket });
+  document.body.classList.toggle('lost', Boolean(loss));
+  drawControls(shown);
+  drawClient(shown.load);
+  drawGroups(shown, { route, bucket: selectedBucket });
   drawLegend(isSharded);
-  drawVersions(view.configs);
-  drawCharts(view.samples);
-  drawTour(tourStep, isSharded);
-  drawResult(result);
-  drawEvents(view.events);
-  drawArrows(view, route);
+  drawVersions(shown.configs);
+  drawCharts(shown.samples);
+  drawTour(history.state?.tourStep ?? 0, isSharded);
+  drawActions(withUnaccepted(shown.actions));
+  drawEvents(shown.events);
+  drawArrows(shown);
+  for (const button of document.querySelectorAll('#controls button, #picture button')) {
+    button.toggleAttribute('disabled', Boolean(loss));
+  }
 }
 
 async function refresh() {
   clearTimeout(timer);
-  if (document.hidden) return;
+  if (document.hidden || loss === 'stopped') return;
   const number = ++lastRefresh;
   const reply = await fetchView();
+  await endOfClick();
   if (number !== lastRefresh) return;
   const isBusy = 'samples' in reply && (reply.samples.at(-1)?.perSecond ?? 0) > BUSY_COMMANDS_PER_SECOND;
   timer = setTimeout(refresh, isBusy || 'message' in reply ? BUSY_REFRESH_MILLIS : REFRESH_MILLIS);
-  redraw('problem', 'message' in reply ? reply.message : undefined);
-  if ('samples' in reply) view = reply;
+  if ('samples' in reply) {
+    [view, viewMillis, loss] = [reply, Date.now(), undefined];
+    redraw('problem');
+  } else if ('stopped' in reply) {
+    [view, loss] = [view && { ...view, actions: reply.actions }, 'stopped'];
+    redraw('problem', say('stopped'));
+  } else {
+    loss = 'unknown';
+    redraw('problem', reply.message, view && ` ${say('as-of', { time: timeOf(viewMillis) })}`);
+  }
   draw();
   document.body.dataset.ready ??= 'true';
 }
 
-/** @param {import('./api.js').Action} action */
-async function act(action) {
-  const number = ++lastAction;
-  result = 'waiting';
+/**
+ * @param {import('./api.js').Action} action
+ * @param {string} title names the action if the cluster does not accept it
+ */
+async function act(action, title) {
   selectedBucket = undefined;
-  draw();
   const reply = await perform(action);
-  if (number === lastAction || result !== 'waiting') result = reply;
-  draw();
+  if (!reply.ok) {
+    const status = reply.isUnanswered ? 'unknown' : 'failed';
+    unaccepted.unshift({ timeMillis: Date.now(), title, result: { status, message: reply.message } });
+    draw();
+  }
+  part('result').scrollTop = 0;
   await refresh();
 }
 
 document.addEventListener('click', ({ target }) => {
-  const { request, bucket, step } = (target instanceof Element && target.closest('button')?.dataset) || {};
-  if (request) act(JSON.parse(request));
-  if (step) tourStep = Number(step);
+  const button = target instanceof Element ? target.closest('button') : null;
+  const { request, bucket, step } = button?.dataset ?? {};
+  if (request) act(JSON.parse(request), button?.textContent ?? '');
+  if (step) history.pushState({ tourStep: Number(step) }, ''); // so Back and a reload both work
   selectedBucket = bucket === undefined || Number(bucket) === selectedBucket ? undefined : Number(bucket);
   draw();
 });
 
+document.addEventListener('keydown', ({ key }) => {
+  if (key !== 'Escape') return;
+  selectedBucket = undefined;
+  draw();
+});
+
+// Each field has a form of its own, so Enter reads in the field of the key, and writes only in that of the value.
 part('client').addEventListener('submit', (event) => {
   event.preventDefault();
-  const fields = new FormData(/** @type {HTMLFormElement} */ (event.target));
-  const [key, value] = [String(fields.get('key')), String(fields.get('value'))];
-  act(event.submitter?.getAttribute('value') === 'get' ? { action: 'get', key } : { action: 'put', key, value });
+  const { key, value } = fields;
+  const action = event.submitter?.getAttribute('value') === 'put' ? 'put' : 'get';
+  act(action === 'put' ? { action, key, value } : { action, key }, `${say(action)} ${key.slice(0, 40)}`);
 });
 
 document.addEventListener('visibilitychange', refresh);
 addEventListener('hashchange', () => location.reload());
+addEventListener('popstate', draw);
 addEventListener('resize', draw);
 document.title = say('title');
 refresh();

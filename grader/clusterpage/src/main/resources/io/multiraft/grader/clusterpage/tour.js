@@ -17,7 +17,7 @@ export function drawTour(position, isSharded) {
   const link = (/** @type {string} */ name, /** @type {number} */ target) =>
     html(
       'button',
-      { type: 'button', id: name, 'data-step': target, disabled: steps[target] ? undefined : '' },
+      { type: 'button', id: name, 'data-step': target, 'data-repeats': '', disabled: steps[target] ? undefined : '' },
       say(name),
     );
   const paragraph = (/** @type {string} */ name) =>

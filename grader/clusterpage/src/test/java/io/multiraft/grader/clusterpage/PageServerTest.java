@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Strings;
 import io.multiraft.grader.pageserver.PageServer;
+import io.multiraft.grader.testing.Polling;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +31,14 @@ class PageServerTest {
     private final Map<String, String> headers = new HashMap<>();
     private final Semaphore putsStarted = new Semaphore(0);
     private final CompletableFuture<Void> leaderElected = new CompletableFuture<>();
+    private final ActionLog log = new ActionLog();
     private PageServer server;
     private int port;
 
     @BeforeEach
     void startTheServer() throws IOException {
         server = new PageServer(0);
-        ActionRequests requests = new ActionRequests(action -> {
+        ActionRequests requests = new ActionRequests(log, action -> action.title(address -> address), action -> {
             performed.add(action);
             if (action instanceof Action.Put) {
                 putsStarted.release();
@@ -187,9 +188,9 @@ class PageServerTest {
                 "{'action':'run','command':'ls'}",
                 "{'action':'crash'}",
                 "{'action':'crash','server':null}",
-                "{'action':'add-group','data':'/tmp'}",
+                "{'action':'add-group','gid':2,'data':'/tmp'}",
                 "{'action':'leave','gid':1.5}",
-                "{'action':'add-group'}{}"
+                "{'action':'add-group','gid':2}{}"
             })
     void aBodyThatIsNoActionIsRefused(String body) throws IOException {
         assertThat(post(body.replace('\'', '"'))).startsWith("HTTP/1.1 400");
@@ -197,21 +198,50 @@ class PageServerTest {
     }
 
     @Test
-    void aServerCanBeRestartedWhileCommandsWaitForIt() throws IOException, InterruptedException {
-        String put = "{\"action\":\"put\",\"key\":\"k\",\"value\":\"v\"}";
-        List<Socket> waiting = new ArrayList<>();
-        while (waiting.size() < ActionRequests.MAX_WAITING_ACTIONS) {
-            waiting.add(open("POST", "/api/action", put));
+    void aServerCanBeRestartedWhileCommandsWaitForItAndEachKeepsItsOutcome() throws IOException, InterruptedException {
+        String put = "{\"action\":\"put\",\"key\":\"k%d\",\"value\":\"v\"}";
+        int limit = ActionRequests.MAX_WAITING_ACTIONS;
+        for (int key = 0; key < limit; key++) {
+            post(put.formatted(key));
+            post(put.formatted(key)); // a repetition of the last action, which still waits
         }
-        putsStarted.acquire(waiting.size());
+        putsStarted.acquire(limit);
 
-        assertThat(post(put)).startsWith("HTTP/1.1 503");
-        assertThat(post("{\"action\":\"restart\",\"server\":\"n1\"}")).startsWith("HTTP/1.1 200");
+        post(put.formatted(limit));
+        post("{\"action\":\"restart\",\"server\":\"n1\"}");
         assertThat(get("/api/view")).contains(VIEW);
+        assertThat(log.view().entries().stream().filter(entry -> entry.result() != null))
+                .map(entry -> entry.title() + " " + entry.result().status())
+                .containsExactly("Restart n1 DONE", "Put \"k8\" = \"v\" FAILED");
 
         leaderElected.complete(null);
-        for (Socket socket : waiting) {
-            assertThat(replyOf(socket)).startsWith("HTTP/1.1 200");
+        awaitOutcomes(limit + 2);
+        assertThat(log.view().entries()).hasSize(limit + 2);
+        assertThat(performed).hasSize(limit + 1);
+    }
+
+    @Test
+    void aGetWaitsOnlyForThePutOfItsOwnKey() throws IOException, InterruptedException {
+        post("{\"action\":\"put\",\"key\":\"a\",\"value\":\"v\"}");
+        putsStarted.acquire();
+        post("{\"action\":\"get\",\"key\":\"a\"}");
+        post("{\"action\":\"get\",\"key\":\"b\"}");
+        awaitOutcomes(1);
+        leaderElected.complete(null);
+        awaitOutcomes(3);
+
+        assertThat(log.view().entries())
+                .map(ActionLog.Entry::title)
+                .containsExactly("Get \"a\"", "Put \"a\" = \"v\"", "Get \"b\"");
+    }
+
+    private void awaitOutcomes(int count) throws InterruptedException {
+        Polling polling = new Polling();
+        while (log.view().entries().stream()
+                        .filter(entry -> entry.result() != null)
+                        .count()
+                < count) {
+            polling.pause(log.view());
         }
     }
 

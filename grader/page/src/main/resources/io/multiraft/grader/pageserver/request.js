@@ -8,13 +8,13 @@ import { say } from '../timeline/messages.js';
 /**
  * @param {string} path
  * @param {RequestInit} options
- * @returns {Promise<any>} the reply; `ok` is false if the request was refused or got no reply
+ * @returns {Promise<any>} the reply; `ok` is false if the request was refused, or if it `isUnanswered`
  */
 export async function request(path, options) {
   try {
     const response = await fetch(path, { ...options, headers: { Authorization: `Bearer ${location.hash.slice(1)}` } });
     return await response.json();
   } catch {
-    return { ok: false, message: say('no-connection') };
+    return { ok: false, isUnanswered: true, message: say('no-connection') };
   }
 }
