@@ -99,7 +99,7 @@ class HandoutsTest {
                 .filter(name -> !name.equals("PreVote")) // also an RPC
                 .collect(Collectors.toSet());
         for (LabStep step : LabStep.ALL) {
-            if (!step.isWarmUp() && !step.lab().equals("lab4")) {
+            if (!step.isWarmUp()) {
                 String page = Text.page(step.page()).in(language);
                 String text = RECIPE.matcher(Files.readString(GraderSources.HOME.resolve(page)))
                         .replaceAll("");

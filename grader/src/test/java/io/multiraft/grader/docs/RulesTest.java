@@ -65,11 +65,9 @@ class RulesTest {
     @Test
     void eachRuleHasOneKind() {
         for (LabStep step : LabStep.ALL) {
-            if (!step.kinds().isEmpty()) {
-                assertThat(step.kinds().keySet())
-                        .as("list each rule of %s in lab.toml, under rules.safety or another kind", step.name())
-                        .hasSameElementsAs(step.rules().keySet());
-            }
+            assertThat(step.kinds().keySet())
+                    .as("list each rule of %s in lab.toml, under rules.safety or another kind", step.name())
+                    .hasSameElementsAs(step.rules().keySet());
         }
     }
 
@@ -102,7 +100,7 @@ class RulesTest {
                     .replaceAll("(?m)^\\|.*", "");
             assertThat(step.rules().keySet())
                     .as("end a sentence of %s with <sub>RULE, KIND</sub>, outside tables and folded text", step.page())
-                    .allMatch(id -> sentences.matches("(?s).*<sub>" + id + "[,<].*"));
+                    .allMatch(id -> sentences.contains("<sub>" + id + ", "));
         }
     }
 
