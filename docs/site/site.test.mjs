@@ -105,7 +105,7 @@ test("every page loads from this host alone, draws its diagrams, and has no brok
   const broken = links.filter(([, { pathname, hash }]) => {
     const file = fileOf(pathname);
     // The script of a failure page resolves such a fragment itself.
-    const selectsEvent = /\/examples\/failure-\w+\.html#event=\d+$/.test(pathname + hash);
+    const selectsEvent = /\/examples\/failure-\w+\.html#event=[\d.]+$/.test(pathname + hash);
     return !file || (hash && !selectsEvent && !anchors.get(file)?.includes(decodeURIComponent(hash.slice(1))));
   });
   context.diagnostic(`${anchors.size} pages, ${links.length} links, ${diagrams} diagrams`);

@@ -7,9 +7,11 @@ import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.CodeOfPage;
 import io.multiraft.grader.run.FailurePages;
+import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.watch.DesktopBrowser;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,28 +19,39 @@ import picocli.CommandLine.Parameters;
 /** Opens the page of a failed test in the browser. */
 @Command(name = "show")
 final class ShowCommand extends Subcommand {
-    @Parameters(paramLabel = "TEST", descriptionKey = "TEST", arity = "0..1")
-    private String test = "";
+    @Parameters(paramLabel = "TEST", descriptionKey = "TEST", arity = "0..*")
+    private List<String> words = List.of();
 
     @Option(names = "--print")
     private boolean printOnly;
 
     @Override
     public Integer call() {
-        String prefix = test.isEmpty()
-                ? new ProgressFile(LabHome.path())
-                        .lastFailure()
-                        .map(failure -> failure.test() + "-")
-                        .orElse("")
-                : test;
         FailurePages pages = new FailurePages(LabHome.path());
-        Path page = pages.latest(prefix)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        test.isEmpty() ? Text.format("cli.no-diagram") : Text.format("cli.no-diagram-of-test", test)));
+        Path page = words.isEmpty() ? pageOfLastFailure(pages) : pageOf(String.join(" ", words), pages);
         CodeOfPage.noteOn(page, LabHome.path()).ifPresent(note -> err().println(Text.format("report.note", note)));
         String address = page.toUri().toString();
         boolean isOpened = !printOnly && DesktopBrowser.open(address);
         printLine(isOpened || printOnly ? address : Text.format("cli.open-page", address));
         return ExitCode.OK;
+    }
+
+    private static Path pageOfLastFailure(FailurePages pages) {
+        String prefix = new ProgressFile(LabHome.path())
+                .lastFailure()
+                .map(failure -> failure.test() + "-")
+                .orElse("");
+        return pages.latest(prefix).orElseThrow(() -> new IllegalArgumentException(Text.format("cli.no-diagram")));
+    }
+
+    /** A whole name comes before the beginning of another one. Anything else means what it means to a grading. */
+    private static Path pageOf(String test, FailurePages pages) {
+        return pages.latest(test + "-")
+                .or(() -> pages.latest(test))
+                .or(() -> new TestCatalogue()
+                        .select(List.of(test)).stream()
+                                .flatMap(each -> pages.latest(each.name() + "-").stream())
+                                .findFirst())
+                .orElseThrow(() -> new IllegalArgumentException(Text.format("cli.no-diagram-of-test", test)));
     }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.run.TestCatalogue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,6 +170,11 @@ class LabTest {
         assertThat(replay.out()).contains("# test electionsUnderRandomFaults", "it does not work");
         assertThat(LabCommand.run("hint", "electionsUnderRandomFaults").out()).contains("CRASH", "1 of 3");
         assertThat(LabCommand.run("show", "--print").out()).contains("electionsUnderRandomFaults");
+        String title = new TestCatalogue()
+                .select(List.of("electionsUnderRandomFaults"))
+                .get(0)
+                .title();
+        assertThat(LabCommand.run("show", "--print", title).out()).contains("electionsUnderRandomFaults");
     }
 
     @Test

@@ -41,6 +41,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -231,9 +232,16 @@ public final class RunNames {
         } else if (command instanceof ConfigRecord config) {
             return Text.format("describe.configuration", config.getVersion());
         } else if (command instanceof Chunk chunk) {
-            return Text.format("describe.data-of-bucket", chunk.getBucket());
+            return nameOf(chunk);
         }
         return command instanceof GroupCommand group ? ofGroup(group) : FieldText.of(command, Language.current());
+    }
+
+    private static String nameOf(Chunk chunk) {
+        if (chunk.getCursor().isEmpty()) {
+            return Text.format(chunk.getDone() ? "describe.data-of-bucket" : "describe.first-chunk", chunk.getBucket());
+        }
+        return Text.format(chunk.getDone() ? "describe.last-chunk" : "describe.next-chunk", chunk.getBucket());
     }
 
     private String ofGroup(GroupCommand command) {
@@ -269,12 +277,14 @@ public final class RunNames {
      * @param isOfGroup whether it belongs to a group of lab 4
      */
     public String entry(ByteString entry, boolean isOfGroup) {
-        if (recent.isEmpty() && clients.isEmpty() && !isOfGroup) {
+        if (hasNoService(isOfGroup)) {
             return entry.isEmpty() ? NO_OP : word(entry);
         }
         Optional<LoggedCommand> logged = loggedIn(entry);
         ByteString command = logged.isPresent() ? logged.get().getCommand() : entry;
-        String name = nameOfEncoded(command, isOfGroup).orElseGet(() -> word(entry));
+        List<String> parts =
+                contentOf(entry, isOfGroup).stream().map(this::command).toList();
+        String name = command.isEmpty() ? NO_OP : parts.isEmpty() ? word(entry) : String.join(", ", parts);
         if (logged.isEmpty()) {
             return name;
         }
@@ -295,38 +305,47 @@ public final class RunNames {
         return CommandText.parse(LoggedCommand.parser(), entry).filter(LoggedCommand::hasCommand);
     }
 
-    private Optional<String> nameOfEncoded(ByteString bytes, boolean isOfGroup) {
+    private boolean hasNoService(boolean isOfGroup) {
+        return recent.isEmpty() && clients.isEmpty() && !isOfGroup;
+    }
+
+    /** The commands, chunks and configurations in a log entry, as far as they can be recognised. */
+    public List<Message> contentOf(ByteString entry, boolean isOfGroup) {
+        if (hasNoService(isOfGroup)) {
+            return List.of();
+        }
+        ByteString bytes = loggedIn(entry).map(LoggedCommand::getCommand).orElse(entry);
         if (bytes.isEmpty()) {
-            return Optional.of(NO_OP);
+            return List.of();
         }
         if (isOfGroup) {
             Optional<GroupCommand> ofGroup = CommandText.parse(GroupCommand.parser(), bytes);
             if (ofGroup.isPresent()) {
-                return Optional.of(command(ofGroup.get()));
+                return List.of(ofGroup.get());
             }
         }
         Optional<KvCommand> plain = CommandText.parse(KvCommand.parser(), bytes);
         if (plain.isPresent() && written.containsKey(plain.get().getKey())) {
-            return Optional.of(command(plain.get()));
+            return List.of(plain.get());
         }
         return containedIn(bytes);
     }
 
-    private Optional<String> containedIn(ByteString entry) {
+    private List<Message> containedIn(ByteString entry) {
         String rest = entry.substring(0, Math.min(entry.size(), 2 * MAX_SEARCHED_BYTES))
                 .toString(StandardCharsets.ISO_8859_1);
-        SortedMap<Integer, String> found = new TreeMap<>();
+        SortedMap<Integer, Message> found = new TreeMap<>();
         // the longest first, because the encoding of "get k" is a part of that of "put k v"
         for (Message each : recent.stream()
                 .sorted(Comparator.comparing(Message::getSerializedSize).reversed())
                 .toList()) {
             String bytes = each.toByteString().toString(StandardCharsets.ISO_8859_1);
             if (bytes.length() >= MIN_SEARCHED_BYTES && rest.contains(bytes)) {
-                found.put(rest.indexOf(bytes), command(each));
+                found.put(rest.indexOf(bytes), each);
                 rest = rest.replace(bytes, "…".repeat(bytes.length()));
             }
         }
-        return found.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", found.values()));
+        return List.copyOf(found.values());
     }
 
     /** The command of a client, with its result if it has returned. */

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Transactions: the locks, records and decisions in a state. The given code stores them, so their format is known. */
-final class TxnFacts {
+public final class TxnFacts {
     /** The names that {@code TxnTables} gives its records, after any prefix of a bucket. */
     private static final Pattern TABLE = Pattern.compile("\0txn/\\w{16}/(lock/|record/|count)");
 
@@ -41,7 +41,7 @@ final class TxnFacts {
         }
     }
 
-    static boolean isLockOrRecord(ByteString storedKey) {
+    public static boolean isLockOrRecord(ByteString storedKey) {
         return TABLE.matcher(storedKey.toString(StandardCharsets.ISO_8859_1)).find();
     }
 

@@ -31,6 +31,7 @@ public record Assets(Class<?> owner, String words, List<String> own) {
             "notation.js",
             "diagram.css",
             "labels.js",
+            "columns.js",
             "lanes.js",
             "rows.js",
             "run.js");

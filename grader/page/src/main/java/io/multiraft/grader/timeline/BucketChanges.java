@@ -32,11 +32,18 @@ final class BucketChanges {
     private final List<BucketChange> changes = new ArrayList<>();
     private final List<Text> descriptions = new ArrayList<>();
 
-    /** The configurations that were sent in the run, by version. */
-    private final Map<Long, ConfigRecord> configurations = new TreeMap<>();
+    private record SeenConfiguration(int event, ConfigRecord content) {}
 
-    void observe(ConfigRecord configuration) {
-        configurations.putIfAbsent(configuration.getVersion(), configuration);
+    /** The configurations that were sent or applied in the run, by version. */
+    private final Map<Long, SeenConfiguration> configurations = new TreeMap<>();
+
+    void observe(int event, ConfigRecord configuration) {
+        configurations.putIfAbsent(configuration.getVersion(), new SeenConfiguration(event, configuration));
+    }
+
+    /** The highest index that a server of the group is known to have applied. */
+    long appliedIndexOf(long gid) {
+        return groups.containsKey(gid) ? groups.get(gid).appliedIndex() : 0;
     }
 
     /** The owner of each bucket that has had a status, in each configuration. */
@@ -44,12 +51,14 @@ final class BucketChanges {
         List<Integer> buckets =
                 changes.stream().map(BucketChange::bucket).distinct().toList();
         List<Owner> owners = new ArrayList<>();
-        configurations.forEach((version, configuration) -> {
+        configurations.forEach((version, seen) -> {
+            ConfigRecord configuration = seen.content();
             for (int bucket : buckets) {
                 int position =
                         bucket >= 0 && bucket < configuration.getBucketsCount() ? configuration.getBuckets(bucket) : -1;
                 if (position >= 0 && position <= configuration.getOwnersCount()) {
-                    owners.add(new Owner(version, bucket, position == 0 ? 0 : configuration.getOwners(position - 1)));
+                    long gid = position == 0 ? 0 : configuration.getOwners(position - 1);
+                    owners.add(new Owner(seen.event(), version, bucket, gid));
                 }
             }
         });

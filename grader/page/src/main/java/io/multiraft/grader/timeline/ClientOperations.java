@@ -15,6 +15,9 @@ import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.Operation;
+import io.multiraft.kv.KvResult;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -48,10 +51,19 @@ final class ClientOperations {
     /** The command of each operation in the notation of findings, by the event of its call. */
     private final Map<Integer, String> notations = new HashMap<>();
 
-    private final RunNames names;
+    /** The name of the error or the result with which each operation has ended, by the event of its call. */
+    private final Map<Integer, String> outcomes = new HashMap<>();
 
-    ClientOperations(RunNames names) {
+    /** The value that each operation has returned, by the event of its call. */
+    private final Map<Integer, String> values = new HashMap<>();
+
+    private final KvOperations history = new KvOperations();
+    private final RunNames names;
+    private final Subjects subjects;
+
+    ClientOperations(RunNames names, Subjects subjects) {
         this.names = names;
+        this.subjects = subjects;
     }
 
     private String notationOf(Operation operation) {
@@ -67,8 +79,28 @@ final class ClientOperations {
         if (clientEvent instanceof ClientEvent.Called called) {
             notations.put(event, FieldText.of(called.command()));
             begin(identityOf(called), lane, names.describe(called), event);
+            noteCommand(called.command(), /* isDuplicate= */ false);
         } else if (clientEvent instanceof ClientEvent.Returned returned) {
-            end(identityOf(returned.call()), ResultText.of(returned.result()).shown(), event);
+            String words = ResultText.of(returned.result()).shown();
+            end(identityOf(returned.call()), words, event).ifPresent(call -> {
+                history.complete(call, event, returned.result());
+                outcomes.put(call, ResultText.of(returned.result()).toString());
+                if (returned.result() instanceof KvResult.Found found) {
+                    values.put(call, found.value().toStringUtf8());
+                }
+            });
+        }
+    }
+
+    /** Notes what the operation that has just begun does. */
+    void noteCommand(Message content, boolean isDuplicate) {
+        if (content instanceof KvCommand command && Subjects.isPlain(command)) {
+            Operation last = operations.remove(operations.size() - 1);
+            boolean writes = command.getOperation() != io.multiraft.kv.rpc.Operation.GET;
+            operations.add(last.on(subjects.nameOf(command.getKey()), writes));
+            if (!isDuplicate) {
+                history.call(last.from(), last.lane(), command);
+            }
         }
     }
 
@@ -89,6 +121,7 @@ final class ClientOperations {
                 String text = names.command(message);
                 notations.put(event, FieldText.of(message));
                 begin(key, lane, isDuplicate ? Text.format("page.sent-again", text) : text, event);
+                noteCommand(message, isDuplicate);
             }
         }
     }
@@ -96,7 +129,13 @@ final class ClientOperations {
     /** A client that is scripted by the test receives the reply to {@code request}. */
     void observeReply(int event, int lane, Message request, Message reply, String words) {
         if (!RETRIED_ERRORS.contains(String.valueOf(field(reply, "error")))) {
-            end(commandId(lane, request), words, event);
+            end(commandId(lane, request), words, event).ifPresent(call -> {
+                history.complete(call, event, reply);
+                outcomes.put(call, String.valueOf(field(reply, "error")));
+                if (reply instanceof KvReply ofStore) {
+                    values.put(call, ofStore.getValue().toStringUtf8());
+                }
+            });
         }
     }
 
@@ -124,7 +163,7 @@ final class ClientOperations {
                         && known.order() == 0
                         && events.get(known.from()).time == each.callTime();
                 if (isSame && (each.order() > 0 || each.hasImpossibleResult())) {
-                    operations.set(i, Operation.of(each, lane, known.from(), known.to()));
+                    operations.set(i, known.explainedAs(each));
                     break;
                 }
             }
@@ -136,11 +175,7 @@ final class ClientOperations {
      * their key or value; none if no operation has any.
      */
     Set<Integer> relatedEvents(List<Argument> arguments) {
-        Set<String> named = arguments.stream()
-                .filter(argument -> argument.type() == Argument.Type.KEY || argument.type() == Argument.Type.TEXT)
-                .map(argument -> argument.value().toString())
-                .flatMap(value -> stringsIn(value.contains("\"") ? value : '"' + value + '"'))
-                .collect(Collectors.toSet());
+        Set<String> named = stringsIn(arguments);
         ToLongFunction<Operation> matchCount =
                 each -> stringsIn(notationOf(each)).filter(named::contains).count();
         long maxMatches =
@@ -152,13 +187,39 @@ final class ClientOperations {
                 .collect(Collectors.toSet());
     }
 
-    /** The call and the return of the operation that has returned last; none if no operation has. */
-    List<Integer> eventsOfLastResult() {
-        return operations.stream()
-                .filter(each -> each.to() != null)
-                .max(Comparator.comparing(Operation::to))
-                .map(Operation::callAndReturn)
-                .orElse(List.of());
+    private static Set<String> stringsIn(List<Argument> arguments) {
+        return arguments.stream()
+                .filter(argument -> argument.type() == Argument.Type.KEY || argument.type() == Argument.Type.TEXT)
+                .map(argument -> argument.value().toString())
+                .flatMap(value -> stringsIn(value.contains("\"") ? value : '"' + value + '"'))
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether the {@code arguments} of a finding contain the key, a value or the outcome of an operation. */
+    boolean isNamedIn(List<Argument> arguments, Operation operation) {
+        Stream<String> outcome =
+                Stream.ofNullable(outcomes.get(operation.from())).flatMap(name -> stringsIn('"' + name + '"'));
+        return hasValueIn(arguments, operation)
+                || Stream.concat(stringsIn(notationOf(operation)), outcome).anyMatch(stringsIn(arguments)::contains);
+    }
+
+    /** Whether they contain the value that it has returned. */
+    boolean hasValueIn(List<Argument> arguments, Operation operation) {
+        return Stream.ofNullable(values.get(operation.from()))
+                .flatMap(value -> stringsIn('"' + value + '"'))
+                .anyMatch(stringsIn(arguments)::contains);
+    }
+
+    /** The first operation whose result no order of the recorded ones explains. */
+    Optional<Operation> firstImpossibleResult() {
+        return history.firstImpossibleResult()
+                .flatMap(call ->
+                        operations.stream().filter(each -> each.from() == call).findFirst());
+    }
+
+    /** The operation that has returned last. */
+    Optional<Operation> lastCompleted() {
+        return operations.stream().filter(each -> each.to() != null).max(Comparator.comparing(Operation::to));
     }
 
     /** Removes the operations of these lanes that have no result, because it would not be seen. */
@@ -183,38 +244,26 @@ final class ClientOperations {
         return operations.get(positions.get(key));
     }
 
-    /** The operation whose result is the last event, so that the test has failed on seeing it; empty if there is none. */
-    Optional<Operation> endingTheRun(List<Event> events, long lastEventNumber) {
-        return operations.stream()
-                .filter(each -> each.to() != null && events.get(each.to()).number == lastEventNumber)
-                .max(Comparator.comparing(Operation::to));
-    }
-
-    /** The last write to the key of {@code later} that had returned when it was called. */
+    /** The last write to the key of {@code later} that had returned when it was called, without an error if possible. */
     Optional<Operation> lastWriteBefore(Operation later) {
-        Optional<String> key = stringsIn(notationOf(later)).findFirst();
         return operations.stream()
-                .filter(each -> each.to() != null
-                        && each.to() < later.from()
-                        && !notationOf(each).contains("GET"))
-                .filter(each -> stringsIn(notationOf(each)).findFirst().equals(key))
-                .max(Comparator.comparing(Operation::to));
+                .filter(each -> each.writes() && each.key().equals(later.key()))
+                .filter(each -> each.to() != null && each.to() < later.from())
+                .max(Comparator.comparing((Operation each) -> history.hasSucceeded(each.from()))
+                        .thenComparing(Operation::to));
     }
 
     Optional<Operation> lastRead(String key) {
         return operations.stream()
                 .filter(each -> each.to() != null
-                        && notationOf(each).contains("GET")
+                        && !each.writes()
                         && stringsIn(notationOf(each)).anyMatch(key::equals))
                 .max(Comparator.comparing(Operation::to));
     }
 
     /** Marks an operation as the one that the finding objects to. */
     void blame(Operation wrong, List<Event> events) {
-        String problem = Text.format("page.see-finding");
-        operations.set(
-                operations.indexOf(wrong),
-                new Operation(wrong.lane(), wrong.text(), wrong.result(), wrong.from(), wrong.to(), 0, null, problem));
+        operations.set(operations.indexOf(wrong), wrong.withProblem(Text.format("page.see-finding")));
         Event last = events.get(wrong.to() == null ? wrong.from() : wrong.to());
         last.marks.removeIf(mark -> mark.kind() == MarkKind.RESULT);
         last.mark(
@@ -229,15 +278,16 @@ final class ClientOperations {
 
     void begin(Object key, int lane, String text, int event) {
         positions.put(key, operations.size());
-        operations.add(new Operation(lane, text, null, event, null, 0, null, null));
+        operations.add(Operation.of(lane, text, event));
     }
 
-    void end(Object key, String result, int event) {
+    /** Returns the event of the call; empty if the operation is unknown, or has already ended. */
+    Optional<Integer> end(Object key, String result, int event) {
         Integer position = positions.get(key);
-        if (position != null && operations.get(position).to() == null) {
-            Operation call = operations.get(position);
-            operations.set(
-                    position, new Operation(call.lane(), call.text(), result, call.from(), event, 0, null, null));
+        if (position == null || operations.get(position).to() != null) {
+            return Optional.empty();
         }
+        operations.set(position, operations.get(position).withResult(result, event));
+        return Optional.of(operations.get(position).from());
     }
 }

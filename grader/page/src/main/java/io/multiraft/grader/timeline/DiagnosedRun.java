@@ -5,6 +5,8 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.Diagnosis.WrongAction;
@@ -15,8 +17,10 @@ import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.MainLine;
 import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.MarkKind;
+import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.Recording;
+import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Chooses the few events that explain a failure with a {@link Diagnosis}. The page opens at the first of these that
@@ -73,6 +78,7 @@ final class DiagnosedRun {
         int focus = marked.keySet().iterator().next();
         if (run.isSharded()) {
             markHistory(focus);
+            namedEvents(focus).forEach(index -> marked.computeIfAbsent(index, this::linesOf));
         } else {
             Lists.reverse(run.timeline().keyEvents()).forEach(this::mark);
         }
@@ -90,19 +96,23 @@ final class DiagnosedRun {
         return new MainLine(run.codeOf(index), run.sources(), bucket);
     }
 
-    /** What an entry changes matters more than the requests that follow it. */
     private void mark(int index) {
+        if (marked.size() < MAX_EVENTS) {
+            marked.computeIfAbsent(index, this::linesOf);
+        }
+    }
+
+    /** What an entry changes matters more than the requests that follow it. */
+    private List<Recording.CallLine> linesOf(int index) {
         MainLine main = mainLineOf(index);
         boolean isSendingWrong = run.violatingEvent().equals(Optional.of(index))
                 && !run.timeline().messages().isEmpty()
                 && Iterables.getLast(run.timeline().messages()).lost == null
                 && Iterables.getLast(run.timeline().messages()).handlingEvents.isEmpty();
-        mark(
-                index,
-                main.lineOf(
-                        run.event(index).hasMark(MarkKind.APPLY) && !isSendingWrong
-                                ? Action.WRITING
-                                : run.lastSendingIn(index)));
+        return main.orFirstCall(main.lineOf(
+                run.event(index).hasMark(MarkKind.APPLY) && !isSendingWrong
+                        ? Action.WRITING
+                        : run.lastSendingIn(index)));
     }
 
     private void mark(int index, Optional<Recording.CallLine> line) {
@@ -153,6 +163,55 @@ final class DiagnosedRun {
                 .filter(index -> index < focus && !run.event(index).appliedBefore)
                 .limit(MAX_EVENTS / 2)
                 .forEach(this::mark);
+    }
+
+    /**
+     * The events without which the finding cannot be understood, however many others are marked: the first chunk of the
+     * handover in progress, a wrong result, and the last write to the key before it.
+     */
+    private List<Integer> namedEvents(int focus) {
+        Optional<Timeline.Operation> wrong = run.timeline().operations().stream()
+                .filter(operation -> operation.problem() != null && operation.to() != null)
+                .findFirst();
+        Optional<String> key = wrong.map(Timeline.Operation::key)
+                .or(() -> finding.valuesOf(Argument.Type.KEY)
+                        .map(name -> RunNames.word(
+                                ByteString.copyFromUtf8(name.toString().replaceAll("^\"|\"$", ""))))
+                        .findFirst());
+        int end = wrong.map(Timeline.Operation::from).orElse(focus);
+        Optional<Integer> lastWrite = key.flatMap(name -> run.before(end)
+                .filter(index -> run.event(index).writtenKeys.contains(name) && !run.event(index).appliedBefore)
+                .filter(index -> statusBefore(index)
+                        .filter(change -> change.status().equals("serving"))
+                        .isPresent()) // otherwise, the group has rejected the write
+                .boxed()
+                .findFirst());
+        return Streams.concat(
+                        firstChunkBefore(focus).stream(),
+                        wrong.map(Timeline.Operation::to).stream(),
+                        lastWrite.stream())
+                .toList();
+    }
+
+    /** The last change of the bucket in the group of an event, before that event. */
+    private Optional<Timeline.BucketChange> statusBefore(int index) {
+        return Streams.findLast(run.timeline().buckets().stream()
+                .filter(change -> change.bucket() == bucket && change.event() < index)
+                .filter(change -> run.isInGroupOf(run.event(index).lane, change.event())));
+    }
+
+    /** If the group of {@code focus} waits for the bucket: where its server applies, or else gets, the first chunk. */
+    private Optional<Integer> firstChunkBefore(int focus) {
+        int lane = run.event(focus).lane;
+        return statusBefore(focus)
+                .filter(change -> change.status().equals("pulling"))
+                .flatMap(waiting -> IntStream.rangeClosed(waiting.event(), focus)
+                        .filter(index -> run.isInGroupOf(lane, index)
+                                && run.event(index).hasFirstChunk
+                                && run.event(index).buckets.contains(bucket))
+                        .boxed()
+                        .min(Comparator.comparing(index ->
+                                !(run.isOn(lane, index) && run.event(index).hasMark(MarkKind.APPLY)))));
     }
 
     /** The node that has sent the most of the latest requests, if the finding does not say who has sent too many. */

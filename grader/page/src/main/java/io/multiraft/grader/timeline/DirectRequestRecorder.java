@@ -6,6 +6,7 @@ import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.grader.timeline.Timeline.SentMessage;
+import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.node.Address;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ final class DirectRequestRecorder {
     private final EventList events;
     private final List<SentMessage> messages;
     private final ClientOperations operations;
+    private final Subjects subjects;
     private final Function<Address, Integer> laneOf;
     private final Set<Address> clients = new HashSet<>();
     private final Map<Object, Sent> requests = new LinkedHashMap<>();
@@ -41,10 +43,12 @@ final class DirectRequestRecorder {
             EventList events,
             List<SentMessage> messages,
             ClientOperations operations,
+            Subjects subjects,
             Function<Address, Integer> laneOf) {
         this.events = events;
         this.messages = messages;
         this.operations = operations;
+        this.subjects = subjects;
         this.laneOf = laneOf;
     }
 
@@ -67,7 +71,13 @@ final class DirectRequestRecorder {
         events.add(lane, EventKind.SEND, METHOD);
         requests.put(request.id(), new Sent(request.id(), lane, request.command()));
         operations.begin(request.id(), lane, command, events.current());
+        if (request.content() instanceof KvRequest content) {
+            operations.noteCommand(content.getCommand(), /* isDuplicate= */ false);
+            subjects.add(events.get(events.current()), content);
+        }
+        Event sending = events.get(events.current());
         deliver(server, command, /* isReply= */ false);
+        events.get(events.current()).keys.addAll(sending.keys);
     }
 
     void result(Scripted.Result result) {
@@ -77,7 +87,10 @@ final class DirectRequestRecorder {
         int handler = events.current();
         String outcome = result.outcome().limitedTo(MAX_LENGTH).shown();
         deliver(requests.get(result.id()).lane(), outcome, /* isReply= */ true);
-        operations.end(result.id(), outcome, events.current());
+        operations.end(result.id(), outcome, events.current()).ifPresent(call -> {
+            events.get(handler).keys.addAll(events.get(call).keys);
+            events.get(events.current()).keys.addAll(events.get(call).keys);
+        });
         events.setCurrent(handler);
     }
 

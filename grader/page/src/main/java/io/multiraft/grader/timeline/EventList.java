@@ -23,16 +23,25 @@ final class EventList {
 
     /** Adds an event that happens now. {@code lane} is null if the event belongs to no node. */
     Event add(Integer lane, EventKind kind, String name) {
+        return add(create(lane, kind, name));
+    }
+
+    /** Such an event, which is not in the list yet. */
+    Event create(Integer lane, EventKind kind, String name) {
         Event event = new Event();
         event.time = nowMicros();
         event.number = simulation.eventCount();
         event.lane = lane;
         event.kind = kind;
         event.name = name;
+        return event;
+    }
+
+    Event add(Event event) {
         current = events.size();
         events.add(event);
-        if (lane != null) {
-            lastOfLane.put(lane, current);
+        if (event.lane != null) {
+            lastOfLane.put(event.lane, current);
         }
         return event;
     }

@@ -175,7 +175,7 @@ final class ExplainingEvents {
         if (finding.property() == Property.RPC_BUDGET || finding.property() == Property.SIZE_BUDGET) {
             addLatestRequestsOfBusiestNode();
         } else {
-            found.addAll(operations.eventsOfLastResult());
+            operations.lastCompleted().ifPresent(last -> found.addAll(last.callAndReturn()));
         }
     }
 

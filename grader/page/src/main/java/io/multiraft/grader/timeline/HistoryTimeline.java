@@ -57,11 +57,10 @@ public final class HistoryTimeline {
         addEvents();
         List<Timeline.Operation> operations = new ArrayList<>();
         for (ExplainedOperation each : history.operations()) {
-            operations.add(Timeline.Operation.of(
-                    each,
-                    lanes.get(each.client()),
-                    eventPositions.get(each.callIndex()),
-                    eventPositions.get(each.returnIndex())));
+            int call = eventPositions.get(each.callIndex());
+            operations.add(Timeline.Operation.of(lanes.get(each.client()), each.text(), call)
+                    .between(call, eventPositions.get(each.returnIndex()))
+                    .explainedAs(each));
         }
         List<Integer> keyEvents = Timeline.Operation.findAndMarkNonLinearizableOperation(operations, events);
         boolean hasLineNumbers = history.timeFormat() == TimeFormat.LINE_NUMBERS;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -126,6 +128,21 @@ final class NodeState {
         vote(0, null);
     }
 
+    /** The entries from the index {@code first} on that a handler with these {@code effects} has applied. */
+    List<NodeEffect.Applied> appliedFrom(long first, List<NodeEffect> effects) {
+        return scriptedRaft != null
+                ? scriptedRaft.appliedFrom(first)
+                : appliedIn(effects).stream()
+                        .filter(entry -> entry.index() >= first)
+                        .toList();
+    }
+
+    /** Of an event that is left out, observes only its {@code applied} entries and the status of the buckets. */
+    void observeOmitted(Event event, List<NodeEffect.Applied> applied, long nowMicros) {
+        describeAppliedEntries(event, applied);
+        replicated.queryStatus(new Event(), nowMicros);
+    }
+
     /** Gives {@code event} the state after events that are left out. Its marks mean nothing. */
     void catchUp(Event event, long nowMicros) {
         forget();
@@ -177,7 +194,7 @@ final class NodeState {
         if (status != null && before != null) {
             describeChanges(event, before);
         }
-        describeAppliedEntries(event, effects);
+        describeAppliedEntries(event, appliedIn(effects));
         scriptedRaft().ifPresent(raft -> raft.update(event));
         boolean mayChangeBuckets = cause instanceof NodeEvent.Start
                 || (status == null && shardStatus().isPresent())
@@ -476,11 +493,11 @@ final class NodeState {
         return first == last ? Text.format("page.entry", first) : Text.format("page.entries", first, last);
     }
 
-    private void describeAppliedEntries(Event event, List<NodeEffect> effects) {
-        List<NodeEffect.Applied> applied = effects.stream()
-                .filter(NodeEffect.Applied.class::isInstance)
-                .map(NodeEffect.Applied.class::cast)
-                .toList();
+    private static List<NodeEffect.Applied> appliedIn(List<NodeEffect> effects) {
+        return ImmutableList.copyOf(Iterables.filter(effects, NodeEffect.Applied.class));
+    }
+
+    private void describeAppliedEntries(Event event, List<NodeEffect.Applied> applied) {
         if (!applied.isEmpty()) {
             long first = applied.get(0).index();
             long last = applied.get(applied.size() - 1).index();

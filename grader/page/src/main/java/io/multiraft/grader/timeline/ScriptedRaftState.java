@@ -6,6 +6,7 @@ import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
+import io.multiraft.node.port.NodeEffect;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,17 @@ final class ScriptedRaftState {
 
     long lastApplied() {
         return current.get().lastApplied();
+    }
+
+    /** The entries from {@code first} on that have been applied. */
+    List<NodeEffect.Applied> appliedFrom(long first) {
+        Scripted.RaftState now = current.get();
+        return LongStream.rangeClosed(
+                        Math.max(1, first),
+                        Math.min(now.lastApplied(), now.log().size()))
+                .mapToObj(index -> new NodeEffect.Applied(
+                        index, now.log().get((int) index - 1).bytes()))
+                .toList();
     }
 
     void update(Event event) {

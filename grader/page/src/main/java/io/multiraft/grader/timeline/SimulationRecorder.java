@@ -34,6 +34,7 @@ import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.shard.record.GroupCommand;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,13 +80,6 @@ final class SimulationRecorder implements RunRecorder {
 
     private static final int MAX_STEP_LENGTH = 400;
 
-    private static final Set<Property> ABOUT_RESULTS =
-            Set.of(Property.LINEARIZABILITY, Property.EXACTLY_ONCE, Property.HANDOVER);
-
-    /** These findings object to the value that the last Get of their key has returned. */
-    private static final List<String> ABOUT_LAST_READ = List.of(
-            "history.append-lost", "history.appended-key-lost", "history.appended-twice", "history.appends-reordered");
-
     private record TimerKey(int lane, String name) {}
 
     private final Simulation simulation;
@@ -103,7 +97,8 @@ final class SimulationRecorder implements RunRecorder {
     private final UnsentMessages unsentMessages;
 
     private final FaultRecorder faults;
-    private final ClientOperations operations = new ClientOperations(names);
+    private final Subjects subjects = new Subjects(names);
+    private final ClientOperations operations = new ClientOperations(names, subjects);
     private final BucketChanges bucketChanges = new BucketChanges();
     private final ScriptedLogs scriptedLogs = new ScriptedLogs();
 
@@ -155,7 +150,7 @@ final class SimulationRecorder implements RunRecorder {
         this.unsentMessages = new UnsentMessages(events);
         this.transactions = new TxnCauseMarks(names, events.all());
         this.faults = new FaultRecorder(events);
-        this.scriptedRequests = new DirectRequestRecorder(events, messages.all(), operations, this::lane);
+        this.scriptedRequests = new DirectRequestRecorder(events, messages.all(), operations, subjects, this::lane);
     }
 
     int currentEvent() {
@@ -215,6 +210,34 @@ final class SimulationRecorder implements RunRecorder {
         } else {
             event.name = Text.format("page.ui.message-from", message.methodName(), message.from());
         }
+        addSubjects(event, message);
+    }
+
+    /** A reply is about the same as its request. */
+    private void addSubjects(Event event, Message message) {
+        if (!MessageLabels.isOfRaft(message) && !message.methodName().equals("Status")) {
+            protocol.parse(message.method(), message.isReply(), message.payload())
+                    .ifPresent(content -> subjects.add(event, content));
+            if (message.isReply()) {
+                addSubjects(event, message.request());
+            }
+        }
+    }
+
+    /** Notes what the entries are about that {@code event} is marked as applying. */
+    private void addSubjectsOfEntries(int eventIndex, Event event, NodeState state, List<NodeEffect> effects) {
+        List<com.google.protobuf.Message> contents = event.marks.stream()
+                .filter(mark -> mark.kind() == MarkKind.APPLY)
+                .flatMap(mark -> state.appliedFrom(mark.firstIndex(), effects).stream())
+                .flatMap(entry ->
+                        names.contentOf(entry.command(), state.shardStatus().isPresent()).stream())
+                .toList();
+        for (com.google.protobuf.Message content : contents) {
+            subjects.addApplied(event, content);
+            if (content instanceof GroupCommand command && command.hasConfig()) {
+                bucketChanges.observe(eventIndex, command.getConfig());
+            }
+        }
     }
 
     @Override
@@ -234,6 +257,7 @@ final class SimulationRecorder implements RunRecorder {
             state.forget();
         }
         state.observe(event, nodeEventInProgress, effects, simulation.nowMicros());
+        addSubjectsOfEntries(eventIndex, event, state, effects);
         if (simulation.eventCount() >= detailsFromEvent) {
             state.readFacts(event, effects);
         }
@@ -275,6 +299,7 @@ final class SimulationRecorder implements RunRecorder {
         Event event = events.get(events.lastOf(lane).orElseThrow());
         NodeState state = nodeStates.get(lane);
         state.scriptedRaft().ifPresent(raft -> raft.update(event));
+        addSubjectsOfEntries(events.lastOf(lane).orElseThrow(), event, state, List.of());
         if (event.hasMark(MarkKind.APPLY) && simulation.eventCount() >= detailsFromEvent) {
             state.readFacts(event, List.of());
             state.addChangedState(event);
@@ -316,6 +341,12 @@ final class SimulationRecorder implements RunRecorder {
                     names.describe(clientEvent));
             names.observe(node.address(), clientEvent);
             operations.observe(eventIndex, lane, clientEvent);
+            subjects.add(
+                    event,
+                    (clientEvent instanceof ClientEvent.Returned returned
+                                    ? returned.call()
+                                    : (ClientEvent.Called) clientEvent)
+                            .command());
         }
     }
 
@@ -331,14 +362,36 @@ final class SimulationRecorder implements RunRecorder {
         operations.forgetPending(lane -> !nodeStates.containsKey(lane));
     }
 
-    /** Keeps only the beginnings and the results of the commands of clients. */
+    /** Keeps only the calls and results of clients and, in lab 4, the writes and the changes of buckets. */
     void afterOmittedHandler(SimNode node, List<NodeEffect> effects) {
+        int lane = lane(node.address());
         for (NodeEffect effect : effects) {
             if (effect instanceof NodeEffect.Traced traced && traced.event() instanceof ClientEvent) {
-                int lane = lane(node.address());
                 events.add(lane, EventKind.EARLIER, Text.format("page.not-recorded"));
                 recordEffect(node, lane, events.current(), effect);
             }
+        }
+        Optional.ofNullable(nodeStates.get(lane))
+                .flatMap(NodeState::shardStatus)
+                .ifPresent(known -> recordOmittedEntries(lane, bucketChanges.appliedIndexOf(known.getGid()), effects));
+    }
+
+    /** Only the first server of a group that applies an entry gets an event. */
+    private void recordOmittedEntries(int lane, long appliedByGroup, List<NodeEffect> effects) {
+        NodeState state = nodeStates.get(lane);
+        List<NodeEffect.Applied> applied = state.appliedFrom(appliedByGroup + 1, effects);
+        if (applied.isEmpty()) {
+            return;
+        }
+        int eventIndex = events.all().size();
+        Event event = events.create(lane, EventKind.EARLIER, Text.format("page.not-recorded"));
+        state.observeOmitted(event, applied, simulation.nowMicros());
+        addSubjectsOfEntries(eventIndex, event, state, effects);
+        long lastIndex = applied.get(applied.size() - 1).index();
+        state.shardStatus().ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, lastIndex, status));
+        bucketChanges.takeDescriptions();
+        if (event.hasMark(MarkKind.BUCKET) || !event.writtenKeys.isEmpty()) {
+            events.add(event);
         }
     }
 
@@ -389,6 +442,7 @@ final class SimulationRecorder implements RunRecorder {
             // case the message violates a property.
             events.setCurrent(sent.sendingEventIndex);
             sendersByNumber.put(simulation.eventCount(), sent.sendingEventIndex);
+            addSubjects(events.get(sent.sendingEventIndex), message);
         }
         sent.from = from;
         sent.payload = message.payload();
@@ -402,7 +456,7 @@ final class SimulationRecorder implements RunRecorder {
             storage.addKnownEntries(request.getEntriesList());
         }
         if (content.orElse(null) instanceof ConfigReply reply && reply.hasConfig()) {
-            bucketChanges.observe(reply.getConfig());
+            bucketChanges.observe(events.current(), reply.getConfig());
         }
         if (isScripted) {
             protocol.parse(message.method(), false, (message.isReply() ? message.request() : message).payload())
@@ -536,6 +590,7 @@ final class SimulationRecorder implements RunRecorder {
                 operations.operations(),
                 bucketChanges.changes(),
                 bucketChanges.owners(),
+                subjects.keys(),
                 eventsThatExplainFailure,
                 earlierSimulationCount,
                 /* hasLineNumbers= */ false,
@@ -578,16 +633,29 @@ final class SimulationRecorder implements RunRecorder {
         Set<Integer> found = new TreeSet<>(omission == null ? transactions.mark(finding) : List.of());
         if (!eventsOfNonLinearizableOperation.isEmpty()) {
             found.addAll(eventsOfNonLinearizableOperation);
+            operations.operations().stream()
+                    .filter(operation -> operation.problem() != null)
+                    .flatMap(wrong -> operations.lastWriteBefore(wrong).stream())
+                    .forEach(write -> found.addAll(write.callAndReturn()));
             return List.copyOf(found);
         }
-        found.addAll(new ExplainingEvents(lanes, events.all(), messages.all(), finding)
-                .find(noticed, operations, this::eventsWithNumber));
+        Optional<Timeline.Operation> blamed = wrongOperation(finding, noticed.isPresent());
+        if (blamed.isPresent()
+                && scriptedRequests.isEmpty()
+                && finding.valuesOf(Argument.Type.KEY).findAny().isEmpty()) {
+            // without a key, a value in the finding also fits commands that have nothing to do with the wrong one
+            finding.events()
+                    .forEach(number ->
+                            eventsWithNumber(number).stream().findFirst().ifPresent(found::add));
+        } else {
+            found.addAll(new ExplainingEvents(lanes, events.all(), messages.all(), finding)
+                    .find(noticed, operations, this::eventsWithNumber));
+        }
         List<Timeline.Operation> named = scriptedRequests.namedIn(finding.facts()).stream()
                 .filter(operations::has)
                 .map(operations::get)
                 .toList();
         named.forEach(operation -> found.addAll(operation.callAndReturn()));
-        Optional<Timeline.Operation> blamed = wrongOperation(finding, noticed.isPresent());
         blamed.ifPresent(wrong -> {
             operations.lastWriteBefore(wrong).ifPresent(write -> found.addAll(write.callAndReturn()));
             operations.blame(wrong, events.all());
@@ -603,15 +671,12 @@ final class SimulationRecorder implements RunRecorder {
     }
 
     private Optional<Timeline.Operation> wrongOperation(Finding finding, boolean hasEventFailed) {
-        if (ABOUT_LAST_READ.stream().anyMatch(finding.facts()::has)) {
-            return finding.valuesOf(Argument.Type.KEY).findFirst().flatMap(key -> operations.lastRead(key.toString()));
-        } else if (hasEventFailed) {
-            return Optional.empty();
+        WrongResult wrong = new WrongResult(finding, operations, events.all());
+        if (wrong.lastRead().isPresent() || hasEventFailed) {
+            return wrong.lastRead();
         }
         return scriptedRequests.isEmpty()
-                ? operations
-                        .endingTheRun(events.all(), simulation.eventCount())
-                        .filter(last -> ABOUT_RESULTS.contains(finding.property()))
+                ? wrong.find(this::eventsWithNumber, simulation.eventCount(), /* isComplete= */ omission == null)
                 : scriptedRequests
                         .blamedIn(finding.facts())
                         .filter(operations::has)

@@ -16,6 +16,7 @@ import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +33,8 @@ import java.util.TreeSet;
  * @param bands faults with a duration
  * @param operations what the clients did
  * @param buckets changes of the status of buckets in lab 4
- * @param owners the owners of these buckets in the configurations that were sent in the run
+ * @param owners the owners of these buckets in the configurations of the run
+ * @param keys the keys that its events touch
  * @param keyEvents the events that the finding is about (see {@link ExplainingEvents})
  * @param earlierSimulationCount number of simulations of the same run that came before this one
  * @param hasLineNumbers whether the times are line numbers of a recorded history, not microseconds
@@ -49,6 +51,7 @@ public record Timeline(
         List<Operation> operations,
         List<BucketChange> buckets,
         List<Owner> owners,
+        List<Key> keys,
         List<Integer> keyEvents,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int earlierSimulationCount,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean hasLineNumbers,
@@ -75,6 +78,7 @@ public record Timeline(
                 operations,
                 buckets,
                 owners,
+                List.of(),
                 keyEvents,
                 earlierSimulationCount,
                 hasLineNumbers,
@@ -103,6 +107,7 @@ public record Timeline(
                 operations,
                 buckets,
                 owners,
+                keys,
                 newKeyEvents,
                 earlierSimulationCount,
                 hasLineNumbers,
@@ -120,6 +125,7 @@ public record Timeline(
                 operations,
                 buckets,
                 owners,
+                keys,
                 keyEvents,
                 earlierSimulationCount,
                 hasLineNumbers,
@@ -216,6 +222,18 @@ public record Timeline(
 
         /** The same for the {@link Variables} of the code under test; null for a row that no longer exists. */
         public Map<String, String> variables = new LinkedHashMap<>();
+
+        /** The names of the {@link Key}s in the commands and chunks that the event sends, receives or applies. */
+        public Set<String> keys = new LinkedHashSet<>();
+
+        /** The buckets that these name as a whole. */
+        public Set<Integer> buckets = new TreeSet<>();
+
+        /** Those of the keys to which the event applies a write. */
+        Set<String> writtenKeys = new TreeSet<>();
+
+        /** Whether one of the chunks is the first of its handover. */
+        boolean hasFirstChunk;
 
         /** Whether code has run whose source may be shown. */
         @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -330,6 +348,7 @@ public record Timeline(
      * @param order position of the command in the longest linearization; 0 if the command is not part of it
      * @param stateAfter the value of the key after the command in that linearization
      * @param problem why the result is impossible; null if it is possible
+     * @param key the name of the {@link Key} of a get or a write; null for other commands
      */
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     record Operation(
@@ -340,10 +359,33 @@ public record Timeline(
             Integer to,
             int order,
             String stateAfter,
-            String problem) {
+            String problem,
+            String key,
+            boolean writes) {
 
-        /** An operation of a history that the checker has explained. */
-        static Operation of(ExplainedOperation explained, int lane, int from, Integer to) {
+        /** An operation that has just been called. */
+        static Operation of(int lane, String text, int from) {
+            return new Operation(lane, text, null, from, null, 0, null, null, null, /* writes= */ false);
+        }
+
+        Operation on(String newKey, boolean isWrite) {
+            return new Operation(lane, text, result, from, to, order, stateAfter, problem, newKey, isWrite);
+        }
+
+        Operation between(int call, Integer end) {
+            return new Operation(lane, text, result, call, end, order, stateAfter, problem, key, writes);
+        }
+
+        Operation withResult(String newResult, int event) {
+            return new Operation(lane, text, newResult, from, event, order, stateAfter, problem, key, writes);
+        }
+
+        Operation withProblem(String newProblem) {
+            return new Operation(lane, text, result, from, to, order, stateAfter, newProblem, key, writes);
+        }
+
+        /** This operation in the words of the checker, which contain the result. */
+        Operation explainedAs(ExplainedOperation explained) {
             return new Operation(
                     lane,
                     explained.text(),
@@ -352,7 +394,9 @@ public record Timeline(
                     to,
                     explained.order(),
                     explained.stateAfter(),
-                    explained.hasImpossibleResult() ? explained.problem() : null);
+                    explained.hasImpossibleResult() ? explained.problem() : null,
+                    key,
+                    writes);
         }
 
         /**
@@ -388,6 +432,14 @@ public record Timeline(
     /** A group has changed the status of a bucket. */
     record BucketChange(int event, int bucket, long gid, String status, long version) {}
 
-    /** The group to which a configuration assigns a bucket; 0 if it assigns it to none. */
-    record Owner(long version, int bucket, long gid) {}
+    /**
+     * The group to which a configuration assigns a bucket; 0 if it assigns it to none.
+     *
+     * @param event the first one that has sent or applied this configuration
+     */
+    record Owner(int event, long version, int bucket, long gid) {}
+
+    /** A key of the store. {@code bucket} is null if the run has no buckets. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Key(String name, Integer bucket) {}
 }

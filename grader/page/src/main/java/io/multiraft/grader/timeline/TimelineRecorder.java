@@ -103,7 +103,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         return this;
     }
 
-    /** Lets this recorder leave out the middle of a long simulation, except for faults and the commands of clients. */
+    /** Lets this recorder leave out the middle of a long simulation, except for faults, commands and changes of buckets. */
     public TimelineRecorder without(OmittedEvents events) {
         omitted = events;
         return this;
@@ -256,7 +256,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
             return;
         } else if (omitsHandler) {
             omitsHandler = false;
+            isInspecting = true;
             lastSimulation.afterOmittedHandler(node, effects);
+            isInspecting = false;
             analyze(node, effects, Optional.empty());
             return;
         }

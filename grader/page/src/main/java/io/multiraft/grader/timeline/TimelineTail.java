@@ -39,6 +39,9 @@ final class TimelineTail {
                 .map(change -> new Timeline.BucketChange(
                         clip(change.event()), change.bucket(), change.gid(), change.status(), change.version()))
                 .toList();
+        List<Timeline.Owner> owners = whole.owners().stream()
+                .map(owner -> new Timeline.Owner(clip(owner.event()), owner.version(), owner.bucket(), owner.gid()))
+                .toList();
         List<Integer> keyEvents = whole.keyEvents().stream()
                 .map(this::indexOf)
                 .filter(Objects::nonNull)
@@ -51,7 +54,8 @@ final class TimelineTail {
                 bands(),
                 operations(),
                 buckets,
-                whole.owners(),
+                owners,
+                whole.keys(),
                 keyEvents,
                 whole.earlierSimulationCount(),
                 whole.hasLineNumbers(),
@@ -114,15 +118,7 @@ final class TimelineTail {
     private List<Timeline.Operation> operations() {
         return whole.operations().stream()
                 .filter(each -> each.to() == null || each.to() >= first)
-                .map(each -> new Timeline.Operation(
-                        each.lane(),
-                        each.text(),
-                        each.result(),
-                        clip(each.from()),
-                        indexOf(each.to()),
-                        each.order(),
-                        each.stateAfter(),
-                        each.problem()))
+                .map(each -> each.between(clip(each.from()), indexOf(each.to())))
                 .toList();
     }
 

@@ -31,21 +31,22 @@ import { parseLog, progressOf } from './log-cell.js';
  * @property {{bucket?: number}} [story]
  * @property {number[][]} eventsOfLane
  * @property {BucketChange[]} bucketChanges
- * @property {{version: number, bucket: number, gid: number}[]} owners
+ * @property {{event: number, version: number, bucket: number, gid: number}[]} owners
  * @property {() => number[]} orderedLanes
- * @property {(index: number) => {
+ * @property {(lane: number, index: number) => boolean} isDown
+ * @property {(lane: number, index: number) => {
  *   log?: string | null,
  *   commitIndex?: number,
  *   lastApplied?: number,
  *   lastIndex?: number,
  *   entries?: Entry[],
- * }} stateAfter
+ * }} stateOf
  */
 
 const PROPERTIES_OF_LOGS = ['LOG_MATCHING', 'LEADER_COMPLETENESS', 'STATE_MACHINE_SAFETY'];
 const COMPARED_ENTRIES = 10;
 const MAX_BUCKET_TABLES = 2;
-const MAX_VERSIONS = 8;
+const SHOWN_VERSIONS = 3;
 
 /**
  * The values of the finding's arguments of one type.
@@ -57,6 +58,22 @@ export function valuesOfType(heading, type) {
   return [
     ...new Set((heading.evidence?.arguments ?? []).filter((each) => each.type === type).map((each) => each.value)),
   ];
+}
+
+/**
+ * The last rows of a table, below one that says how many are folded. A click on that one shows them.
+ *
+ * @param {HTMLElement[]} rows
+ * @param {number} count
+ * @param {string} words the key of a message with the parameter `count`
+ */
+export function earlierRows(rows, count, words) {
+  if (rows.length <= count + 1) return rows;
+  const earlier = rows.slice(0, -count);
+  const button = html('button', { class: 'plain' }, say(words, { count: earlier.length }));
+  const fold = html('tr', { class: 'earlier' }, html('td', { colspan: rows[0].childElementCount }, button));
+  fold.addEventListener('click', () => fold.replaceWith(...earlier));
+  return [fold, ...rows.slice(-count)];
 }
 
 /**
@@ -72,12 +89,7 @@ function logsAfter(run, heading, index) {
   const group = (run.lanes.find((lane) => servers.includes(lane.name)) ?? run.lanes[run.events[index].lane ?? 0])
     ?.group;
   return run.orderedLanes().flatMap((lane) => {
-    const last = run.eventsOfLane[lane].filter((event) => event <= index).at(-1);
-    const {
-      log,
-      commitIndex = 0,
-      lastApplied,
-    } = last === undefined || run.lanes[lane].group !== group ? {} : run.stateAfter(last);
+    const { log, commitIndex = 0, lastApplied } = run.lanes[lane].group === group ? run.stateOf(lane, index) : {};
     return typeof log === 'string' ? [{ lane, segments: parseLog(log), commitIndex, lastApplied }] : [];
   });
 }
@@ -121,6 +133,7 @@ export function logComparison(run, heading, index) {
   const first = Math.max(1, Math.min(focus - COMPARED_ENTRIES / 2, end - COMPARED_ENTRIES + 1));
   const indices = Array.from({ length: Math.min(COMPARED_ENTRIES, end - first + 1) }, (none, offset) => first + offset);
   const isScripted = (/** @type {Log} */ log) => run.lanes[log.lane].role === 'test';
+  const isDown = (/** @type {Log} */ log) => run.isDown(log.lane, index);
   const cell = (/** @type {Log} */ log, /** @type {number} */ at) => {
     const term = termAt(log, at);
     if (term === undefined)
@@ -142,11 +155,12 @@ export function logComparison(run, heading, index) {
     ...indices.map((at) => html('th', { class: named.includes(at) ? 'named' : '' }, String(at))),
     html('th', {}, say('last-index')),
   );
-  const rows = logs.map((log) =>
+  const shown = logs.filter((log) => !isScripted(log) || indices.some((at) => termAt(log, at)));
+  const rows = shown.map((log) =>
     html(
       'tr',
       {},
-      html('th', {}, run.lanes[log.lane].name + (isScripted(log) ? '*' : '')),
+      html('th', {}, run.lanes[log.lane].name + (isScripted(log) ? '*' : isDown(log) ? '†' : '')),
       ...indices.map((at) => cell(log, at)),
       html('th', {}, isScripted(log) ? '' : String(lastIndex(log))),
     ),
@@ -158,7 +172,8 @@ export function logComparison(run, heading, index) {
     html('table', {}, head, ...rows),
     html('p', { class: 'legend' }, legend(['log']).slice(1)),
     html('p', {}, say('logs-legend')),
-    logs.some(isScripted) ? html('p', {}, say('scripted-logs')) : undefined,
+    shown.some(isScripted) ? html('p', {}, say('scripted-logs')) : undefined,
+    logs.some(isDown) ? html('p', {}, say('crashed-logs')) : undefined,
   );
 }
 
@@ -176,57 +191,66 @@ export function bucketsOfFinding(run, heading) {
 }
 
 /**
- * For each bucket of the finding: its owner in each configuration, and its statuses in each group up to an event.
+ * The owner of a bucket in each configuration that exists after an event, and its statuses in each group up to then.
+ * Versions that change nothing share the row of the one before them.
+ *
+ * @param {RunData} run
+ * @param {number} bucket
+ * @param {number} index
+ * @param {number[]} named the versions that the finding names
+ */
+function ownerTable(run, bucket, index, named) {
+  const isKnown = (/** @type {{bucket: number, event: number}} */ fact) =>
+    fact.bucket === bucket && fact.event <= index;
+  const changes = run.bucketChanges.filter(isKnown);
+  const owners = new Map(run.owners.filter(isKnown).map(({ version, gid }) => [version, gid]));
+  const ascending = (/** @type {number[]} */ numbers) => [...new Set(numbers)].sort((a, b) => a - b);
+  const groups = ascending(changes.map(({ gid }) => gid));
+  const changing = new Set(changes.map(({ version }) => version));
+  /** @type {{first: number, last: number}[]} */
+  const ranges = [];
+  for (const version of ascending([...changing, ...owners.keys()]).filter((each) => each > 0 || changing.has(each))) {
+    const previous = ranges.at(-1);
+    const isNew = changing.has(version) || named.includes(version) || owners.get(version) !== owners.get(version - 1);
+    if (previous && !isNew) previous.last = version;
+    else ranges.push({ first: version, last: version });
+  }
+  const rows = ranges.map(({ first, last }) => {
+    const owner = owners.get(first);
+    const chipsOf = (/** @type {number} */ gid) =>
+      changes
+        .filter((change) => change.version === first && change.gid === gid)
+        .map(({ status }) => html('span', { class: `chip ${status}` }, status.toUpperCase()));
+    return html(
+      'tr',
+      {},
+      html('th', { class: named.includes(first) ? 'named' : '' }, first === last ? `${first}` : `${first}–${last}`),
+      html('td', {}, owner === undefined ? '?' : owner === 0 ? say('no-owner') : String(owner)),
+      ...groups.map((gid) => html('td', {}, chipsOf(gid))),
+    );
+  });
+  const head = [say('version'), say('owner'), ...groups.map((gid) => say('group', { gid }))];
+  const headRow = html('tr', {}, ...head.map((name) => html('th', {}, name)));
+  return rows.length
+    ? [
+        html('h3', {}, say('owners', { bucket })),
+        html('table', {}, headRow, earlierRows(rows, SHOWN_VERSIONS, 'earlier-rows')),
+      ]
+    : [];
+}
+
+/**
+ * A table of owners and statuses for the bucket that the reader follows, or else for those of the finding.
  *
  * @param {RunData} run
  * @param {Heading} heading
  * @param {number} index the selected event
+ * @param {number} [followed]
  */
-export function bucketOwners(run, heading, index) {
-  const tables = bucketsOfFinding(run, heading)
-    .slice(0, MAX_BUCKET_TABLES)
-    .flatMap((bucket) => {
-      const changes = run.bucketChanges.filter((change) => change.bucket === bucket && change.event <= index);
-      const owners = run.owners.filter((owner) => owner.bucket === bucket);
-      const ascending = (/** @type {number[]} */ numbers) => [...new Set(numbers)].sort((a, b) => a - b);
-      const versions = ascending([...changes, ...owners].map(({ version }) => version));
-      const ownerIn = (/** @type {number} */ version) => owners.find((owner) => owner.version === version)?.gid;
-      const groups = ascending(changes.map(({ gid }) => gid));
-      const named = valuesOfType(heading, 'version').map(Number);
-      const isShown = (/** @type {number} */ version) =>
-        named.includes(version) ||
-        ownerIn(version) !== ownerIn(version - 1) ||
-        changes.some((change) => change.version === version);
-      const cell = (/** @type {number} */ version, /** @type {number} */ gid) =>
-        html(
-          'td',
-          {},
-          ...changes
-            .filter((change) => change.version === version && change.gid === gid)
-            .map(({ status }) => html('span', { class: `chip ${status}` }, status.toUpperCase())),
-        );
-      const rows = versions
-        .filter(isShown)
-        .slice(-MAX_VERSIONS)
-        .map((version) => {
-          const owner = ownerIn(version);
-          const name = owner === undefined ? '?' : owner === 0 ? say('no-owner') : String(owner);
-          return html(
-            'tr',
-            {},
-            html('th', { class: named.includes(version) ? 'named' : '' }, String(version)),
-            html('td', {}, name),
-            ...groups.map((gid) => cell(version, gid)),
-          );
-        });
-      const head = [say('version'), say('owner'), ...groups.map((gid) => say('group', { gid }))];
-      return rows.length
-        ? [
-            html('h3', {}, say('owners', { bucket })),
-            html('table', {}, html('tr', {}, ...head.map((name) => html('th', {}, name))), ...rows),
-          ]
-        : [];
-    });
+export function bucketOwners(run, heading, index, followed) {
+  const named = valuesOfType(heading, 'version').map(Number);
+  const buckets = followed === undefined ? bucketsOfFinding(run, heading).slice(0, MAX_BUCKET_TABLES) : [followed];
+  const tables = buckets.flatMap((bucket) => ownerTable(run, bucket, index, named));
   return tables.length ? html('section', { class: 'evidence owners' }, ...tables) : undefined;
 }
 
@@ -240,8 +264,7 @@ export function bucketOwners(run, heading, index) {
 export function scriptedLogs(run, heading, index) {
   const named = valuesOfType(heading, 'index').map(Number);
   const states = run.orderedLanes().flatMap((lane) => {
-    const last = run.eventsOfLane[lane].filter((event) => event <= index).at(-1);
-    const state = last === undefined ? {} : run.stateAfter(last);
+    const state = run.stateOf(lane, index);
     const { entries = [], lastIndex: end = 0 } = state;
     const earlier = run.eventsOfLane[lane]
       .filter((event) => event < index)
@@ -258,6 +281,8 @@ export function scriptedLogs(run, heading, index) {
       states.flatMap((state) => [...state.replaced, ...state.entries]).map((entry) => [keyOf(entry), entry]),
     ).values(),
   ].sort((a, b) => a.index - b.index);
+  const [first, last] = [entries[0].index, entries[entries.length - 1].index];
+  const end = Math.max(...states.map(({ state }) => state.lastIndex ?? 0));
   const rows = entries.map((entry) => {
     const cells = states.map(({ entries: own, replaced, state }) => {
       if (replaced.some((each) => keyOf(each) === keyOf(entry)))
@@ -293,6 +318,7 @@ export function scriptedLogs(run, heading, index) {
     { class: 'evidence entries' },
     html('h3', {}, say('logs')),
     html('table', {}, head, ...rows),
+    first > 1 || last < end ? html('p', {}, say('some-entries', { first, last, end })) : undefined,
     html('p', { class: 'legend' }, legend(['log']).slice(1), say('entries-legend')),
   );
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The space-time diagram: a lane for each node, time runs downwards. Draws only the rows that are visible.
 
+import { fitColumns } from './columns.js';
 import { html, svg } from './elements.js';
 import { fitted, widthOf, wrapped } from './labels.js';
 import { roleName, say } from './messages.js';
@@ -17,6 +18,13 @@ const SHARE_OF_LANES = 0.4;
 /** A story needs the room for its labels. */
 const STORY_LANE_WIDTH = 48;
 const LINE_HEIGHT = 13;
+const FOLD_HEIGHT = 14;
+
+/** A narrower lane has no room for its name, even if that is written upwards. */
+const MIN_LANE_WIDTH = 14;
+
+/** The strips of further buckets are left out if they would take more than this share of the width. */
+const SHARE_OF_STRIPS = 0.2;
 
 export class Lanes {
   /**
@@ -54,26 +62,61 @@ export class Lanes {
     this.width = this.scroller.clientWidth;
     this.height = this.scroller.clientHeight;
     const order = this.rows.lanes();
-    this.columns = this.rows.groups?.columns(order) ?? order.map((lane) => ({ name: this.run.lanes[lane].name, role: this.run.lanes[lane].role, lanes: [lane] }));
-    this.groups = [...new Set(this.run.bucketChanges.map((change) => change.gid))].sort((a, b) => a - b);
-    const bucketWidth = this.buckets.length * (this.groups.length * BUCKET_STRIP_WIDTH + 14);
-    this.lanesEnd = this.width - bucketWidth;
-    const left = this.timeWidth + this.networkWidth;
-    this.laneWidth = Math.min(this.rows.tellsStory ? STORY_LANE_WIDTH : 90, ((this.lanesEnd - left) * this.share) / Math.max(1, this.columns.length));
-    this.labelX = left + this.columns.length * this.laneWidth + 10;
-    this.x = new Map(this.columns.flatMap(({ lanes }, position) => lanes.map((lane) => [lane, left + (position + 0.5) * this.laneWidth])));
-    this.spacer.style.height = `${this.rows.rows.length * this.rowHeight + 40}px`;
+    this.allColumns = this.rows.groups?.columns(order) ?? order.map((lane) => ({ name: this.run.lanes[lane].name, role: this.run.lanes[lane].role, lanes: [lane] }));
+    this.#layoutStrips();
+    this.left = this.timeWidth + this.networkWidth;
+    const room = (this.lanesEnd - this.left) * this.share;
+    this.capacity = Math.max(2, Math.min(this.allColumns.length, Math.floor(room / MIN_LANE_WIDTH)));
+    const count = Math.max(1, Math.min(this.capacity, this.allColumns.length));
+    this.laneWidth = Math.min(this.rows.tellsStory ? STORY_LANE_WIDTH : 90, room / count);
+    this.labelX = this.left + count * this.laneWidth + 10;
+    this.tops = [0];
+    for (const row of this.rows.rows) this.tops.push(this.tops.at(-1) + (row.event === undefined ? Math.min(FOLD_HEIGHT, this.rowHeight) : this.rowHeight));
+    this.spacer.style.height = `${this.tops.at(-1) + 40}px`;
+    this.columns = undefined;
     this.#layoutArrows();
-    this.#drawHeader();
     this.draw();
+  }
+
+  /** Each bucket has a strip for each group that has ever had it. */
+  #layoutStrips() {
+    this.strips = [];
+    let width = 0;
+    for (const bucket of this.buckets) {
+      const changes = this.run.bucketChanges.filter((change) => change.bucket === bucket);
+      const groups = [...new Set(changes.map(({ gid }) => gid))].sort((a, b) => a - b);
+      const own = groups.length * BUCKET_STRIP_WIDTH + 14;
+      if (!groups.length || (width > 0 && width + own > this.width * SHARE_OF_STRIPS)) continue;
+      this.strips.push({ bucket, changes, groups, offset: width });
+      width += own;
+    }
+    this.lanesEnd = this.width - width;
+  }
+
+  /** If there are too many lanes, it depends on the rows on the screen which of them are drawn. */
+  #placeColumns() {
+    const isCrowded = this.allColumns.length > this.capacity;
+    const columns = isCrowded ? fitColumns(this.allColumns, this.capacity, this.#activeLanes()) : this.allColumns;
+    if (JSON.stringify(columns) === JSON.stringify(this.columns)) return;
+    this.columns = columns;
+    this.x = new Map(columns.flatMap(({ lanes }, position) => lanes.map((lane) => [lane, this.left + (position + 0.5) * this.laneWidth])));
+    this.#drawHeader(isCrowded);
+  }
+
+  /** The lanes of the rows on the screen, and then those at the other ends of their arrows. */
+  #activeLanes() {
+    const isVisible = (row) => 0 <= this.y(row) && this.y(row) <= this.height;
+    const events = this.#visibleRows().filter(([, number]) => isVisible(number)).map(([row]) => row.event);
+    const messages = this.arrows.filter(({ from, to }) => isVisible(from) || isVisible(to)).map(({ index }) => this.run.messages[index]);
+    events.sort((a, b) => (b === this.selected) - (a === this.selected));
+    return [...events.map((index) => this.run.events[index]?.lane), ...messages.flatMap(({ from, to }) => [from, to])];
   }
 
   /** The messages whose sending and handling are both shown, and the lost ones that are shown. */
   #layoutArrows() {
     this.arrows = [];
     this.run.messages.forEach((message, index) => {
-      if (message.event === undefined || !this.x.has(message.from) || !this.x.has(message.to)) return;
-      if (message.from !== message.to && this.x.get(message.from) === this.x.get(message.to)) return;
+      if (message.event === undefined || this.rows.hiddenKinds.has(message.method)) return;
       if (this.rows.tellsStory && !this.run.isAside(message)) this.#addShortArrows(message, index);
       if (this.rows.isFolded(message.event)) return;
       const from = this.rows.rowOf[message.event];
@@ -94,11 +137,15 @@ export class Lanes {
 
   /** A click on a group opens it, and one on any of its servers closes it again. Other lanes are hidden by a click. */
   #laneButton({ name, role, group, lanes: [lane, ...others] }) {
+    if (role === 'others') {
+      return html('span', { class: 'lane others', title: [lane, ...others].map((each) => this.run.nameOf(each)).join(', '), style: `left:${this.x.get(lane)}px` }, name);
+    }
     const isHidden = this.rows.hiddenLanes.has(lane);
     const isClosed = others.length > 0;
     const title = group ? say(isClosed ? 'open-group' : 'close-group', { group }) : say(isHidden ? 'show-lane' : 'hide-lane', { role: say(`lane-${role}`) });
-    const style = isHidden ? undefined : `left:${this.x.get(lane)}px;max-width:${Math.max(20, this.laneWidth - 2)}px`;
-    const onclick = () => (group ? this.actions.toggleGroup(group) : this.actions.toggle(lane));
+    const style = isHidden ? undefined : `left:${this.x.get(lane)}px;max-width:${Math.max(MIN_LANE_WIDTH, this.laneWidth - 2)}px`;
+    // after the first click of a double click, another lane is in this place
+    const onclick = ({ detail }) => detail < 2 && (group ? this.actions.toggleGroup(group) : this.actions.toggle(lane));
     return html(
       'button',
       { class: `lane ${role}${isHidden ? ' hidden' : ''}`, title, style, onclick, 'data-group': group, 'aria-expanded': group && String(!isClosed) },
@@ -107,43 +154,58 @@ export class Lanes {
     );
   }
 
-  #drawHeader() {
+  #drawHeader(isCrowded) {
     const hiddenColumns = [...this.rows.hiddenLanes].map((lane) => ({ name: this.run.lanes[lane].name, role: this.run.lanes[lane].role, lanes: [lane] }));
     const lanes = [...this.columns, ...hiddenColumns].map((column) => this.#laneButton(column));
-    const buckets = this.buckets.map((bucket, position) =>
+    const buckets = this.strips.map((strip) =>
       html(
         'span',
-        { class: 'bucket', style: `left:${this.#bucketX(position, 0) - 4}px`, title: say('bucket-strips', { bucket }) },
-        `b${bucket}`,
-        html('small', {}, ...this.groups.map((gid) => html('span', {}, String(gid)))),
+        { class: 'bucket', style: `left:${this.#stripX(strip, 0) - 4}px`, title: say('bucket-strips', strip) },
+        `b${strip.bucket}`,
+        html('small', {}, ...strip.groups.map((gid) => html('span', {}, String(gid)))),
       ),
     );
     const hidden = lanes.filter((lane) => lane.classList.contains('hidden'));
+    const absent = this.run.lanes.length - this.x.size - hidden.length;
     this.header.classList.remove('narrow');
     this.header.replaceChildren(
       html('span', { class: 'time' }, this.run.hasLineNumbers ? say('line') : say('seconds')),
       ...lanes.filter((lane) => !hidden.includes(lane)),
       ...buckets,
-      hidden.length ? html('div', { class: 'hidden-lanes' }, say('hidden-lanes'), ' ', ...hidden) : '',
+      html(
+        'div',
+        { class: 'hidden-lanes', style: `left:${this.labelX}px;right:${this.width - this.lanesEnd}px` },
+        absent > 0 ? html('span', { class: 'absent-lanes' }, say('absent-lanes', { count: absent }), ' ') : undefined,
+        hidden.length ? [say('hidden-lanes'), ' ', ...hidden] : undefined,
+      ),
     );
     // if a name does not fit, all are written upwards, so that no two are cut to the same letters
-    this.header.classList.toggle('narrow', lanes.some((lane) => lane.scrollWidth > lane.clientWidth));
-    this.header.style.minHeight = `${Math.max(0, ...lanes.map((lane) => lane.offsetHeight)) + 8}px`;
+    this.header.classList.toggle('narrow', isCrowded || lanes.some((lane) => lane.scrollWidth > lane.clientWidth));
+    // the height must not depend on the lanes on the screen, because these depend on it
+    const height = isCrowded ? this.allColumns.reduce((most, { name }) => Math.max(most, widthOf(name, `600 ${this.font}`) + 14), 0) : Math.max(0, ...lanes.map((lane) => lane.offsetHeight));
+    this.header.style.minHeight = `${Math.ceil(height) + 8}px`;
   }
 
-  #bucketX(position, group) {
-    return this.lanesEnd + 8 + position * (this.groups.length * BUCKET_STRIP_WIDTH + 14) + group * BUCKET_STRIP_WIDTH;
+  #stripX({ offset }, group) {
+    return this.lanesEnd + 8 + offset + group * BUCKET_STRIP_WIDTH;
   }
 
+  /** The middle of a row on the screen. `row` may lie between two rows, or outside of all. */
   y(row) {
-    return (row + 0.5) * this.rowHeight - this.top;
+    const nearest = Math.max(0, Math.min(this.tops.length - 2, Math.round(row)));
+    return (this.tops[nearest] + this.tops[nearest + 1]) / 2 + (row - nearest) * this.rowHeight - this.top;
+  }
+
+  /** The area of a row on the screen. */
+  #box(row) {
+    return { x: 0, y: this.tops[row] - this.top, width: this.width, height: this.tops[row + 1] - this.tops[row] };
   }
 
   /** Scrolls so that an event is visible. */
   reveal(index, position = 0.5) {
-    const y = this.rows.rowOf[index] * this.rowHeight;
+    const y = this.tops[this.rows.rowOf[index]];
     const { scrollTop, clientHeight } = this.scroller;
-    if (y < scrollTop + this.rowHeight || y > scrollTop + clientHeight - 2 * this.rowHeight) {
+    if (y < scrollTop || y > scrollTop + clientHeight - this.rowHeight) {
       this.scroller.scrollTop = y - clientHeight * position;
     }
     this.#requestDraw();
@@ -151,14 +213,15 @@ export class Lanes {
 
   draw() {
     this.top = this.scroller.scrollTop;
-    this.first = Math.max(0, Math.floor(this.top / this.rowHeight) - 1);
-    this.last = Math.min(this.rows.rows.length - 1, Math.ceil((this.top + this.height) / this.rowHeight));
+    this.first = Math.max(0, this.tops.findLastIndex((top) => top <= this.top) - 1);
+    this.last = Math.min(this.rows.rows.length - 1, this.tops.findLastIndex((top) => top <= this.top + this.height) + 1);
+    this.#placeColumns();
     this.canvas.setAttribute('width', this.width);
     this.canvas.setAttribute('height', this.height);
     this.canvas.replaceChildren(
       svg('g', {}, this.#drawRowBackgrounds()),
       svg('g', {}, this.#drawGuides()),
-      svg('g', {}, this.#drawLanes(), this.#drawBands(), this.#drawOperations(), this.#drawBuckets()),
+      svg('g', {}, this.#drawLanes(), this.#drawUnrecorded(), this.#drawBands(), this.#drawOperations(), this.#drawBuckets()),
       svg('g', {}, this.#drawArrows()),
       svg('g', {}, this.#drawRows()),
     );
@@ -175,15 +238,7 @@ export class Lanes {
     };
     return this.#visibleRows()
       .filter(([row]) => ['folded', 'selected', 'end'].includes(classOf(row)))
-      .map(([row, number]) =>
-        svg('rect', {
-          class: classOf(row),
-          x: 0,
-          y: this.y(number) - this.rowHeight / 2,
-          width: this.width,
-          height: this.rowHeight,
-        }),
-      );
+      .map(([row, number]) => svg('rect', { class: classOf(row), ...this.#box(number) }));
   }
 
   /** A faint line leads from each event of a node to its label. */
@@ -219,11 +274,20 @@ export class Lanes {
     return this.columns.map(({ role: kind, lanes: [lane, ...others] }) => {
       const x = this.x.get(lane);
       const base = svg('line', { class: 'lifeline', x1: x, x2: x, y1: 0, y2: this.height });
-      if (others.length) return kind === 'test' ? base : svg('line', { class: 'lifeline of-group', x1: x, x2: x, y1: 0, y2: this.height });
+      if (others.length || kind === 'others') return kind === 'test' || kind === 'others' ? base : svg('line', { class: 'lifeline of-group', x1: x, x2: x, y1: 0, y2: this.height });
       const segments = this.#segments(this.run.roles[lane], ({ role, term }, y1, y2) =>
         svg('line', { class: `lifeline ${role ?? ''}`, x1: x, x2: x, y1, y2 }, svg('title', {}, say('role-and-term', { role: roleName(role ?? '?'), term: term ?? '?' }))),
       );
       return svg('g', {}, base, ...segments);
+    });
+  }
+
+  /** Covers the colours of the lanes where the roles are not known. */
+  #drawUnrecorded() {
+    return this.run.unrecorded.flatMap(({ from, to }) => {
+      const y = Math.max(0, this.y(this.rows.rowOf[from]));
+      const height = Math.min(this.height, this.y(this.rows.rowOf[to] ?? this.rows.rows.length)) - y;
+      return height > 0 ? [svg('rect', { class: 'unrecorded', x: this.left, y, width: this.labelX - 6 - this.left, height }, svg('title', {}, this.run.omission))] : [];
     });
   }
 
@@ -250,7 +314,8 @@ export class Lanes {
       const from = this.rows.rowOf[operation.from];
       const to = operation.to === undefined ? this.rows.rows.length : this.rows.rowOf[operation.to];
       if (to < this.first || from > this.last || !this.x.has(operation.lane)) return [];
-      if (this.rows.tellsStory && this.rows.isFolded(operation.from) && !operation.problem) return [];
+      const isFolded = this.rows.isFolded(operation.from) && (operation.to === undefined || this.rows.isFolded(operation.to));
+      if (isFolded && !operation.problem && (this.rows.tellsStory || this.rows.followed || from === to)) return [];
       const y = Math.max(-20, this.y(from) - 4);
       const height = Math.max(8, Math.min(this.height + 20, this.y(to) + 4) - y);
       const kind = operation.problem ? 'problem' : operation.to === undefined ? 'pending' : '';
@@ -261,10 +326,11 @@ export class Lanes {
   }
 
   #drawBuckets() {
-    return this.buckets.flatMap((bucket, position) =>
-      this.groups.flatMap((gid, group) => {
-        const changes = this.run.bucketChanges.filter((change) => change.bucket === bucket && change.gid === gid);
-        const x = this.#bucketX(position, group);
+    return this.strips.flatMap((strip) =>
+      strip.groups.flatMap((gid, group) => {
+        const { bucket } = strip;
+        const changes = strip.changes.filter((change) => change.gid === gid);
+        const x = this.#stripX(strip, group);
         return this.#segments(changes, ({ status, version }, y1, y2) =>
           svg(
             'rect',
@@ -278,11 +344,12 @@ export class Lanes {
 
   #isDimmed(index) {
     const isOfTest = ['fault', 'step'].includes(this.run.events[index].kind);
-    return this.chain.size > 0 && !isOfTest && !this.chain.has(index) && index !== this.selected && !this.matches.has(index);
+    return this.chain.size > 0 && !this.rows.followed && !isOfTest && !this.chain.has(index) && index !== this.selected && !this.matches.has(index);
   }
 
   #drawArrows() {
-    const visible = this.arrows.filter(({ from, to }) => Math.max(from, to) >= this.first && Math.min(from, to) <= this.last);
+    const hasLanes = ({ from, to }) => this.x.has(from) && this.x.has(to) && (from === to || this.x.get(from) !== this.x.get(to));
+    const visible = this.arrows.filter(({ index, from, to }) => Math.max(from, to) >= this.first && Math.min(from, to) <= this.last && hasLanes(this.run.messages[index]));
     const isImportant = ({ index, event }) =>
       this.chain.has(this.run.messages[index].event) && (event === undefined || this.chain.has(event));
     const important = visible.filter(isImportant);
@@ -301,9 +368,10 @@ export class Lanes {
     const isLost = event === undefined && message.lost !== undefined && !message.inFlight;
     const classes = ['arrow', message.method, message.reply ? 'reply' : ''];
     if (Run.isHeartbeat(message)) classes.push('heartbeat');
-    if (isDimmed && !isSelected && this.chain.size > 0) classes.push('dimmed');
+    if (isDimmed && !isSelected && this.chain.size > 0 && !this.rows.followed) classes.push('dimmed');
     if (copy > 0) classes.push('duplicate');
     if (this.run.isLate(message)) classes.push('late');
+    if (event !== undefined && event === this.run.wrongOperation?.to) classes.push('violation');
     if (isLost) classes.push('lost');
     else if (event === undefined) classes.push(message.lost === undefined && message.event === this.run.events.at(-1).cause ? 'violation' : 'in-flight');
     const title = svg('title', {}, `${Run.kindOf(message)} ${this.run.nameOf(message.from)} → ${this.run.nameOf(message.to)}: ${message.text ?? ''}${event === undefined ? ` (${message.lost ?? say('run-ended')})` : ''}`);
@@ -323,7 +391,7 @@ export class Lanes {
   #drawRows() {
     let previousTime;
     return this.#visibleRows().map(([row, number]) => {
-      if (row.event === undefined) return this.#drawFold(row, this.y(number));
+      if (row.event === undefined) return this.#drawFold(row, number);
       const event = this.run.events[row.event];
       const time = this.run.timeText(event.time, 4);
       const group = this.#drawEvent(row.event, event, this.y(number), time === previousTime ? '' : time);
@@ -332,16 +400,16 @@ export class Lanes {
     });
   }
 
-  #drawFold(fold, y) {
+  #drawFold(fold, row) {
     const count = fold.to - fold.from + 1;
     const micros = this.run.events[fold.to].time - this.run.events[fold.from].time;
     const millis = (micros / 1000).toFixed(micros < 10_000 ? 1 : 0);
-    const text = say(this.run.hasLineNumbers ? 'fold' : 'timed-fold', { count, millis });
+    const text = say(this.run.hasLineNumbers || !micros ? 'fold' : 'timed-fold', { count, millis });
     return svg(
       'g',
       { class: 'fold', onclick: () => this.actions.open(fold) },
-      svg('rect', { x: 0, y: y - this.rowHeight / 2, width: this.width, height: this.rowHeight }),
-      this.rowHeight >= 14 ? svg('text', { x: this.labelX, y: y + 4 }, text) : undefined,
+      svg('rect', { ...this.#box(row), width: this.lanesEnd }),
+      this.rowHeight >= 14 ? svg('text', { x: this.labelX, y: this.y(row) + 4 }, text) : undefined,
     );
   }
 
@@ -352,7 +420,9 @@ export class Lanes {
     if (this.#isDimmed(index)) classes.push('dimmed');
     if (this.matches.has(index)) classes.push('match');
     if (this.run.keyEvents.includes(index)) classes.push('key');
+    if (index === this.run.wrongOperation?.to) classes.push('wrong');
     const content = ['end', 'step'].includes(event.kind) ? [] : [svg('circle', { cx: x, cy: y, r: this.rowHeight >= 14 ? 5 : 2.5 })];
+    content.push(svg('rect', { class: 'target', x: this.labelX, y: y - this.rowHeight / 2, width: Math.max(0, this.lanesEnd - this.labelX), height: this.rowHeight }));
     if (this.rowHeight >= 14) {
       content.push(svg('text', { class: 'time', x: 4, y: y + 4 }, time), this.#drawLabel(index, y));
     }
@@ -366,8 +436,10 @@ export class Lanes {
     const name = (number ? `${number}. ` : '') + (lane === undefined ? '' : `${this.run.nameOf(lane)}  `);
     const bold = `600 ${this.font}`;
     const width = this.lanesEnd - this.labelX - widthOf(`${name}    `, this.font);
-    if (this.run.events[index].repeats || number) {
-      const lines = wrapped(this.actions.headline(index), width, bold, this.rowHeight < 2 * LINE_HEIGHT ? 1 : 2);
+    const isMarked = this.run.events[index].repeats || number;
+    const maxLines = this.rowHeight < 2 * LINE_HEIGHT ? 1 : 2;
+    if (isMarked || (maxLines > 1 && widthOf(this.run.outcome(index), bold) > width)) {
+      const lines = wrapped(isMarked ? this.actions.headline(index) : this.run.outcome(index), width, bold, maxLines);
       const x = this.labelX + widthOf(name, this.font);
       const top = y + 4 - ((lines.length - 1) * LINE_HEIGHT) / 2;
       return svg('text', { class: 'label', x: this.labelX, y: top }, name, lines.map((line, number) => svg('tspan', { class: 'outcome', x, y: top + number * LINE_HEIGHT }, line)));

@@ -29,7 +29,7 @@ export function statusName(status) {
 export function dataView(data, other, limit = Infinity) {
   const facts = data.facts ?? [];
   const buckets = data.buckets ?? [];
-  const boxes = buckets.map((bucket) => bucketBox(bucket, facts, other, limit));
+  const boxes = buckets.map((bucket) => bucketBox(bucket, data.facts, other, limit));
   const outside = facts.filter((fact) => !buckets.some(({ bucket }) => bucket === fact.bucket));
   return [...boxes, ...factViews(outside, other, limit)];
 }
@@ -44,25 +44,23 @@ export function dataView(data, other, limit = Infinity) {
 function factViews(facts, other, limit) {
   const changed = facts.filter((fact) => other.facts?.every(({ id, text }) => id !== fact.id || text !== fact.text));
   const ordered = facts.length > limit ? [...new Set([...changed, ...facts])] : facts;
-  const views = [];
-  for (const fact of ordered.slice(0, limit)) {
+  const views = ordered.map((fact) => {
     const classes = changed.includes(fact) ? `fact ${fact.kind} changed` : `fact ${fact.kind}`;
-    views.push(html('div', { class: classes, 'data-part': fact.id }, fact.text));
-  }
-  if (facts.length > limit) {
-    views.push(html('div', { class: 'fact', title: facts.map(({ text }) => text).join('\n') }, '…'));
-  }
-  return views;
+    return html('div', { class: classes, 'data-part': fact.id }, fact.text);
+  });
+  const further = views.splice(limit);
+  const summary = html('summary', { class: 'fact none' }, say('more-data', { count: further.length }));
+  return further.length ? [...views, html('details', {}, summary, further)] : views;
 }
 
 /**
  * @param {Bucket} bucket
- * @param {Fact[]} facts of the whole server
+ * @param {Fact[] | null | undefined} facts of the whole server, if they are known
  * @param {Data} other
  * @param {number} limit
  */
 function bucketBox({ bucket, status, version, records }, facts, other, limit) {
-  const own = facts.filter((fact) => fact.bucket === bucket);
+  const own = (facts ?? []).filter((fact) => fact.bucket === bucket);
   const heading = html('div', { class: 'lid' }, html('b', {}, say('bucket', { bucket })));
   const asPrimary = own.filter(({ kind }) => kind === 'primary' || kind === 'decision');
   if (asPrimary.length) {
@@ -73,10 +71,10 @@ function bucketBox({ bucket, status, version, records }, facts, other, limit) {
   heading.append(' ', html('span', { class: isChanged ? 'changed' : '' }, statusName(status)));
 
   const content = factViews(own, other, limit);
-  if (records && own.every(({ kind }) => kind === 'session')) {
+  if (records > own.filter(({ kind }) => kind !== 'session').length) {
     content.unshift(html('div', { class: 'fact' }, say('keys', { count: records })));
   }
-  if (!content.length) content.push(html('div', { class: 'fact none' }, say('empty')));
+  if (!content.length) content.push(html('div', { class: 'fact none' }, say(facts ? 'empty' : 'content-unknown')));
   const title = say('since-version', { version });
   return html('div', { class: `bucket-box ${status}`, 'data-part': `bucket:${bucket}`, title }, heading, content);
 }

@@ -10,21 +10,21 @@ import { headline } from './story.js';
 export class PageCode {
   /**
    * @param {import('./run.js').Run} run
-   * @param {((index: number) => void) | undefined} select selects an event in the diagram; undefined without a diagram
+   * @param {(index: number) => void} select selects an event, or a call of a test without a network
    */
   constructor(run, select) {
     this.run = run;
+    this.select = select;
     this.panel = /** @type {HTMLElement} */ (document.getElementById('code'));
     this.button = /** @type {HTMLElement} */ (document.getElementById('toggle-code'));
     this.exists = run.listing?.methods.length > 0;
     this.button.hidden = !this.exists;
-    this.button.addEventListener('click', () => this.toggle());
+    this.button.addEventListener('click', ({ detail }) => detail < 2 && this.toggle());
     this.toggle();
     const showOrigin = (/** @type {import('./origins.js').FieldQuestion} */ question) => {
       const origin = findOrigin(run.events, run.events[question.index].lane, question);
       if (!origin) return;
-      if (select) select(origin.index);
-      else this.showCall(origin.index);
+      select(origin.index);
       if (this.exists) markOrigin(this.panel, question.name, origin.isCertain);
     };
     onFieldClick(showOrigin);
@@ -85,14 +85,13 @@ export class PageCode {
     showCode(this.panel, listing, events[index], this.#titleOf(index), buttons, further);
   }
 
-  /** In a test without a network, gives each call a button, and shows the cause or else the last call. */
+  /** In a test without a network, gives each call a button. */
   connectCalls() {
     if (!this.exists) return;
     document.querySelectorAll('.direct-call').forEach((call, index) => {
       call.classList.toggle('marked', this.run.keyEvents.includes(index));
-      call.prepend(html('button', { class: 'code-button', onclick: () => this.showCall(index) }, say('code')));
+      call.prepend(html('button', { class: 'code-button', onclick: () => this.select(index) }, say('code')));
     });
-    this.showCall(this.run.story?.focus ?? this.run.events.length - 1);
   }
 
   /** @param {number} index */
@@ -104,7 +103,7 @@ export class PageCode {
     const others = this.run.keyEvents.filter((/** @type {number} */ marked) => marked !== index);
     const buttons = others.map((/** @type {number} */ marked) => {
       const key = marked === this.run.events.length - 1 ? 'code-last-call' : 'code-marked-call';
-      return html('button', { onclick: () => this.showCall(marked) }, say(key, this.run.events[marked]));
+      return html('button', { onclick: () => this.select(marked) }, say(key, this.run.events[marked]));
     });
     this.#show(index, buttons);
   }

@@ -1,20 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page: connects the diagram, the state panel, the filters and the keyboard.
 
+import { PageAddress } from './address.js';
 import { callList } from './calls.js';
 import { explanation } from './causes.js';
 import { html } from './elements.js';
 import { bucketOwners, bucketsOfFinding, logComparison, scriptedLogs } from './evidence.js';
 import { Groups } from './groups.js';
+import { widthOf } from './labels.js';
 import { Lanes } from './lanes.js';
+import { closeMenu, connectMenus } from './menus.js';
 import { say } from './messages.js';
 import { legend } from './notation.js';
+import { wrongResultSection } from './operations.js';
 import { PageCode } from './page-code.js';
 import { LEVELS, Rows } from './rows.js';
 import { Run } from './run.js';
 import { Search } from './search.js';
 import { showEvent } from './state-panel.js';
 import { headline } from './story.js';
+import { Subjects } from './subjects.js';
 import { valueTable } from './values.js';
 
 /** At first, a run with at most this many events shows them all; with at most this many changes, all of these. */
@@ -23,6 +28,10 @@ const SHORT_RUN = 28;
 const MAX_BUCKET_LANES = 4;
 /** Further sentences of a finding are folded. */
 const SHOWN_DETAILS = 2;
+/** So is the rest of a sentence with more characters than this. */
+const SHOWN_CHARACTERS = 320;
+/** A first sentence that is narrower than this, in pixels, often only sets the scene, so the headline has the next one, too. */
+const MIN_HEADLINE_WIDTH = 450;
 
 const byId = (id) => document.getElementById(id);
 const readJson = (id) => JSON.parse(byId(id).textContent);
@@ -35,49 +44,97 @@ const hasDiagram = run.events.some((event) => event.kind !== 'end' && event.kind
 const groups = new Groups(run, heading);
 const rows = new Rows(run, chain, groups);
 const search = new Search(run);
-const code = new PageCode(run, hasDiagram ? select : undefined);
+const subjects = new Subjects(run);
+const address = new PageAddress(run);
+const code = new PageCode(run, select);
+const firstLevel = chooseLevel();
 let lanes;
 let selected;
+let subject; // the key or bucket that the reader follows
+let levelWithoutSubject = firstLevel;
 
-function select(index, position) {
+function chooseLevel() {
+  const eventful = run.events.filter((event, index) => run.isEventful(index)).length;
+  return LEVELS[run.story?.isComplete ? 0 : run.events.length <= SHORT_RUN && run.showsSteps ? 2 : eventful <= SHORT_RUN || run.keyEvents.length === 0 ? 1 : 0];
+}
+
+/**
+ * Shows an event, or a call of a test without a network.
+ * @param how the kind of `step` that leads there (see `PageAddress`), its `position` in the diagram, and a `note`
+ */
+function select(index, { step, position, note } = {}) {
   if (index === undefined || !run.events[index]) return;
   selected = index;
+  address.write(index, { show: rows.level === firstLevel ? undefined : rows.level, follow: subject?.id }, step);
+  if (!hasDiagram) return code.showCall(index);
   rows.show(index);
   lanes.selected = index;
   lanes.layout();
   lanes.reveal(index, position);
-  showEvent(byId('panel'), run, index, select);
-  byId('panel').prepend(...[logComparison(run, heading, index), bucketOwners(run, heading, index), scriptedLogs(run, heading, index)].filter(Boolean));
+  const isAboutResult = run.keyEvents.includes(index) || run.operationAt(index) || run.events[index].kind === 'end';
+  const tables = [isAboutResult && wrongResultSection(run, index, select), logComparison(run, heading, index), bucketOwners(run, heading, index, subject?.bucket), scriptedLogs(run, heading, index)];
+  showEvent(byId('panel'), run, index, select, { tables: tables.filter(Boolean), subject, note });
+  if (step !== 'arrow') byId('panel').scrollTop = 0; // with the arrow keys, a reader can watch one field
   code.showEvent(index);
   byId('marked').querySelectorAll('[data-marked]').forEach((link) => (link.ariaCurrent = String(Number(link.dataset.marked) === index)));
-  history.replaceState(null, '', `#event=${index}`);
+  showMatches();
 }
 
 function update() {
   rows.update();
   lanes.layout();
-  if (selected !== undefined) lanes.reveal(selected);
+  lanes.reveal(selected);
+}
+
+/** Changes the level and the subject. The caller selects an event afterwards. */
+function setFilters(level, newSubject) {
+  if (level !== rows.level || newSubject !== subject) rows.opened.clear();
+  subject = newSubject;
+  if (!subject) levelWithoutSubject = level;
+  rows.level = level;
+  rows.followed = subject && subjects.eventsOf(subject);
+  lanes.buckets = subject?.bucket === undefined ? concernedBuckets() : [subject.bucket];
+  byId('level').value = level;
+  byId('follow').value = subject?.id ?? '';
+  rows.update();
 }
 
 function setLevel(level) {
-  rows.level = level;
-  rows.opened.clear();
-  byId('level').value = level;
-  update();
+  setFilters(level, subject);
+  select(selected, { step: 'filter' });
+}
+
+/** Shows all that touches a key or bucket, and stays as close to the selected event as possible. */
+function follow(id) {
+  const newSubject = subjects.find(id);
+  setFilters(newSubject ? (subject ? rows.level : 'everything') : levelWithoutSubject, newSubject);
+  const nearest = subject && rows.isFolded(selected) ? (rows.neighbour(selected, -1) ?? rows.neighbour(selected, 1)) : undefined;
+  select(nearest ?? selected, { step: 'filter' });
 }
 
 function zoom(factor) {
   lanes.rowHeight = Math.min(40, Math.max(4, Math.round(lanes.rowHeight * factor)));
   lanes.layout();
-  if (selected !== undefined) lanes.reveal(selected);
+  lanes.reveal(selected);
 }
 
-function find(step) {
-  const matches = search.find(byId('search').value);
-  lanes.matches = new Set(matches);
-  byId('matches').textContent = byId('search').value ? say('found', { count: matches.length }) : '';
-  if (matches.length) select(search.next(selected ?? -1, step));
-  else lanes.draw();
+// ---- search ------------------------------------------------------------------------------------------------------------
+
+function markMatches() {
+  lanes.matches = new Set(search.find(byId('search').value));
+  lanes.draw();
+  showMatches();
+}
+
+function showMatches() {
+  const count = search.matches.length;
+  const number = search.matches.indexOf(selected) + 1;
+  byId('matches').textContent = byId('search').value.trim() ? say(number ? 'match' : 'found', { number, count }) : '';
+  byId('match-buttons').hidden = count === 0;
+}
+
+function find(direction) {
+  select(search.next(selected, direction), { step: 'search' });
 }
 
 // ---- heading -----------------------------------------------------------------------------------------------------------
@@ -95,8 +152,7 @@ function showMarkedEvents() {
 function violation() {
   if (run.story) return run.story.focus;
   const end = run.events.at(-1);
-  const wrong = run.operations.filter((operation) => operation.problem).at(-1);
-  return (end.kind === 'end' ? end.cause : undefined) ?? wrong?.to ?? run.keyEvents.at(-1) ?? run.events.length - 1;
+  return (end.kind === 'end' ? end.cause : undefined) ?? run.wrongOperation?.to ?? run.keyEvents.at(-1) ?? run.events.length - 1;
 }
 
 function showHeading() {
@@ -108,14 +164,18 @@ function showHeading() {
   const test = heading.step ? say('test-and-step', { title: heading.title, step: heading.step }) : heading.title;
   const facts = heading.facts?.split('\n') ?? [];
   const mistake = run.story?.mistake;
-  const [title, ...details] = mistake?.sentences ?? facts;
+  const isBrief = facts.length > 1 && widthOf(facts[0], '14px sans-serif') < MIN_HEADLINE_WIDTH;
+  const [title, ...details] = mistake?.sentences ?? (isBrief ? [facts.slice(0, 2).join(' '), ...facts.slice(2)] : facts);
+  const short = (text) => (text?.length > SHOWN_CHARACTERS ? `${[...text].slice(0, SHOWN_CHARACTERS).join('')}…` : text);
+  const isCut = [title, ...details.slice(0, SHOWN_DETAILS), facts[0]].some((text) => short(text) !== text);
   const sentences = (lines) => (lines.length ? lines.map((each) => html('div', {}, each)) : undefined);
-  const shown = [...line('details', sentences(details.slice(0, SHOWN_DETAILS))), ...line('later', mistake && facts[0]), ...line('stuck', run.story?.question), ...line('note', run.listing?.problem)];
-  const more = [...line('details', sentences(details.slice(SHOWN_DETAILS))), ...line('later', mistake && sentences(facts.slice(1))), ...line('violated', heading.meaning), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', list), ...line('note', run.omission), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)];
+  const shown = [...line('details', sentences(details.slice(0, SHOWN_DETAILS).map(short))), ...line('later', mistake && short(facts[0])), ...line('stuck', run.story?.question), ...line('note', run.listing?.problem), ...line('note', run.omission)];
+  const hasMoreDetails = isCut || details.length > SHOWN_DETAILS || (mistake && facts.length > 1);
+  const more = [...line('details', sentences(isCut ? [title, ...details] : details.slice(SHOWN_DETAILS))), ...line('later', mistake && sentences(facts.slice(isCut ? 0 : 1))), ...line('violated', heading.meaning), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', list), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)];
   byId('heading').replaceChildren(
-    html('h1', { class: heading.failed ? 'failed' : 'passed', title: heading.meaning }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('span', { class: 'facts' }, title)),
+    html('h1', { class: heading.failed ? 'failed' : 'passed', title: heading.meaning }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('span', { class: 'facts' }, short(title))),
     html('dl', {}, ...shown),
-    html('details', { open: heading.failed && hasDiagram ? undefined : '' }, html('summary', {}, say('more-facts')), html('dl', {}, ...more)),
+    html('details', { open: heading.failed && hasDiagram ? undefined : '' }, html('summary', {}, say(hasMoreDetails ? 'more-details' : 'more-facts')), html('dl', {}, ...more)),
   );
 }
 
@@ -128,15 +188,15 @@ function fillFilters() {
       html('label', {}, html('input', { type: 'checkbox', checked: '', onchange: (change) => toggleKind(method, change.target.checked) }), ` ${method}`),
     ),
   );
-  const buckets = [...new Set(run.bucketChanges.map((change) => change.bucket))].sort((a, b) => a - b);
-  byId('bucket').append(...buckets.map((bucket) => html('option', { value: bucket }, say('bucket', { bucket }))));
-  byId('bucket').hidden = buckets.length === 0;
+  byId('follow').append(...subjects.options(heading));
+  byId('follow').parentElement.hidden = byId('follow').length === 1;
   byId('kinds').parentElement.hidden = methods.length === 0;
 }
 
 function toggleKind(method, isShown) {
   if (isShown) rows.hiddenKinds.delete(method);
   else rows.hiddenKinds.add(method);
+  byId('hidden-kinds').textContent = rows.hiddenKinds.size ? say('hidden-kinds', { count: rows.hiddenKinds.size }) : '';
   update();
 }
 
@@ -157,10 +217,10 @@ function concernedBuckets() {
 // ---- keyboard ----------------------------------------------------------------------------------------------------------
 
 const KEYS = {
-  ArrowDown: () => select(rows.neighbour(selected, 1)),
-  ArrowUp: () => select(rows.neighbour(selected, -1)),
-  ArrowRight: () => select(run.neighbour(selected, 1)),
-  ArrowLeft: () => select(run.neighbour(selected, -1)),
+  ArrowDown: () => select(rows.neighbour(selected, 1), { step: 'arrow' }),
+  ArrowUp: () => select(rows.neighbour(selected, -1), { step: 'arrow' }),
+  ArrowRight: () => select(run.neighbour(selected, 1), { step: 'arrow' }),
+  ArrowLeft: () => select(run.neighbour(selected, -1), { step: 'arrow' }),
   c: () => select(run.events[selected].cause),
   v: () => select(violation()),
   o: () => code.toggle(),
@@ -171,20 +231,29 @@ const KEYS = {
   1: () => setLevel('causes'),
   2: () => setLevel('changes'),
   3: () => setLevel('everything'),
-  '/': () => byId('search').focus(),
+  '/': () => byId('search').select(),
   '?': () => byId('help').toggleAttribute('open'),
 };
 
-function onKey(press) {
-  if (press.ctrlKey || press.metaKey || press.altKey) return;
-  if (press.target.matches?.('input[type=search], select')) {
-    if (press.key === 'Enter') find(press.shiftKey ? -1 : 1);
-    if (press.key === 'Escape') press.target.blur();
-    return;
+/** Closes a menu, or else ends the search. Afterwards, the keys move in the diagram again. */
+function escape(target) {
+  if (closeMenu()) return;
+  if (target === byId('search') || target === byId('diagram')) {
+    byId('search').value = '';
+    markMatches();
   }
-  if (['ArrowUp', 'ArrowDown'].includes(press.key) && press.target.closest?.('#code')) return; // these scroll the code
-  if (press.key === 'Escape') byId('diagram').focus();
-  if (KEYS[press.key] && selected !== undefined) {
+  byId('diagram').focus();
+}
+
+function onKey(press) {
+  if (press.ctrlKey || press.metaKey || press.altKey || press.isComposing) return;
+  if (press.key === 'Escape') {
+    press.preventDefault();
+    escape(press.target);
+  } else if (press.target === byId('search')) {
+    if (press.key === 'Enter') find(press.shiftKey ? -1 : 1);
+  } else if (KEYS[press.key] && !press.target.matches?.('select')) {
+    if (['ArrowUp', 'ArrowDown'].includes(press.key) && press.target.closest?.('#code')) return; // these scroll the code
     press.preventDefault();
     KEYS[press.key]();
   }
@@ -193,22 +262,14 @@ function onKey(press) {
 // ---- start -------------------------------------------------------------------------------------------------------------
 
 function openAddress() {
-  const match = /event=(\d+)/.exec(location.hash);
-  const target = match && run.events[Number(match[1])] ? Number(match[1]) : undefined;
-  if (target !== undefined && target !== selected) select(target);
-  return target !== undefined;
+  const place = address.read();
+  if (hasDiagram) setFilters(LEVELS.includes(place.level) ? place.level : firstLevel, subjects.find(place.subject));
+  const first = run.story?.focus ?? (hasDiagram ? (causes[0] ?? violation()) : run.events.length - 1);
+  const note = place.missing === undefined ? undefined : say('no-such-event', { event: place.missing });
+  select(place.event ?? first, { step: 'load', position: causes.length ? 0.3 : 0.6, note });
 }
 
-showHeading();
-if (!hasDiagram) {
-  document.body.classList.add('empty');
-  byId('values').append(valueTable(heading), callList(run, heading.failed));
-  code.connectCalls();
-} else {
-  const eventful = run.events.filter((event, index) => run.isEventful(index)).length;
-  rows.level = LEVELS[run.story?.isComplete ? 0 : run.events.length <= SHORT_RUN && run.showsSteps ? 2 : eventful <= SHORT_RUN || run.keyEvents.length === 0 ? 1 : 0];
-  byId('level').value = rows.level;
-  rows.update();
+function connectDiagram() {
   lanes = new Lanes(run, rows, chain, byId('lanes'), byId('diagram'), {
     select,
     open: (fold) => (rows.open(fold), lanes.layout()),
@@ -220,23 +281,32 @@ if (!hasDiagram) {
     },
     headline: (index) => headline(run, index),
     numberOf: (index) => run.keyEvents.indexOf(index) + 1,
-  }, { rowHeight: 30, timeWidth: 54, networkWidth: 16 });
-  lanes.buckets = concernedBuckets();
+  }, { rowHeight: 28, timeWidth: 54, networkWidth: 16 });
   fillFilters();
   showMarkedEvents();
+  connectMenus();
   byId('legend').append(...legend(['roles', 'faults', 'log', 'sessions', 'buckets', 'changes']));
   byId('level').addEventListener('change', (change) => setLevel(change.target.value));
-  byId('bucket').addEventListener('change', (change) => {
-    rows.bucket = change.target.value;
-    lanes.buckets = rows.bucket === '' ? concernedBuckets() : [Number(rows.bucket)];
-    update();
-  });
-  byId('search').addEventListener('search', () => find(1));
+  byId('follow').addEventListener('change', (change) => follow(change.target.value));
+  byId('search').addEventListener('input', markMatches);
+  byId('previous-match').addEventListener('click', () => find(-1));
+  byId('next-match').addEventListener('click', () => find(1));
   byId('zoom-in').addEventListener('click', () => zoom(1.25));
   byId('zoom-out').addEventListener('click', () => zoom(0.8));
   document.addEventListener('keydown', onKey);
-  addEventListener('hashchange', openAddress);
+  setFilters(firstLevel, undefined);
+  lanes.layout();
   byId('diagram').scrollTop = byId('diagram').scrollHeight; // if there is room, the end of the run is visible, too
-  if (!openAddress()) select(run.story?.focus ?? causes[0] ?? violation(), causes.length ? 0.3 : 0.6);
 }
+
+showHeading();
+if (hasDiagram) {
+  connectDiagram();
+} else {
+  document.body.classList.add('empty');
+  byId('values').append(valueTable(heading), callList(run, heading.failed));
+  code.connectCalls();
+}
+addEventListener('popstate', openAddress);
+openAddress();
 document.body.dataset.ready = 'true';

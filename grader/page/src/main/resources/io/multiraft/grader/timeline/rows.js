@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which events have a row of their own, and folds the others.
 
-/** Fewer folded events than this do not get a row. */
-const MIN_FOLD = 4;
-
 /** The last steps of a test are always shown, because they say what has led to the violation. */
 const LAST_STEPS = 6;
 
@@ -33,7 +30,8 @@ export class Rows {
    */
   constructor(run, chain, groups = null) {
     this.groups = groups;
-    this.bystanders = new Set(groups && (run.story?.isComplete || groups.groupOf.some(Boolean)) ? groups.bystanders() : []);
+    this.uninvolved = new Set(groups?.bystanders());
+    this.bystanders = run.story?.isComplete || groups?.groupOf.some(Boolean) ? this.uninvolved : new Set();
     this.run = run;
     this.chain = chain;
     this.lastSteps = new Set(run.events.flatMap((event, index) => (event.kind === 'step' ? [index] : [])).slice(-LAST_STEPS));
@@ -43,7 +41,7 @@ export class Rows {
     this.level = 'everything';
     this.hiddenLanes = new Set();
     this.hiddenKinds = new Set();
-    this.bucket = '';
+    this.followed = undefined; // the events that touch the key or bucket that the reader follows
     this.opened = new Set(); // events that are shown although they would be folded
     this.update();
   }
@@ -53,28 +51,34 @@ export class Rows {
     return this.level === 'causes' && Boolean(this.run.story?.isComplete);
   }
 
-  /** The lanes in their order. Among the marked events, a node that takes no part has none until one of its events is shown. */
+  /** The lanes in their order. Unless all events are shown, a node that takes no part has none until one of its events is. */
   lanes() {
-    const active = new Set(this.level === 'causes' ? this.rows.map(({ event }) => this.run.events[event]?.lane) : []);
-    const takesPart = (lane) => this.level !== 'causes' || !this.bystanders.has(lane) || this.groups.membersOf(lane).some((member) => active.has(member));
+    const active = new Set(this.rows.map(({ event }) => this.run.events[event]?.lane));
+    const isOfStory = (lane) => !this.uninvolved.has(lane) || (this.run.lanes[lane].role === 'server' && !this.bystanders.has(lane));
+    const isActive = (lane) => active.has(lane) || this.groups?.groupOf[lane] && this.groups.membersOf(lane).some((member) => active.has(member));
+    const takesPart = (lane) => (this.followed ? isActive(lane) : this.level !== 'causes' || isOfStory(lane) || isActive(lane));
     return this.run.orderedLanes().filter((lane) => !this.hiddenLanes.has(lane) && takesPart(lane));
   }
 
   #isShown(index) {
     const event = this.run.events[index];
+    if (event.kind === 'end' || (event.kind === 'earlier' && event.lane === undefined)) return true;
+    if (this.hiddenLanes.has(event.lane)) return false;
     if (this.opened.has(index)) return true;
-    if (event.kind === 'end') return true;
-    if (event.lane !== undefined && this.hiddenLanes.has(event.lane)) return false;
     const message = this.run.messages[event.message];
     if (message && this.hiddenKinds.has(message.method)) return false;
-    if (this.bucket !== '' && !this.#concernsBucket(index)) return false;
+    if (this.followed && !this.followed.has(index)) return false;
     if (this.groups?.isInternal(index)) return false;
-    if (event.kind === 'earlier' && event.lane === undefined) return true;
     if (this.tellsStory) return this.run.keyEvents.includes(index) || this.#isElectionInOpenGroup(event);
     if (this.level === 'causes' && this.bystanders.has(event.lane) && !this.chain.has(index)) return false;
     if (this.level === 'everything' || this.chain.has(index) || (this.lastSteps.has(index) && this.run.showsSteps)) return true;
-    if (this.level === 'changes') return this.run.isEventful(index);
+    if (this.level === 'changes') return this.followed ? this.#changesSubject(index) : this.run.isEventful(index);
     return this.#isMilestone(event) || this.adoptions.has(index) || this.arrivals.has(index);
+  }
+
+  /** Of the events of a key or bucket, these are neither requests nor their retries. */
+  #changesSubject(index) {
+    return this.run.operationAt(index)?.to === index || (this.run.events[index].marks ?? []).some(({ kind }) => kind !== 'call' && kind !== 'append');
   }
 
   #isElectionInOpenGroup(event) {
@@ -90,14 +94,7 @@ export class Rows {
     );
   }
 
-  #concernsBucket(index) {
-    const { marks = [], message, applied = [] } = this.run.events[index];
-    const handled = this.run.messages[message];
-    const field = new RegExp(`\\bbucket=${this.bucket}\\b`); // the notation of messages and commands
-    return marks.some((mark) => mark.buckets?.includes(Number(this.bucket))) || handled?.fields?.bucket === this.bucket || [handled?.text ?? '', ...applied].some((text) => field.test(text));
-  }
-
-  /** Computes all rows. Each is an event, or a fold with the events from `from` to `to`. */
+  /** Computes all rows. Each is an event, or a fold with the events from `from` to `to`. No event is in neither. */
   update() {
     this.rows = [];
     this.rowOf = new Int32Array(this.run.events.length);
@@ -107,21 +104,10 @@ export class Rows {
         this.rows.push({ event: index });
       } else {
         while (end < this.run.events.length && !this.#isShown(end)) end++;
-        if (this.#countsAsFold(index, end) || this.rows.length === 0) this.rows.push({ from: index, to: end - 1 });
+        this.rows.push({ from: index, to: end - 1 });
       }
       this.rowOf.fill(this.rows.length - 1, index, end);
     }
-  }
-
-  /** In a story, a fold has a row only if a fault begins or ends in it, or the bucket changes its status. */
-  #countsAsFold(from, end) {
-    if (this.tellsStory) {
-      const changes = this.run.bucketChanges.filter(({ bucket }) => bucket === this.run.story.bucket).map(({ event }) => event);
-      return [...changes, ...this.run.bands.flatMap((band) => [band.from, band.to])].some((index) => from <= index && index < end);
-    }
-    let count = 0;
-    for (let index = from; index < end && count < MIN_FOLD; index++) if (!this.groups?.isInternal(index)) count++;
-    return count === MIN_FOLD;
   }
 
   isFolded(index) {
@@ -131,6 +117,7 @@ export class Rows {
   /** Shows an event that is folded. */
   show(index) {
     if (this.isFolded(index)) {
+      this.hiddenLanes.delete(this.run.events[index].lane);
       this.opened.add(index);
       this.update();
     }
@@ -140,7 +127,9 @@ export class Rows {
   open(fold, maxEvents = 200) {
     const all = Array.from({ length: fold.to - fold.from + 1 }, (none, offset) => fold.from + offset);
     const outer = all.filter((index) => !this.groups?.isInternal(index));
-    (outer.length ? outer : all).slice(0, maxEvents).forEach((index) => this.opened.add(index));
+    const visible = (outer.length ? outer : all).filter((index) => !this.hiddenLanes.has(this.run.events[index].lane));
+    if (!visible.length) all.forEach((index) => this.hiddenLanes.delete(this.run.events[index].lane));
+    (visible.length ? visible : all).slice(0, maxEvents).forEach((index) => this.opened.add(index));
     this.update();
   }
 

@@ -31,6 +31,7 @@ export class Run {
     this.operations = data.operations ?? [];
     this.bucketChanges = data.buckets ?? [];
     this.owners = data.owners ?? [];
+    this.keys = data.keys ?? [];
     this.omission = data.omission;
     this.listing = data.listing;
     this.story = data.story;
@@ -51,7 +52,21 @@ export class Run {
     // if the test plays both Raft and the clients, the diagram already shows what its steps say
     this.showsSteps = !this.messages.some(Run.isCall);
     this.hasService = this.messages.some((message) => message.topic === 'command' || message.topic === 'transaction');
+    this.wrongOperation = this.operations.findLast((operation) => operation.problem);
+    this.operationOf = new Map(this.operations.flatMap((operation) => [operation.from, operation.to].map((event) => [event, operation])));
+    this.unrecorded = this.events.flatMap((event, from) => (event.kind === 'earlier' && event.lane === undefined ? [{ from, to: this.#endOfOmission(from) }] : []));
     this.roles = this.lanes.map((lane, index) => this.#rolesOf(index));
+  }
+
+  /** The first event after a part of the run that is not recorded. Such a part still has faults, starts and commands. */
+  #endOfOmission(from) {
+    const end = this.events.findIndex(({ kind, marks }, index) => index > from && (kind === 'earlier' ? !marks : kind !== 'fault' && kind !== 'start'));
+    return end < 0 ? this.events.length : end;
+  }
+
+  /** Whether a node has crashed in or before an event, and has not started again. */
+  isDown(lane, index) {
+    return this.bands.some((band) => band.kind === 'crash' && band.lane === lane && band.from <= index && index < (band.to ?? Infinity));
   }
 
   /** The lanes in the order in which they are shown: config servers, servers by group, clients. */
@@ -100,27 +115,36 @@ export class Run {
         role = 'role' in state ? state.role : role;
         term = 'currentTerm' in state ? state.currentTerm : term;
         changes.push({ event: index, role, term });
+      } else if (this.events[index].kind === 'fault' && this.isDown(lane, index)) {
+        changes.push({ event: index, role: undefined, term });
+      } else if (this.events[index].kind === 'start' && role) {
+        changes.push({ event: index, role, term });
       }
     }
     return changes;
   }
 
-  /** What is known about the state of the event's node after the event; null values are unknown. */
-  stateAfter(index) {
+  /** What is known about the state of a node after an event of any node; null values are unknown. */
+  stateOf(lane, index) {
     const state = {};
-    const lane = this.events[index].lane;
-    if (lane === undefined) return state;
-    for (const each of this.eventsOfLane[lane]) {
+    let last = -1;
+    for (const each of this.eventsOfLane[lane] ?? []) {
       if (each > index) break;
       Object.assign(state, this.events[each].state);
+      last = each;
     }
-    return state;
+    const isOutdated = this.unrecorded.some(({ from, to }) => from <= index && last < to);
+    return isOutdated && !(last === index && this.events[index].kind === 'start') ? {} : state;
+  }
+
+  /** The same for the event's own node. */
+  stateAfter(index) {
+    return this.stateOf(this.events[index].lane, index);
   }
 
   /** The state before the event, for comparison. */
   stateBefore(index) {
-    const previous = this.neighbour(index, -1);
-    return previous === undefined ? {} : this.stateAfter(previous);
+    return this.stateOf(this.events[index].lane, index - 1);
   }
 
   /** The next or previous event of the same node. */
@@ -155,7 +179,7 @@ export class Run {
     if (event.message !== undefined) {
       const message = this.messages[event.message];
       if (Run.isCall(message)) return say('call-arrives', { content: message.text });
-      if (message.label) return say(this.#isArrival(index) ? 'from' : 'message-from', { message: message.label, sender: this.nameOf(message.from) });
+      if (message.label) return say(this.#isArrival(index) || this.operationAt(index)?.to === index ? 'from' : 'message-from', { message: message.label, sender: this.nameOf(message.from) });
       return `${say('message-from', { message: Run.kindOf(message), sender: this.nameOf(message.from) })} ${message.text ?? ''}`;
     }
     switch (event.kind) {
@@ -182,13 +206,16 @@ export class Run {
 
   /** What an event did, in a few words; empty if nothing of interest. */
   outcome(index) {
-    const { marks = [], prints = [], kind } = this.events[index];
-    const sent = (kind === 'send' ? [] : this.serviceMessagesOf(index)).map((message) =>
+    const { marks = [], prints = [], kind, keys, buckets } = this.events[index];
+    const onlyAdopts = marks.some((mark) => mark.kind === 'config') && !keys && !buckets; // the entry and the next query say nothing more
+    const sent = (kind === 'send' ? [] : this.serviceMessagesOf(index)).filter(({ topic }) => !onlyAdopts || topic !== 'query').map((message) =>
       say(message.reply ? 'replies-to' : 'sends-to', { message: message.label ?? message.method, receiver: this.nameOf(message.to), content: message.label ?? message.text ?? '' }),
     );
-    const shown = marks.filter((mark) => mark.kind !== 'commit' || !this.hasService || marks.length === 1);
+    const shown = marks.filter((mark) => (mark.kind !== 'commit' || !this.hasService || marks.length === 1) && !(onlyAdopts && mark.kind === 'apply'));
     const arrival = this.#isArrival(index) && !marks.some((mark) => mark.kind === 'cause') ? [say('call-arrives', { content: this.messages[this.events[index].message].label })] : [];
-    return [...arrival, ...shown.map((mark) => mark.text), ...new Set(sent), ...prints.slice(0, 1).map((line) => say('prints', { line }))].join(' · ').replace(/\s+/g, ' ');
+    const operation = this.operationAt(index);
+    const result = operation?.to === index && operation.result && !marks.length ? [`${operation.text} → ${operation.result}`] : [];
+    return [...arrival, ...result, ...shown.map((mark) => mark.text), ...new Set(sent), ...prints.slice(0, 1).map((line) => say('prints', { line }))].join(' · ').replace(/\s+/g, ' ');
   }
 
   /** Whether a command of a client, or a request of a transaction, reaches a server in this event. */
@@ -203,7 +230,7 @@ export class Run {
 
   /** The client operation that begins or ends with an event. */
   operationAt(index) {
-    return this.operations.find((operation) => operation.from === index || operation.to === index);
+    return this.operationOf.get(index);
   }
 
   /**
@@ -229,6 +256,8 @@ export class Run {
       this.serviceMessagesOf(index).some(Run.isCall) ||
       this.#advancesTransaction(index) ||
       this.isArrivalOfCommand(index) ||
+      this.operationAt(index)?.to === index ||
+      (event.keys !== undefined && event.kind === 'earlier') ||
       event.kind === 'call' ||
       event.kind === 'return' ||
       event.prints !== undefined ||
@@ -242,9 +271,10 @@ export class Run {
     const event = this.events[index];
     const message = this.messages[event.message];
     return [
-      this.nameOf(event.lane),
-      this.trigger(index),
-      this.outcome(index),
+      `${this.actorOf(index)} ${this.outcome(index)} ${this.trigger(index)}`,
+      say('when', { time: this.timeText(event.time), event: event.number }),
+      ...(event.marks ?? []).map((mark) => mark.text),
+      ...(event.keys ?? []),
       message?.text,
       ...Object.entries(message?.fields ?? {}).map(([name, value]) => `${name}=${value}`),
       ...(event.writes ?? []),

@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds events by their text.
 
+import { headline } from './story.js';
+
 export class Search {
   constructor(run) {
     this.run = run;
     this.matches = [];
   }
 
-  /** Finds all events that contain every word of `query`. */
+  /** Finds the events that contain `query`; if there are none, those that contain all of its words. */
   find(query) {
+    const { run } = this;
     const words = query.toLowerCase().split(/\s+/).filter(Boolean);
-    this.texts ??= this.run.events.map((event, index) => this.run.text(index));
-    this.matches = words.length ? this.texts.flatMap((text, index) => (words.every((word) => text.includes(word)) ? [index] : [])) : [];
+    this.texts ??= run.events.map((event, index) => (run.keyEvents.includes(index) ? `${run.text(index)}\n${run.actorOf(index)} ${headline(run, index)}`.toLowerCase() : run.text(index)));
+    const containing = (parts) => this.texts.flatMap((text, index) => (parts.every((part) => text.includes(part)) ? [index] : []));
+    const exact = words.length ? containing([words.join(' ')]) : [];
+    this.matches = exact.length || !words.length ? exact : containing(words);
     return this.matches;
   }
 

@@ -5,6 +5,7 @@ import { html } from './elements.js';
 import { lastEntries, logCell, progressOf } from './log-cell.js';
 import { roleName, say } from './messages.js';
 import { dataView } from './notation.js';
+import { operationText } from './operations.js';
 import { originButton } from './origins.js';
 import { Run } from './run.js';
 import { variableSection } from './variables.js';
@@ -51,10 +52,21 @@ function stateTable(run, index) {
   return rows.length ? html('table', { class: 'state' }, html('tbody', {}, ...rows)) : html('p', {}, say('unknown'));
 }
 
-/** The state above Raft, which is what labs 2 to 4 are about. */
-function dataSection(run, index) {
-  const content = dataView(run.stateAfter(index), run.stateBefore(index), MAX_FACTS);
-  return content.length ? html('section', { class: 'data' }, html('h3', {}, say('data', { node: run.actorOf(index) })), content) : undefined;
+/** The state above Raft, which is what labs 2 to 4 are about. What the reader follows comes first. */
+function dataSection(run, index, subject) {
+  const first = (items, isFollowed) => items && [...items.filter(isFollowed), ...items.filter((item) => !isFollowed(item))];
+  const { facts, buckets } = run.stateAfter(index);
+  const data = { facts: first(facts, ({ id }) => id === `value:${subject?.key}`), buckets: first(buckets, ({ bucket }) => bucket === subject?.bucket) };
+  const isDown = run.isDown(run.events[index].lane, index);
+  const content = dataView(data, run.stateBefore(index), MAX_FACTS);
+  return content.length ? html('section', { class: 'data' }, html('h3', {}, say(isDown ? 'data-before-crash' : 'data', { node: run.actorOf(index) })), content) : undefined;
+}
+
+function stateSection(run, index) {
+  const { lane } = run.events[index];
+  const state = run.stateAfter(index);
+  if (run.lanes[lane]?.role !== 'server' && !STATE_ORDER.some((name) => name in state)) return undefined;
+  return html('section', {}, html('h3', {}, say(run.isDown(lane, index) ? 'state-before-crash' : 'state')), stateTable(run, index));
 }
 
 function messageSection(message) {
@@ -75,7 +87,7 @@ function sentMessages(run, index, select) {
     const delay = message.sent - run.events[index].time;
     const fate = message.handlingEvents?.length
       ? message.handlingEvents.map((event, copy) =>
-          html('a', { href: `#event=${event}`, onclick: (click) => (click.preventDefault(), select(event)) }, ' ', copy ? say('handled-again') : say('handled-at', { time: run.timeText(run.events[event].time) })),
+          html('button', { class: 'plain link', onclick: () => select(event) }, copy ? say('handled-again') : say('handled-at', { time: run.timeText(run.events[event].time) })),
         )
       : [html('em', {}, ' ', message.lost ? say('not-handled', { reason: message.lost }) : say('at-end'))];
     return html('li', {}, say(delay > 1000 ? 'message-after-sync' : 'message-to', { message: Run.kindOf(message), receiver: run.nameOf(message.to), millis: (delay / 1000).toFixed(0) }), ...fate, html('div', { class: 'content' }, message.label ?? message.text));
@@ -83,55 +95,48 @@ function sentMessages(run, index, select) {
   return html('section', {}, html('h3', {}, say('sent')), html('ul', {}, ...lines));
 }
 
-/** Number of operations of the longest order that are shown before the impossible result. */
-const MAX_ORDER = 12;
-
-function operationSection(run, index, select) {
+function operationSection(run, index) {
   const operation = run.operationAt(index);
-  if (!operation || (operation.problem && operation.result)) return undefined;
-  const row = (each, number, state) =>
-    html('tr', { class: each.problem ? 'problem' : each === operation ? 'changed' : '', onclick: () => select(each.to ?? each.from) }, html('td', {}, number), html('td', {}, run.nameOf(each.lane)), html('td', {}, each.text), html('td', {}, state));
-  const order = run.operations.filter((each) => each.order).sort((a, b) => a.order - b.order);
-  const problem = run.operations.find((each) => each.problem);
-  const table = problem && order.length && [
-    html('h3', {}, say('longest-order')),
-    html(
-      'table',
-      { class: 'order' },
-      html('tbody', {}, ...order.slice(-MAX_ORDER).map((each) => row(each, String(each.order), each.stateAfter ?? '')), row(problem, '✗', problem.problem)),
-    ),
-  ];
-  return html('section', {}, html('h3', {}, say('operation')), html('p', {}, `${operation.text}${operation.result ? ` → ${operation.result}` : operation.to === undefined ? ` (${say('no-result')})` : ''}`), ...(table || []));
+  if (!operation || (operation.to === index && run.events[index].marks)) return undefined; // a mark says the same
+  return html('section', {}, html('h3', {}, say('operation')), html('p', {}, operationText(operation)));
 }
 
-/** Shows an event. `select(event)` is called for links to other events. */
-export function showEvent(panel, run, index, select) {
+/**
+ * Shows an event. `select(event)` is called for links to other events.
+ * @param extras the `tables` that compare several nodes, the `subject` that the reader follows, and a `note`
+ */
+export function showEvent(panel, run, index, select, { tables, subject, note }) {
   const event = run.events[index];
   const message = run.messages[event.message];
   // a client that the test plays has no fields, but those of the server that has replied explain the reply
   const owner = run.lanes[event.lane]?.role === 'test' ? (message?.event ?? index) : index;
+  const isUnrecorded = event.kind !== 'start' && run.unrecorded.some(({ from, to }) => from <= index && index < to);
   const link = (text, target) =>
     html('button', { disabled: target === undefined ? '' : undefined, onclick: () => select(target) }, text);
-  panel.replaceChildren(
+  const node = { node: run.actorOf(index) };
+  const summary = [
+    note && html('p', { class: 'note' }, note),
     html('h2', {}, say('event-of', { actor: run.actorOf(index), words: message ? say('message-from', { message: message.label ?? Run.kindOf(message), sender: run.nameOf(message.from) }) : run.trigger(index) || run.outcome(index) })),
     html('p', { class: 'when' }, say('when', { time: run.timeText(event.time), event: event.number })),
-    html('p', { class: 'steps' }, link(say('cause'), event.cause), link(say('before'), run.neighbour(index, -1)), link(say('next'), run.neighbour(index, 1))),
-    ...[
-      list(say('marks'), (event.marks ?? []).map((mark) => mark.text), 'marks'),
-      list('System.out', event.prints, 'prints'),
-      operationSection(run, index, select),
-      dataSection(run, owner),
-      message?.fields ? messageSection(message) : undefined,
-      variableSection(run, owner, run.actorOf(owner)),
-      !STATE_ORDER.some((name) => name in run.stateAfter(index)) ? undefined : html('section', {}, html('h3', {}, say('state')), stateTable(run, index)),
-      list(say('applies'), event.applied),
-      run.lanes[event.lane]?.role === 'server' && (event.kind === 'message' || event.kind === 'timer')
-        ? (list(say('writes'), event.writes) ?? html('section', {}, html('h3', {}, say('writes')), html('p', {}, say('nothing'))))
-        : list(say('writes'), event.writes),
-      sentMessages(run, index, select),
-      list(say('never-sent'), event.discarded, 'discarded'),
-      list('context.trace', event.traces),
-      event.kind === 'start' && event.cause !== undefined ? (list(say('disk'), event.disk) ?? html('p', {}, say('empty-disk'))) : undefined,
-    ].filter(Boolean),
-  );
+    html('p', { class: 'steps' }, link(say('cause'), event.cause), link(say('before', node), run.neighbour(index, -1)), link(say('next', node), run.neighbour(index, 1))),
+    list(say('marks'), (event.marks ?? []).map((mark) => mark.text), 'marks'),
+    isUnrecorded ? html('p', { class: 'note' }, run.omission) : undefined,
+    list('System.out', event.prints, 'prints'),
+    operationSection(run, index),
+    message?.fields ? messageSection(message) : undefined,
+    sentMessages(run, index, select),
+    list(say('never-sent'), event.discarded, 'discarded'),
+  ];
+  const state = [
+    dataSection(run, owner, subject),
+    stateSection(run, index),
+    isUnrecorded ? undefined : variableSection(run, owner, run.actorOf(owner)),
+    list(say('applies'), event.applied),
+    run.lanes[event.lane]?.role === 'server' && (event.kind === 'message' || event.kind === 'timer')
+      ? (list(say('writes'), event.writes) ?? html('section', {}, html('h3', {}, say('writes')), html('p', {}, say('nothing'))))
+      : list(say('writes'), event.writes),
+    list('context.trace', event.traces),
+    event.kind === 'start' && event.cause !== undefined ? (list(say('disk'), event.disk) ?? html('p', {}, say('empty-disk'))) : undefined,
+  ];
+  panel.replaceChildren(html('div', { class: 'summary' }, summary), html('div', { class: 'tables' }, tables), html('div', { class: 'node-state' }, state));
 }

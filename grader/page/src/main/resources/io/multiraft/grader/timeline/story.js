@@ -73,7 +73,8 @@ export function headline(run, index) {
   const event = run.events[index];
   const count =
     event.repeats && say(run.omission ? 'story-repeats-at-least' : 'story-repeats', { count: event.repeats });
-  if (!run.story?.isComplete) return [count, run.outcome(index) || run.trigger(index)].filter(Boolean).join(' · ');
+  if (!run.story?.isComplete || run.operationAt(index)?.to === index)
+    return [count, run.outcome(index) || run.trigger(index)].filter(Boolean).join(' · ');
   /** @type {StoryMark[]} */
   const marks = event.marks ?? [];
   const markOf = (/** @type {string} */ wanted) => marks.find(({ kind }) => kind === wanted)?.text;

@@ -82,7 +82,6 @@ class CodePanelTest {
         Timeline withFold = runs.run("add", "idle", "collect");
         foldAsGivenCode("Counter.step", withFold);
         open(withFold);
-        of(COUNT, "scrollIntoView()");
         browser.click(COUNT);
 
         assertThat(browser.evaluate("location.hash").asText()).isEqualTo("#event=1");

@@ -33,9 +33,14 @@ class ExplainingEventsTest {
         return event;
     }
 
+    private static ClientOperations noOperations() {
+        RunNames names = new RunNames();
+        return new ClientOperations(names, new Subjects(names));
+    }
+
     private static List<Integer> keyEvents(Text facts, Optional<Integer> cause) {
         return new ExplainingEvents(LANES, EVENTS, List.of(), new Finding(Property.VOTE_ONCE, facts))
-                .find(cause, new ClientOperations(new RunNames()), number -> List.of((int) number - 100));
+                .find(cause, noOperations(), number -> List.of((int) number - 100));
     }
 
     @Test
@@ -51,7 +56,7 @@ class ExplainingEventsTest {
 
     @Test
     void theOperationWithTheKeyAndTheTokenOfAFindingIsRelated() {
-        ClientOperations operations = new ClientOperations(new RunNames());
+        ClientOperations operations = noOperations();
         List<String> tokens = List.of("1.5;", "1.50;", "2.1;");
         for (int event = 0; event < tokens.size(); event++) {
             KvCommand append = KvCommand.newBuilder()
@@ -77,7 +82,7 @@ class ExplainingEventsTest {
         Finding stall = new Finding(Property.LIVENESS, Text.of("page.ui.bucket", 0));
 
         assertThat(new ExplainingEvents(LANES, EVENTS, List.of(), stall)
-                        .find(Optional.empty(), new ClientOperations(new RunNames()), number -> List.of()))
+                        .find(Optional.empty(), noOperations(), number -> List.of()))
                 .containsExactly(1, 3);
     }
 
@@ -93,7 +98,7 @@ class ExplainingEventsTest {
 
         assertThat(new ExplainingEvents(
                                 LANES, EVENTS, requests, new Finding(Property.RPC_BUDGET, Text.of("page.run-failed")))
-                        .find(Optional.empty(), new ClientOperations(new RunNames()), number -> List.of()))
+                        .find(Optional.empty(), noOperations(), number -> List.of()))
                 .containsExactly(0, 2, 3);
     }
 

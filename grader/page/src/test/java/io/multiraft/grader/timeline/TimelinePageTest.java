@@ -141,11 +141,11 @@ class TimelinePageTest {
         assertThat(selected()).as("previous event of the same server").isEqualTo("#event=29");
         browser.press("3");
         browser.press("ArrowUp");
-        assertThat(selected()).as("previous event of the run").isEqualTo("#event=28");
+        assertThat(selected()).as("previous event of the run").startsWith("#event=28");
         browser.press("/");
-        browser.evaluate("document.getElementById('search').value = 'command 13'");
+        browser.type("command 13");
         browser.press("Enter");
-        assertThat(selected()).as("the only match").isEqualTo("#event=27");
+        assertThat(selected()).as("the only match").startsWith("#event=27");
         assertNothingWasLoadedOrReported();
     }
 
@@ -174,6 +174,15 @@ class TimelinePageTest {
         assertNothingWasLoadedOrReported();
     }
 
+    @Test
+    void theHeadlineReachesTheViolationAndStaysShort() throws IOException, InterruptedException {
+        addMessage("x");
+        open(List.of(1), "n1 is the leader.\nIt must reply " + "1.1;".repeat(300) + "end.");
+
+        assertThat(browser.text("h1")).contains("n1 is the leader. It must reply").endsWith("…");
+        assertThat(browser.text("#heading details")).contains("More details", "1.1;end.");
+    }
+
     private static String textsOf(String selector) throws IOException, InterruptedException {
         return browser.evaluate(
                         "[...document.querySelectorAll('" + selector + "')].map(each => each.textContent).join('|')")
@@ -187,7 +196,7 @@ class TimelinePageTest {
         events.get(1).state.put("log", "1..2@1 3..4@3");
         arguments.add(new Argument("index", Argument.Type.INDEX, 3));
         arguments.add(new Argument("bucket", Argument.Type.BUCKET, 5));
-        owners.addAll(List.of(new Timeline.Owner(1, 5, 7), new Timeline.Owner(2, 5, 8)));
+        owners.addAll(List.of(new Timeline.Owner(0, 1, 5, 7), new Timeline.Owner(0, 2, 5, 8)));
         buckets.add(new Timeline.BucketChange(0, 5, 7, "serving", 1));
         buckets.add(new Timeline.BucketChange(1, 5, 8, "pulling", 2));
 

@@ -104,9 +104,10 @@ public class Tab implements AutoCloseable {
     /** Loads a page anew, and waits until its script has run. Returns how long this has taken, in milliseconds. */
     public final double open(URI page) throws IOException, InterruptedException {
         activate();
-        if (!call("Page.navigate", Map.of("url", page.toString())).has("loaderId")) {
-            reload(); // only the fragment has changed
+        if (page.toString().startsWith(evaluate("location.href.split('#')[0]").asText())) {
+            call("Page.navigate", Map.of("url", "about:blank")); // a new fragment alone would not load the page
         }
+        call("Page.navigate", Map.of("url", page.toString()));
         await("body[data-ready]");
         return evaluate("performance.now()").asDouble();
     }

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// A wrong result of a client, together with the commands that it is compared with.
+
+import { html } from './elements.js';
+import { earlierRows } from './evidence.js';
+import { say } from './messages.js';
+
+/**
+ * @typedef {object} Operation
+ * @property {number} lane
+ * @property {string} text
+ * @property {string} [result]
+ * @property {number} from
+ * @property {number} [to]
+ * @property {number} [order]
+ * @property {string} [stateAfter]
+ * @property {string} [problem]
+ * @property {string} [key]
+ * @property {boolean} [writes]
+ */
+
+/** Earlier commands of a table are folded. */
+const SHOWN_COMMANDS = 5;
+
+/** @param {Operation} operation */
+export function operationText({ text, result, to }) {
+  if (result) return `${text} → ${result}`;
+  return to === undefined ? `${text} (${say('no-result')})` : text;
+}
+
+/**
+ * The wrong result below the longest order that the checker has found, or else below the writes to its key that had
+ * begun before it returned. Undefined if there is no wrong result, or nothing to compare it with.
+ *
+ * @param {import('./run.js').Run} run
+ * @param {number} index the selected event
+ * @param {(index: number) => void} select
+ */
+export function wrongResultSection(run, index, select) {
+  /** @type {Operation | undefined} */
+  const wrong = run.wrongOperation;
+  if (!wrong) return undefined;
+  /** @type {Operation[]} */
+  const all = run.operations;
+  const order = all.filter((each) => each.order).sort((a, b) => Number(a.order) - Number(b.order));
+  const writes = all.filter(
+    (each) => each !== wrong && each.writes && each.key === wrong.key && each.from < (wrong.to ?? Infinity),
+  );
+  if (!order.length && wrong.key === undefined) return undefined;
+  const timeOf = (/** @type {number | undefined} */ event) =>
+    event === undefined ? '' : run.timeText(run.events[event].time, 4);
+  const hasTimes = run.events[wrong.to ?? wrong.from].time > 0; // in some tests, no time passes
+  const row = (/** @type {Operation} */ each) =>
+    html(
+      'tr',
+      {
+        class: each === wrong ? 'problem' : each === run.operationAt(index) ? 'changed' : '',
+        onclick: () => select(each.to ?? each.from),
+      },
+      html('td', {}, each === wrong ? '✗' : String(each.order ?? '')),
+      html('td', {}, run.nameOf(each.lane)),
+      html('td', {}, html('button', { class: 'plain' }, operationText(each))),
+      order.length
+        ? html('td', {}, each.problem ?? each.stateAfter)
+        : html('td', { class: 'times' }, hasTimes ? `${timeOf(each.from)} – ${timeOf(each.to)}` : ''),
+    );
+  const rows = [...(order.length ? order : writes), wrong].map(row);
+  return html(
+    'section',
+    { class: 'evidence commands' },
+    html('h3', {}, order.length ? say('longest-order') : say('writes-before', { key: wrong.key ?? '' })),
+    html('table', { class: 'order' }, earlierRows(rows, SHOWN_COMMANDS, 'earlier-commands')),
+    run.omission ? html('p', {}, say('commands-omitted')) : undefined,
+  );
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.multiraft.grader.testing.Browser;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** On the page of a real failure, a reader follows a key or a bucket, and sees what a wrong read contradicts. */
+@Tag("ci")
+class FollowedRunTest {
+    @AutoClose
+    private static Browser browser;
+
+    @TempDir
+    private Path home;
+
+    @BeforeAll
+    static void start(@TempDir Path profile) throws Exception {
+        browser = Browser.start(profile);
+        browser.emulate(1280, 18_000, true); // only the rows on the screen are drawn
+    }
+
+    private PlantedBug keepsOldCopy(String test) {
+        return new PlantedBug(home, test, "Chunks", "bucket.clear\\(\\);", "");
+    }
+
+    private PlantedBug readsAtOnce(String test) {
+        return new PlantedBug(
+                home,
+                test,
+                "Replica",
+                "raft.readIndex\\(",
+                "if (raft.status().role() == io.multiraft.raft.Role.LEADER) {"
+                        + " completeRead(request.command(), pendingRequest); return; } $0");
+    }
+
+    private void open(PlantedBug bug, ReportBudget budget) throws Exception {
+        browser.open(home.resolve(bug.analyse(budget).failure.picture()).toUri());
+        browser.press("o"); // without the code, the labels have more room
+    }
+
+    /** The whole label of each row that {@code selector} finds. */
+    private static List<String> rows(String selector) throws Exception {
+        return browser.evaluate("""
+                        [...document.querySelectorAll('%s .label')]
+                          .map((label) => [...label.childNodes].map((line) => line.textContent).join(' '))""".formatted(selector))
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    /** The events of the run that apply a write to the key or change the status of the bucket, as "number words". */
+    private static List<String> historyOf(PlantedBug bug, String key, int bucket) {
+        return bug.timeline
+                .path("events")
+                .valueStream()
+                .filter(event -> !event.has("appliedBefore"))
+                .flatMap(event -> event.path("marks")
+                        .valueStream()
+                        .map(mark -> mark.path("text").asText())
+                        .map(text -> text.replaceFirst(" \\(c\\d.*", "")) // only a recorded message names the client
+                        .filter(text -> text.matches("applies .*(put|delete) " + key + "\\b.*")
+                                || text.matches("group .* bucket " + bucket))
+                        .map(text -> event.path("number") + " " + text))
+                .toList();
+    }
+
+    @Test
+    void aKeyAndItsBucketCanBeFollowedAlsoThroughTheMiddleOfALongRun() throws Exception {
+        PlantedBug bug = keepsOldCopy("aBucketThatReturnsHasTheWritesOfTheOwnersInBetween");
+        open(bug, ReportBudget.PRIMARY);
+        int bucket = bug.timeline.at("/story/bucket").asInt();
+        String key = browser.text("#heading h1").replaceFirst(".* key \"(\\w+)\".*", "$1");
+        List<String> history = historyOf(bug, key, bucket);
+        long writes = history.stream().filter(line -> line.contains("applies")).count();
+        assertThat(writes).isGreaterThan(2);
+
+        browser.choose("#follow", "bucket:" + bucket);
+        assertThat(rows(".event"))
+                .anyMatch(row -> row.contains("sends Pull bucket " + bucket))
+                .anyMatch(row -> row.matches(".*applies entry \\d+: data of bucket.*"))
+                .filteredOn(row -> row.matches(".*applies entry \\d+: (put|delete) " + key + "\\b.*"))
+                .hasSize((int) writes);
+
+        browser.choose("#follow", "key:" + key);
+        assertThat(rows(".event"))
+                .anyMatch(row -> row.contains("freezes bucket " + bucket))
+                .noneMatch(row -> row.contains("append k"))
+                .filteredOn(row -> row.matches(".*applies entry \\d+: (put|delete) " + key + "\\b.*"))
+                .hasSize((int) writes);
+
+        JsonNode second = bug.timeline
+                .path("buckets")
+                .valueStream()
+                .filter(change -> change.path("bucket").asInt() == bucket
+                        && change.path("status").asText().equals("frozen"))
+                .findFirst()
+                .orElseThrow();
+        browser.click("[data-event='" + second.path("event") + "'] circle");
+        assertThat(browser.texts(".owners tr > th:first-child"))
+                .as("no version of the future")
+                .last()
+                .asString()
+                .isEqualTo(second.path("version").asText());
+
+        open(bug, new ReportBudget(400, ReportBudget.PRIMARY.shrinking()));
+        assertThat(browser.text("#heading > dl")).contains("are left out");
+        assertThat(historyOf(bug, key, bucket)).isEqualTo(history);
+        browser.open(URI.create(home.resolve(bug.failure.picture()).toUri() + "#follow=key:" + key + "&show=changes"));
+        assertThat(rows(".event"))
+                .filteredOn(row -> row.matches(".*applies entry \\d+: (put|delete) " + key + "\\b.*"))
+                .hasSize((int) writes);
+    }
+
+    @Test
+    void theFirstChunkTheLastWriteAndTheWrongReadAreMarked() throws Exception {
+        open(keepsOldCopy("noWriteIsLostWhenLeadersCrashAtCriticalMoments"), ReportBudget.PRIMARY);
+
+        assertThat(rows(".key"))
+                .anyMatch(row -> row.contains("delete d"))
+                .anyMatch(row -> row.matches(".*applies entry \\d+: first chunk.*"));
+        assertThat(rows(".key.wrong")).singleElement().asString().contains("✗ get d");
+        assertThat(browser.texts(".commands tr"))
+                .anyMatch(row -> row.contains("delete d"))
+                .last()
+                .asString()
+                .contains("✗", "get d");
+    }
+
+    @Test
+    void aStaleReadIsRedAndFollowsTheWriteThatItMisses() throws Exception {
+        open(readsAtOnce("aPausedLeaderOrOneWithASlowClockReturnsNoStaleReads"), ReportBudget.PRIMARY);
+        int value = Integer.parseInt(browser.text("#heading h1").replaceFirst(".*put of \"(\\d)\".*", "$1"));
+
+        assertThat(rows(".key"))
+                .anyMatch(row -> row.contains("put k " + value + " → done"))
+                .noneMatch(row -> row.contains("put k " + (value - 1)));
+        assertThat(rows(".key.wrong")).singleElement().asString().contains("✗ get k → \"" + (value - 1));
+        assertThat(browser.text("#panel h2")).contains("get k");
+    }
+
+    @Test
+    void theReadThatTheFindingNamesIsRedAndNotTheLastOne() throws Exception {
+        open(readsAtOnce("readsWriteNothingToTheLogAndWaitForNoTimer"), ReportBudget.PRIMARY);
+
+        assertThat(browser.text("#heading h1")).contains("a read from c1,");
+        assertThat(rows(".wrong")).singleElement().asString().containsPattern("c1 +✗ get k");
+    }
+}
