@@ -179,7 +179,9 @@ class TimelinePageTest {
         addMessage("x");
         open(List.of(1), "n1 is the leader.\nIt must reply " + "1.1;".repeat(300) + "end.");
 
-        assertThat(browser.text("h1")).contains("n1 is the leader. It must reply").endsWith("…");
+        assertThat(browser.text("h1"))
+                .contains("n1 is the leader. It must reply")
+                .endsWith("…");
         assertThat(browser.text("#heading details")).contains("More details", "1.1;end.");
     }
 
