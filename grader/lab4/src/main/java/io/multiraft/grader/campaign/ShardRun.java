@@ -129,7 +129,7 @@ public final class ShardRun extends StoreRun {
         changes.scheduleNextChange();
         simulation.at(
                 schedule.faultsEndMicros(),
-                () -> handoversDuringFaults = system.bucketOracle().handovers());
+                () -> handoversDuringFaults = system.handoverOracle().completedTransfers());
     }
 
     @Override

@@ -110,6 +110,11 @@ public final class HandoverOracle implements Observer {
                         "shard.delete-repeated", server, handover.bucket(), handover.version(), MAX_CONFIRMATIONS));
     }
 
+    /** How many buckets have reached their new owner. Unlike the writes after a move, this does not depend on a client. */
+    public int completedTransfers() {
+        return completed.size();
+    }
+
     /** The transfer between the groups of two servers; empty if one of the nodes belongs to no group. */
     private Optional<Transfer> transferOf(Handover handover, Address previousOwner, Address newOwner) {
         return groupOf.apply(previousOwner)
