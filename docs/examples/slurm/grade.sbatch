@@ -5,7 +5,10 @@
 #
 #   ./lab --version
 #   (umask 077; head -c 32 /dev/urandom > seed)
-#   LAB=lab1 SUBMISSIONS=submissions OPTIONS='--seed-file seed' sbatch docs/examples/slurm/grade.sbatch
+#   LAB=lab1 SUBMISSIONS=submissions OPTIONS='--seed-file seed' sbatch --export=ALL docs/examples/slurm/grade.sbatch
+#
+# --export=ALL passes the variables on. It must be on the command line, because a site may set SBATCH_EXPORT, which
+# overrides the options in a script.
 #
 # All parts need the same secret. Leave out the seed if the folder "results" has one already.
 #

@@ -13,6 +13,7 @@ import io.multiraft.txn.TxnResult;
 import io.multiraft.txn.layer.TxnClient;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -75,23 +76,33 @@ public final class KeyValueStore implements AutoCloseable {
      * @throws CommandFailedException if the code of a client throws at its start
      */
     public static KeyValueStore open(Supplier<KvClient> clients, int sessions, Duration timeout) {
-        return openSessions(clients, Optional.empty(), sessions, timeout);
+        return open(clients, Optional.empty(), sessions, timeout, Set.of());
     }
 
     /** Like {@link #open(Supplier, int, Duration)}, with transactions. */
     public static KeyValueStore open(
             Supplier<KvClient> clients, Supplier<TxnClient> txnClients, int sessions, Duration timeout) {
-        return openSessions(clients, Optional.of(txnClients), sessions, timeout);
+        return open(clients, Optional.of(txnClients), sessions, timeout, Set.of());
     }
 
-    private static KeyValueStore openSessions(
-            Supplier<KvClient> clients, Optional<Supplier<TxnClient>> txnClients, int sessions, Duration timeout) {
+    /**
+     * Like {@link #open(Supplier, int, Duration)}, for a cluster that the caller has identified.
+     *
+     * @param requiredCluster the {@link io.multiraft.host.HostConfig#requiredCluster}; servers of others get no command
+     */
+    public static KeyValueStore open(
+            Supplier<KvClient> clients,
+            Optional<Supplier<TxnClient>> txnClients,
+            int sessions,
+            Duration timeout,
+            Set<String> requiredCluster) {
         requireValid(timeout);
         Preconditions.checkArgument(sessions > 0, "the number of sessions must be positive, not %s", sessions);
         return new KeyValueStore(new SessionPool(
                 () -> new SessionPool.Session(clients.get(), txnClients.map(Supplier::get)),
                 new SessionPool.Limits(sessions, sessions, sessions, timeout, GRACE_PERIOD),
-                new ClusterWatch(Optional.empty(), Optional.empty())));
+                new ClusterWatch(Optional.empty(), Optional.empty()),
+                requiredCluster));
     }
 
     private static void requireValid(Duration timeout) {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ final class ServerProbe implements Node {
                 .map(ServerProbe::parse)
                 .toList());
         ConnectFailures failures = new ConnectFailures();
-        ClientHost<Node> host = SessionPool.openHost(failures, UnaryOperator.identity(), List.of(probe));
+        ClientHost<Node> host = SessionPool.openHost(failures, Set.of(), UnaryOperator.identity(), List.of(probe));
         try (host) {
             return probe.firstReply.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {

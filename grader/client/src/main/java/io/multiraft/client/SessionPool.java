@@ -26,6 +26,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -87,6 +88,11 @@ final class SessionPool {
     record Limits(int sessionsAtStart, int callsPerGroup, int maxSessions, Duration timeout, Duration grace) {}
 
     SessionPool(Supplier<Session> newSession, Limits limits, ClusterWatch cluster) {
+        this(newSession, limits, cluster, Set.of());
+    }
+
+    /** Creates a pool whose commands reach only the servers of a {@link HostConfig#requiredCluster}. */
+    SessionPool(Supplier<Session> newSession, Limits limits, ClusterWatch cluster, Set<String> requiredCluster) {
         this.newSession = newSession;
         this.limits = limits;
         this.cluster = cluster;
@@ -95,6 +101,7 @@ final class SessionPool {
         this.hasTransactions = idleSessions.element().txnClient().isPresent();
         this.host = openHost(
                 connections,
+                requiredCluster,
                 network -> flowControl = new FlowControl(network, cluster),
                 Stream.concat(Stream.of(cluster), idleSessions.stream().flatMap(Session::nodes))
                         .toList());
@@ -103,10 +110,14 @@ final class SessionPool {
         Future<?> unused = timer.scheduleWithFixedDelay(this::followCluster, interval, interval, TimeUnit.NANOSECONDS);
     }
 
-    static ClientHost<Node> openHost(HostListener listener, UnaryOperator<NodeContext> network, List<Node> nodes) {
+    static ClientHost<Node> openHost(
+            HostListener listener, Set<String> requiredCluster, UnaryOperator<NodeContext> network, List<Node> nodes) {
         Address name = new Address("client-" + ProcessHandle.current().pid());
         try {
-            return ClientHost.open(HostConfig.client(name).withListener(listener), network, nodes);
+            return ClientHost.open(
+                    HostConfig.client(name).withListener(listener).withRequiredCluster(requiredCluster),
+                    network,
+                    nodes);
         } catch (IOException | CompletionException e) {
             throw new CommandFailedException("the client cannot start: " + thrownByClient(e), thrownByClient(e));
         }

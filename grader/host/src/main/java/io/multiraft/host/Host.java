@@ -78,7 +78,7 @@ public final class Host implements AutoCloseable {
                 eventLoop,
                 config.limits().transport(),
                 new IncomingMessages(),
-                membership.isPresent() ? membership.get() : ConnectionGuard.OPEN);
+                membership.isPresent() ? membership.get() : ConnectionGuard.requiring(config.requiredCluster()));
         membership.ifPresent(each -> each.attach(transport, eventLoop, cause -> fail("the check of its peers", cause)));
         this.output = new OutputBuffer(transport, config.limits().maxPendingRequests());
         this.nodeLoop = new NodeLoop(eventLoop, storage, output, config.limits(), new LoopEvents(), this::fail);

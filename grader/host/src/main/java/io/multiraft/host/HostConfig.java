@@ -2,6 +2,7 @@
 package io.multiraft.host;
 
 import io.grpc.ServiceDescriptor;
+import io.multiraft.host.transport.ConnectionGuard;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
 import java.util.List;
@@ -18,6 +19,8 @@ import java.util.Set;
  * @param listener is notified of trace events and failures
  * @param routes where to listen and connect, if not at the nodes' own addresses
  * @param peers the other members of the node's group; the node waits for them before it starts ({@link StartGate})
+ * @param requiredCluster if not empty, the requests of a client reach only servers of this cluster; see
+ *     {@link ConnectionGuard#requiredCluster}
  */
 public record HostConfig(
         Address self,
@@ -26,11 +29,13 @@ public record HostConfig(
         HostLimits limits,
         HostListener listener,
         Routes routes,
-        Set<Address> peers) {
+        Set<Address> peers,
+        Set<String> requiredCluster) {
 
     public HostConfig {
         services = List.copyOf(services);
         peers = Set.copyOf(peers);
+        requiredCluster = Set.copyOf(requiredCluster);
     }
 
     /** Configuration of a server at {@code address} that serves {@code services}, with the default limits. */
@@ -45,26 +50,31 @@ public record HostConfig(
 
     private static HostConfig of(Address self, boolean isServer, List<ServiceDescriptor> services) {
         return new HostConfig(
-                self, isServer, services, HostLimits.DEFAULT, HostListener.SILENT, Routes.DIRECT, Set.of());
+                self, isServer, services, HostLimits.DEFAULT, HostListener.SILENT, Routes.DIRECT, Set.of(), Set.of());
     }
 
     /** A copy with another listener. */
     public HostConfig withListener(HostListener newListener) {
-        return new HostConfig(self, isServer, services, limits, newListener, routes, peers);
+        return new HostConfig(self, isServer, services, limits, newListener, routes, peers, requiredCluster);
     }
 
     /** A copy with other limits. */
     public HostConfig withLimits(HostLimits newLimits) {
-        return new HostConfig(self, isServer, services, newLimits, listener, routes, peers);
+        return new HostConfig(self, isServer, services, newLimits, listener, routes, peers, requiredCluster);
     }
 
     /** A copy with other routes. */
     public HostConfig withRoutes(Routes newRoutes) {
-        return new HostConfig(self, isServer, services, limits, listener, newRoutes, peers);
+        return new HostConfig(self, isServer, services, limits, listener, newRoutes, peers, requiredCluster);
     }
 
     /** A copy for a member of a group, whose other members are {@code newPeers}. */
     public HostConfig withPeers(Set<Address> newPeers) {
-        return new HostConfig(self, isServer, services, limits, listener, routes, newPeers);
+        return new HostConfig(self, isServer, services, limits, listener, routes, newPeers, requiredCluster);
+    }
+
+    /** A copy with another {@link #requiredCluster}. */
+    public HostConfig withRequiredCluster(Set<String> cluster) {
+        return new HostConfig(self, isServer, services, limits, listener, routes, peers, cluster);
     }
 }

@@ -7,12 +7,15 @@ import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.RaftOnlyClient;
+import io.multiraft.grader.cluster.ServerTimeouts;
 import io.multiraft.grader.cluster.cli.ConfigTable;
+import io.multiraft.grader.cluster.cli.ElectionTimeoutOption;
 import io.multiraft.grader.cluster.cli.EngineOption;
 import io.multiraft.grader.clusterpage.ClusterPage;
 import io.multiraft.grader.clusterpage.RunningCluster;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
@@ -73,6 +76,9 @@ final class ClusterUpCommand extends Subcommand {
     private boolean raftOnly;
 
     @Mixin
+    private ElectionTimeoutOption electionTimeout;
+
+    @Mixin
     private EngineOption engine;
 
     @Mixin
@@ -82,7 +88,9 @@ final class ClusterUpCommand extends Subcommand {
     public Integer call() {
         checkOptions();
         engine.apply();
-        LocalCluster cluster = loadCluster();
+        ForegroundServers.limitHttpConnections();
+        ServerTimeouts timeouts = electionTimeout.orElse(noPage ? ServerTimeouts.DEFAULT : ServerTimeouts.SHORT);
+        LocalCluster cluster = loadCluster().withTimeouts(timeouts);
         Routes parsedRoutes = new Routes(Optional.empty(), Addresses.parseRoutes(routes));
         Implementations code = loadServers(cluster);
         Optional<ClusterPage> page = noPage
@@ -155,10 +163,25 @@ final class ClusterUpCommand extends Subcommand {
 
     /** A Raft counts as unfinished until step 2D. With {@code --raft-only}, the reference must not replace it. */
     private Implementations loadServers(LocalCluster cluster) {
-        return raftOnly
-                ? new Implementations(new LayerCompiler(LabHome.path())
-                        .compile(layers.choiceInCourse(List.of(Layer.RAFT), this::printNotice), List.of(Layer.RAFT)))
-                : layers.loadRunnable(LabStep::isOptional, cluster.layers(), this::printNotice);
+        List<Layer> used = raftOnly ? List.of(Layer.RAFT) : cluster.layers();
+        ImplementationChoice choice = raftOnly
+                ? layers.choiceInCourse(used, this::printNotice)
+                : layers.runnableChoice(LabStep::isOptional, used, this::printNotice);
+        Implementations code = new Implementations(new LayerCompiler(LabHome.path()).compile(choice, used));
+        List<Text> authors = used.stream()
+                .filter(layer -> layer != Layer.SHARD_CLIENT)
+                .map(layer -> Text.of("cluster.code-of-lab", describe(choice.of(layer)), layer.lab()))
+                .toList();
+        printLine(Text.format("cluster.code", Text.list(authors)));
+        return code;
+    }
+
+    private static Text describe(String implementation) {
+        return switch (implementation) {
+            case "reference" -> Text.of("cluster.reference");
+            case "mine" -> Text.of("cluster.your-code");
+            default -> Text.of("cluster.code-in-folder", implementation);
+        };
     }
 
     private Implementations loadClient(List<Layer> clientLayers) {

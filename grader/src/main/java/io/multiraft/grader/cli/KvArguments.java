@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.Model.ArgSpec;
@@ -78,29 +77,15 @@ record KvArguments(List<String> typed) {
                     && command.unmatched().isEmpty();
             return isAlone ? Optional.empty() : Optional.of(Text.of("cli.help-with-arguments"));
         }
+        if (typed.indexOf(END_OF_OPTIONS) == typed.size() - 1) { // it ends nothing, so it was meant as a key or value
+            return Optional.of(Text.of("cluster.dashes-at-end"));
+        }
         return switch (command.commandSpec().name()) {
             case "put", "append" ->
-                words.size() > 1
-                        ? Optional.empty()
-                        : findOptionNextTo(words.get(0))
-                                .filter(option -> hasNoInput())
-                                .map(option -> Text.of("cli.option-or-value", option));
+                words.size() == 1 && hasNoInput() ? Optional.of(Text.of("cluster.no-value")) : Optional.empty();
             case "txn" -> findProblemOfTransaction(words);
             default -> Optional.empty();
         };
-    }
-
-    /** A word that the parser has taken for an option, but that would also be complete as a key or value. */
-    private Optional<String> findOptionNextTo(String key) {
-        return IntStream.range(0, typed.size())
-                .filter(i -> (i > 0 && typed.get(i - 1).equals(key))
-                        || (i + 1 < typed.size()
-                                && typed.get(i + 1).equals(key)
-                                && !typed.get(i).equals(END_OF_OPTIONS)))
-                .filter(i -> !typed.subList(0, i).contains(END_OF_OPTIONS))
-                .mapToObj(typed::get)
-                .filter(word -> word.equals(END_OF_OPTIONS) || isOptionWithValue(word))
-                .findFirst();
     }
 
     private static boolean isOptionWithValue(String word) {

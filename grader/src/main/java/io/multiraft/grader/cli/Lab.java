@@ -17,6 +17,7 @@ import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.hunt.cli.HuntCommand;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -213,6 +214,9 @@ public final class Lab implements Callable<Integer> {
                 || (exception instanceof IllegalArgumentException && isThrownByLab(exception))) {
             command.getErr().println("lab: " + exception.getMessage());
             return ExitCode.CANNOT_START;
+        } else if (exception instanceof IncompleteException) {
+            command.getErr().println("lab: " + exception.getMessage());
+            return ExitCode.FAILURE;
         } else if (exception instanceof InvalidPathException invalid) {
             command.getErr().println(Text.format("cli.invalid-file-name", invalid.getInput(), invalid.getReason()));
             return ExitCode.CANNOT_START;

@@ -57,6 +57,10 @@ class KvArgumentsTest {
                 "put -h v",
                 "put k --timeout",
                 "append k --version",
+                "put k --",
+                "append k --",
+                "put k v --",
+                "txn put k v --",
                 "get -Vk",
                 "get --raw",
                 "delete -h",
@@ -77,6 +81,7 @@ class KvArgumentsTest {
                 "put -- k -h",
                 "put k -- --timeout=5",
                 "put -- -h",
+                "put -- k --",
                 "put k -5",
                 "put k -",
                 "put k v --timeout=5",
@@ -89,7 +94,7 @@ class KvArgumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"put k --lang=en", "append --timeout=5 v", "put k --", "put k --lang"})
+    @ValueSource(strings = {"put k --lang=en", "append --timeout=5 v", "put k --lang", "put -- v"})
     @EnabledOnOs(OS.LINUX)
     @Tag("ci")
     void anOptionInPlaceOfTheValueIsRefusedIfThereIsNoInput(String command) throws Exception {

@@ -2,7 +2,9 @@
 package io.multiraft.grader.bench;
 
 import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.CodeAuthors;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.LoadKeys;
 import io.multiraft.grader.cluster.TemporaryCluster;
 import io.multiraft.grader.cluster.cli.DestinationOptions;
 import io.multiraft.grader.course.LabStep;
@@ -24,9 +26,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -117,7 +121,7 @@ public final class BenchCommand extends Subcommand {
     }
 
     private int measureRunningCluster() {
-        Destination target = destinationOptions.destination();
+        Destination target = destinationOptions.destination(timeout, this::printNotice);
         Implementations code = layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {});
         if (kind == Workload.Kind.TRANSFER) {
             return runTransfers(target, code);
@@ -128,7 +132,7 @@ public final class BenchCommand extends Subcommand {
             throw new IllegalArgumentException(
                     "--moves requires a sharded cluster, but this cluster is a single group");
         }
-        try (BucketMover mover = new BucketMover(sharded.configServers())) {
+        try (BucketMover mover = new BucketMover(sharded)) {
             if (clients < mover.bucketCount()) {
                 throw new IllegalArgumentException("--moves requires at least one client per bucket: use --clients "
                         + mover.bucketCount() + " or more");
@@ -145,30 +149,67 @@ public final class BenchCommand extends Subcommand {
             Supplier<CompletableFuture<Set<Integer>>> startMoves) {
         try (LabClients labs =
                 LabClients.open(target, code, clients, Duration.ofSeconds(timeout), /* withTransactions= */ false)) {
-            LoadGenerator load = prepareLoad(labs, buckets);
-            CompletableFuture<Set<Integer>> moved = startMoves.get();
-            return measureAndPrint(target, labs, () -> load.measure(warmUp(), Duration.ofSeconds(seconds), moved));
+            LoadGenerator load = loadWithOwnKeys(labs, valueBytes, buckets);
+            return runAndDeleteKeys(load, () -> {
+                populateIfNeeded(load);
+                CompletableFuture<Set<Integer>> moved = startMoves.get();
+                return measureAndPrint(target, labs, () -> load.measure(warmUp(), Duration.ofSeconds(seconds), moved));
+            });
         }
     }
 
     private int runTransfers(Destination target, Implementations code) {
+        if (target instanceof Destination.Sharded sharded) {
+            CodeAuthors.requireSameTransactions(sharded, code);
+        }
         try (LabClients labs =
                 LabClients.open(target, code, clients, Duration.ofSeconds(timeout), /* withTransactions= */ true)) {
-            LoadGenerator load = new LoadGenerator(new Workload(kind, keys, Transfers.VALUE_BYTES, 0), clients, labs);
-            Transfers transfers = new Transfers(labs, load, keys);
-            transfers.openAccounts();
-            int exitCode = measureAndPrint(
-                    target,
-                    labs,
-                    () -> load.measure(warmUp(), Duration.ofSeconds(seconds), NO_MOVES, client -> transfers::transfer));
-            // after an error, a transfer may still take effect between two reads
-            if (exitCode == ExitCode.OK && transfers.total() != 0) {
-                printNotice(
-                        "the total of the accounts has changed; unless another client uses them, test the code with ./lab grade 4F");
-                return ExitCode.FAILURE;
-            }
-            return exitCode;
+            LoadGenerator load = loadWithOwnKeys(labs, Transfers.VALUE_BYTES, /* buckets= */ 0);
+            return runAndDeleteKeys(load, () -> measureTransfers(target, labs, load));
         }
+    }
+
+    private int measureTransfers(Destination target, LabClients labs, LoadGenerator load) {
+        Transfers transfers = new Transfers(labs, load, keys);
+        transfers.openAccounts();
+        int exitCode = measureAndPrint(
+                target,
+                labs,
+                () -> load.measure(warmUp(), Duration.ofSeconds(seconds), NO_MOVES, client -> transfers::transfer));
+        // after an error, a transfer may still take effect between two reads
+        if (exitCode == ExitCode.OK && transfers.total() != 0) {
+            printNotice("the total of the accounts has changed; test the code with ./lab grade 4F");
+            return ExitCode.FAILURE;
+        }
+        return exitCode;
+    }
+
+    private LoadGenerator loadWithOwnKeys(LabClients labs, int bytes, int buckets) {
+        return new LoadGenerator(new Workload(kind, keys, bytes, buckets, LoadKeys.newPrefix("bench")), clients, labs);
+    }
+
+    /** Runs {@code load} with {@code run}. Its keys are deleted however that ends, also at Ctrl-C. Returns the exit code. */
+    private int runAndDeleteKeys(LoadGenerator load, IntSupplier run) {
+        CompletableFuture<Boolean> deleted = new CompletableFuture<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            load.interrupt();
+            deleted.join();
+        }));
+        int exitCode;
+        try {
+            exitCode = run.getAsInt();
+        } finally {
+            try {
+                load.deleteKeys();
+                deleted.complete(true);
+            } catch (CannotRunException | CompletionException e) {
+                printNotice(Text.format(
+                        "scale.keys-left", e.getMessage(), load.workload().keyPrefix()));
+            } finally {
+                deleted.complete(false);
+            }
+        }
+        return deleted.join() ? exitCode : ExitCode.FAILURE;
     }
 
     private int measureAndPrint(Destination target, LabClients labs, Supplier<LoadReport> measurement) {
@@ -186,12 +227,18 @@ public final class BenchCommand extends Subcommand {
         return report.errors() == 0 ? ExitCode.OK : ExitCode.FAILURE;
     }
 
-    private LoadGenerator prepareLoad(LoadClients loadClients, int buckets) {
-        LoadGenerator load = new LoadGenerator(new Workload(kind, keys, valueBytes, buckets), clients, loadClients);
+    /** The load of a comparison has its clusters to itself, and their data is deleted with them. */
+    private LoadGenerator prepareComparedLoad(LoadClients loadClients) {
+        LoadGenerator load = new LoadGenerator(
+                new Workload(kind, keys, valueBytes, /* bucketCount= */ 0, "bench/"), clients, loadClients);
+        populateIfNeeded(load);
+        return load;
+    }
+
+    private void populateIfNeeded(LoadGenerator load) {
         if (kind != Workload.Kind.PUT) {
             load.populateKeys();
         }
-        return load;
     }
 
     private int compare() {
@@ -203,8 +250,7 @@ public final class BenchCommand extends Subcommand {
                 LoadClients other = against.start(otherCluster, Duration.ofSeconds(timeout));
                 TemporaryCluster labsCluster = new TemporaryCluster("labs");
                 LoadClients labs = LabClients.start(labsCluster, layers, clients, Duration.ofSeconds(timeout))) {
-            Comparison comparison =
-                    measureInTurns(prepareLoad(labs, /* buckets= */ 0), prepareLoad(other, /* buckets= */ 0));
+            Comparison comparison = measureInTurns(prepareComparedLoad(labs), prepareComparedLoad(other));
             if (json) {
                 printLine(Json.toIndentedText(comparison));
             } else {

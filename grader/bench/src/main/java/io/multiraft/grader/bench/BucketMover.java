@@ -8,7 +8,7 @@ import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.CannotRunException;
-import io.multiraft.node.Address;
+import io.multiraft.grader.cluster.Destination;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +31,8 @@ final class BucketMover implements AutoCloseable {
      *
      * @throws CannotRunException if they do not reply, or if the cluster has fewer than two groups
      */
-    BucketMover(List<Address> configServers) {
-        configClient = BlockingConfigClient.open(configServers, TIMEOUT);
+    BucketMover(Destination.Sharded cluster) {
+        configClient = BlockingConfigClient.open(cluster, TIMEOUT);
         initialConfig = queryLatest();
         if (initialConfig.groups().size() < 2) {
             throw new CannotRunException("cannot move buckets: this needs two groups, but the cluster has "

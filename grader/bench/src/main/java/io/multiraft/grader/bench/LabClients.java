@@ -12,6 +12,7 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.options.LayerOptions;
+import io.multiraft.host.HostConfig;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Clients of this project's store, which share the event loop of {@code host}. */
@@ -45,7 +47,13 @@ record LabClients(List<KvClient> clients, List<TxnClient> txnClients, ClientHost
                 Stream.<Node>concat(clients.stream(), txnClients.stream()).toList();
         Address name = new Address("load-" + ProcessHandle.current().pid());
         try {
-            return new LabClients(clients, txnClients, ClientHost.open(name, nodes));
+            return new LabClients(
+                    clients,
+                    txnClients,
+                    ClientHost.open(
+                            HostConfig.client(name).withRequiredCluster(target.requiredCluster()),
+                            UnaryOperator.identity(),
+                            nodes));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -21,7 +21,7 @@ interface LoadClients extends AutoCloseable {
         return finished;
     }
 
-    /** Sends a put or a get. {@code onResult} is called later, and may send the next command. */
+    /** Sends a put or a get, or a delete to this project's store. {@code onResult} is called later, and may send the next command. */
     void execute(int client, KvCommand command, Consumer<KvResult> onResult);
 
     /** Reports an error on another thread. Otherwise, commands that fail immediately would overflow the stack. */

@@ -3,9 +3,12 @@ package io.multiraft.grader.bench;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.text.Text;
 import io.multiraft.host.LatencyHistogram;
+import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +35,8 @@ final class LoadGenerator {
     private final LoadClients clients;
     private final List<List<ByteString>> keysByBucket;
     private final ByteString value;
+    private final Set<ByteString> writtenKeys = ConcurrentHashMap.newKeySet();
+    private volatile boolean isInterrupted;
 
     /** What a client does next. It ends with a result, or with a conflict if it is a transfer. */
     interface Task {
@@ -53,21 +59,59 @@ final class LoadGenerator {
      * @throws CannotRunException if a write fails
      */
     void populateKeys() {
-        forEachKey("cannot write the initial values", key -> taskOf(Workload.put(key, value)));
+        List<ByteString> keys = keysByBucket.stream().flatMap(List::stream).toList();
+        forEachKey(
+                "cannot write the initial values",
+                number -> taskOf(KvCommands.command(Operation.PUT, keys.get(number), value)));
+    }
+
+    Workload workload() {
+        return workload;
     }
 
     Task taskOf(KvCommand command) {
+        if (command.getOperation() == Operation.PUT) {
+            writtenKeys.add(command.getKey());
+        }
         return (client, onResult, onConflict) -> clients.execute(client, command, onResult);
+    }
+
+    /** Makes the method that generates load throw, as soon as its commands have ended. Any thread may call this. */
+    void interrupt() {
+        isInterrupted = true;
+    }
+
+    /**
+     * Deletes the keys to which a Put was sent.
+     *
+     * @throws CannotRunException if a Delete has no result
+     */
+    void deleteKeys() {
+        List<ByteString> keys = List.copyOf(writtenKeys);
+        runTasks(
+                "cannot delete the keys",
+                number -> number < keys.size()
+                        ? taskOf(KvCommands.command(Operation.DELETE, keys.get(number), ByteString.EMPTY))
+                        : null);
     }
 
     /** Runs a task for the number of each key. If one fails, throws a {@link CannotRunException} that names the {@code problem}. */
     void forEachKey(String problem, IntFunction<Task> tasks) {
-        AtomicInteger nextKey = new AtomicInteger();
+        runTasks(problem, number -> number < workload.keyCount() && !isInterrupted ? tasks.apply(number) : null);
+        requireUninterrupted();
+    }
+
+    private void requireUninterrupted() {
+        if (isInterrupted) {
+            throw new CannotRunException(Text.format("cluster.interrupted"));
+        }
+    }
+
+    /** Runs the tasks with the numbers from 0 on, up to the first one that is null or fails. */
+    private void runTasks(String problem, IntFunction<Task> tasks) {
+        AtomicInteger next = new AtomicInteger();
         Measurement measurement = new Measurement(System.nanoTime(), /* seconds= */ 0);
-        runClients(measurement, client -> {
-            int key = nextKey.getAndIncrement();
-            return key < workload.keyCount() && measurement.firstError == null ? tasks.apply(key) : null;
-        });
+        runClients(measurement, client -> measurement.firstError == null ? tasks.apply(next.getAndIncrement()) : null);
         if (measurement.firstError != null) {
             throw new CannotRunException(problem + ": " + measurement.firstError);
         }
@@ -89,7 +133,11 @@ final class LoadGenerator {
             Duration warmUp, Duration measured, CompletableFuture<Set<Integer>> moved, IntFunction<Task> nextTask) {
         long beginNanos = System.nanoTime() + warmUp.toNanos();
         Measurement measurement = new Measurement(beginNanos, (int) measured.toSeconds());
-        runClients(measurement, client -> System.nanoTime() - measurement.endNanos < 0 ? nextTask.apply(client) : null);
+        runClients(
+                measurement,
+                client ->
+                        System.nanoTime() - measurement.endNanos < 0 && !isInterrupted ? nextTask.apply(client) : null);
+        requireUninterrupted();
         return measurement.report(moved.join());
     }
 

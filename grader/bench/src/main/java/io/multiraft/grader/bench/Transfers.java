@@ -8,7 +8,6 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.Operation;
-import io.multiraft.storage.Keys;
 import io.multiraft.txn.Transaction;
 import io.multiraft.txn.TxnResult;
 import io.multiraft.txn.rpc.TxnOperation;
@@ -93,7 +92,7 @@ record Transfers(LabClients clients, LoadGenerator load, int accountCount) {
         });
     }
 
-    private static Transaction withChange(Transaction transaction, int number, long balance, int change) {
+    private Transaction withChange(Transaction transaction, int number, long balance, int change) {
         return transaction
                 .with(TxnOperation.Kind.EXPECT, account(number), Optional.of(encode(balance)))
                 .with(TxnOperation.Kind.PUT, account(number), Optional.of(encode(balance + change)));
@@ -103,7 +102,7 @@ record Transfers(LabClients clients, LoadGenerator load, int accountCount) {
         return ByteString.copyFrom(Longs.toByteArray(balance));
     }
 
-    private static ByteString account(int number) {
-        return Keys.ofText("bench/account/" + number);
+    private ByteString account(int number) {
+        return load.workload().key(number);
     }
 }

@@ -9,7 +9,6 @@ import io.multiraft.shard.Key2BucketID;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -19,8 +18,9 @@ import java.util.stream.Stream;
  * @param keyCount number of different keys
  * @param valueBytes length of the values in puts
  * @param bucketCount number of buckets if each client uses only the keys of one bucket; 0 if all clients use all keys
+ * @param keyPrefix the beginning of each key
  */
-public record Workload(Kind kind, int keyCount, int valueBytes, int bucketCount) {
+public record Workload(Kind kind, int keyCount, int valueBytes, int bucketCount, String keyPrefix) {
 
     /** Kinds of commands. */
     public enum Kind {
@@ -40,20 +40,29 @@ public record Workload(Kind kind, int keyCount, int valueBytes, int bucketCount)
     }
 
     /**
-     * The keys of each bucket; a single list with all keys if {@link #bucketCount} is 0.
+     * The keys of each bucket; a single list with all keys if {@link #bucketCount} is 0. Numbers are skipped where
+     * necessary, so that each bucket has a key, whatever the prefix is.
      *
-     * @throws IllegalArgumentException if a bucket has no keys
+     * @throws IllegalArgumentException if there are fewer keys than buckets
      */
     List<List<ByteString>> keysByBucket() {
         int count = Math.max(1, bucketCount);
-        List<List<ByteString>> byBucket =
-                Stream.<List<ByteString>>generate(ArrayList::new).limit(count).toList();
-        IntStream.range(0, keyCount)
-                .mapToObj(Workload::key)
-                .forEach(key -> byBucket.get(Key2BucketID.of(key, count)).add(key));
-        if (byBucket.stream().anyMatch(List::isEmpty)) {
+        if (keyCount < count) {
             throw new IllegalArgumentException(
                     keyCount + " keys are not enough for " + count + " buckets: there is a bucket without a key");
+        }
+        List<List<ByteString>> byBucket =
+                Stream.<List<ByteString>>generate(ArrayList::new).limit(count).toList();
+        int missingKeys = keyCount;
+        int emptyBuckets = count;
+        for (int number = 0; missingKeys > 0; number++) {
+            ByteString key = key(number);
+            List<ByteString> bucket = byBucket.get(Key2BucketID.of(key, count));
+            if (bucket.isEmpty() || missingKeys > emptyBuckets) {
+                emptyBuckets -= bucket.isEmpty() ? 1 : 0;
+                missingKeys--;
+                bucket.add(key);
+            }
         }
         return byBucket;
     }
@@ -72,12 +81,7 @@ public record Workload(Kind kind, int keyCount, int valueBytes, int bucketCount)
                 : KvCommands.command(Operation.GET, key, ByteString.EMPTY);
     }
 
-    /** A put of {@code value} to the key with this number. */
-    static KvCommand put(int number, ByteString value) {
-        return KvCommands.command(Operation.PUT, key(number), value);
-    }
-
-    private static ByteString key(int number) {
-        return ByteString.copyFromUtf8("bench/" + number);
+    ByteString key(int number) {
+        return ByteString.copyFromUtf8(keyPrefix + number);
     }
 }

@@ -5,12 +5,15 @@ import static io.multiraft.host.membership.Identities.CONFIG_GROUP;
 import static io.multiraft.host.membership.Identities.isAdmitted;
 import static io.multiraft.host.membership.Identities.isEstablished;
 
+import io.multiraft.host.rpc.Author;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownDirectory;
 import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.host.storage.CodeRecord;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A reason why two servers must not work together. Both of them find the same conflict.
@@ -23,6 +26,12 @@ record Conflict(String message, Optional<String> culprit) {
             " Put its own directory back. If that is lost, and a majority of the"
                     + " group is left, leave it stopped and give the group a new server, at another address, with ./lab group replace.";
     private static final String BEGIN_ANEW = " To begin anew, stop all servers and move all their directories aside.";
+
+    /** The layer whose messages have a given format, so that the members of a group may run different code for it. */
+    private static final String RAFT_LAYER = "raft";
+
+    /** The layer that chooses the format of the records that move with a bucket. */
+    private static final String STORE_LAYER = "kv";
 
     private static Optional<Conflict> mutual(String message) {
         return Optional.of(new Conflict(message, Optional.empty()));
@@ -38,6 +47,7 @@ record Conflict(String message, Optional<String> culprit) {
             return betweenMembers(other, one); // so that both use the same words
         }
         return ofOptions(one.getIdentity(), other.getIdentity())
+                .or(() -> ofCode(one.getIdentity(), other.getIdentity()))
                 .or(() -> ofClusters(one.getIdentity(), other.getIdentity()))
                 .or(() -> ofDirectory(one, other.getIdentity()))
                 .or(() -> ofDirectory(other, one.getIdentity()));
@@ -65,6 +75,22 @@ record Conflict(String message, Optional<String> culprit) {
     private static String describeOptions(Identity server) {
         return server.getAddress() + " is a server of '" + server.getGroup() + "' with --peers "
                 + String.join(",", server.getMembersList());
+    }
+
+    /** Members exchange log entries and snapshots, whose format is up to the code above Raft. */
+    private static Optional<Conflict> ofCode(Identity one, Identity other) {
+        return CodeRecord.differences(one.getCodeMap(), other.getCodeMap()).keySet().stream()
+                .filter(layer -> !layer.equals(RAFT_LAYER))
+                .sorted()
+                .findFirst()
+                .flatMap(layer -> mutual(one.getAddress() + " runs " + describe(one.getCodeOrThrow(layer)) + " for --"
+                        + layer + ", but " + other.getAddress() + " runs " + describe(other.getCodeOrThrow(layer))
+                        + ". Start all servers of a group with the same code, and give a new directory to a server"
+                        + " whose code changes."));
+    }
+
+    private static String describe(Author author) {
+        return author == Author.REFERENCE ? "the reference" : "a learner's code";
     }
 
     private static Optional<Conflict> ofClusters(Identity one, Identity other) {
@@ -149,7 +175,29 @@ record Conflict(String message, Optional<String> culprit) {
                     + otherConfig.get().getCluster() + ". Check --config, and start the config servers and the"
                     + " groups with their own directories of one cluster.");
         }
-        return ofReplacedGroup(one, other).or(() -> ofReplacedGroup(other, one));
+        return ofReplacedGroup(one, other)
+                .or(() -> ofReplacedGroup(other, one))
+                .or(() -> ofStoreOfNewGroup(one, other))
+                .or(() -> ofStoreOfNewGroup(other, one));
+    }
+
+    /** A group that the config servers know already may have data, so only a new one is refused. */
+    private static Optional<Conflict> ofStoreOfNewGroup(Identity server, Identity configServer) {
+        if (!configServer.getGroup().equals(CONFIG_GROUP)
+                || Identities.otherGroup(configServer, server.getGroup()).getDirectoriesCount() > 0) {
+            return Optional.empty();
+        }
+        return new TreeMap<>(configServer.getOtherGroupsMap())
+                .entrySet().stream()
+                        .filter(group -> CodeRecord.differences(group.getValue().getCodeMap(), server.getCodeMap())
+                                .containsKey(STORE_LAYER))
+                        .findFirst()
+                        .flatMap(group -> mutual(server.getAddress() + " runs "
+                                + describe(server.getCodeOrThrow(STORE_LAYER)) + " for --" + STORE_LAYER
+                                + ", but the group '" + group.getKey() + "' runs "
+                                + describe(group.getValue().getCodeOrThrow(STORE_LAYER))
+                                + ", so neither could read the buckets of the other. Start this group with the code"
+                                + " of the others, and with new directories."));
     }
 
     private static Optional<KnownGroup> configServersOf(Identity server) {

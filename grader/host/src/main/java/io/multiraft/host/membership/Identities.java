@@ -255,6 +255,7 @@ final class Identities {
         return group.setMembers(members(server))
                 .addAllAddresses(addresses)
                 .setCluster(server.getCluster())
+                .putAllCode(server.getCodeMap())
                 .addAllDirectories(directories(server).values().stream()
                         .map(KnownDirectory::getId)
                         .toList())

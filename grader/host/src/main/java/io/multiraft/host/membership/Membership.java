@@ -13,6 +13,7 @@ import io.multiraft.host.rpc.MembershipServiceGrpc;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.storage.IdentityRecord;
+import io.multiraft.host.storage.StorageException;
 import io.multiraft.host.transport.Caller;
 import io.multiraft.host.transport.ConnectionGuard;
 import io.multiraft.host.transport.Transport;
@@ -20,7 +21,9 @@ import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import io.multiraft.raft.rpc.MemberList;
 import io.netty.channel.EventLoop;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +45,7 @@ import java.util.stream.Stream;
 public final class Membership implements ConnectionGuard {
     private final MemberOptions options;
     private final DurableStorage storage;
+    private final String directory;
     private final Identity identityAtStart;
     private final Problems problems;
     private Member member;
@@ -49,7 +53,13 @@ public final class Membership implements ConnectionGuard {
     private Consumer<RuntimeException> onFailure;
     private boolean closed;
 
-    private Membership(MemberOptions options, DurableStorage storage, Identity identity, Consumer<String> warnings) {
+    private Membership(
+            MemberOptions options,
+            DurableStorage storage,
+            Path directory,
+            Identity identity,
+            Consumer<String> warnings) {
+        this.directory = directory.toUri().toString();
         this.options = options;
         this.storage = storage;
         this.identityAtStart = identity;
@@ -59,7 +69,7 @@ public final class Membership implements ConnectionGuard {
     /**
      * Compares the stored identity with {@code options}, and records the start.
      *
-     * @param directory the directory of {@code storage}, for messages
+     * @param directory the directory of {@code storage}
      * @param warnings receives a line for the user whenever the server begins to refuse or to wait for another one
      * @throws RefusedException if the directory was used with another address or member list
      */
@@ -85,7 +95,15 @@ public final class Membership implements ConnectionGuard {
         }
         Identity started = Identities.started(given, ThreadLocalRandom.current().nextLong());
         IdentityRecord.write(storage, started);
-        return new Membership(options, storage, started, warnings);
+        return new Membership(options, storage, realPathOf(directory), started, warnings);
+    }
+
+    private static Path realPathOf(Path directory) {
+        try {
+            return directory.toFile().getCanonicalFile().toPath();
+        } catch (IOException e) {
+            throw new StorageException("cannot resolve the path of the data directory", e);
+        }
     }
 
     /** A server that has joined has learned the first members from the others, whatever its options name. */
@@ -157,6 +175,7 @@ public final class Membership implements ConnectionGuard {
         member.groupToJoin().ifPresent(view::setGroupToJoin);
         return view.setName(identity.getGroup())
                 .setAddress(identity.getAddress())
+                .setDataDirectory(directory)
                 .setJoined(identity.getJoined())
                 .setOwnsBuckets(options.configLink().isPresent())
                 .addAllRefusedGroups(identity.getRefusedGroupsList())
@@ -273,6 +292,15 @@ public final class Membership implements ConnectionGuard {
     public boolean accepts(Address from, Optional<Greeting> greeting) {
         return getUnlessClosed(() -> greeting.map(member::accepts).orElseGet(() -> !member.isPeer(from.text())))
                 .orElse(false);
+    }
+
+    @Override
+    public boolean belongsTo(Set<String> cluster) {
+        Optional<KnownGroup> known = options.configLink().isPresent()
+                ? configServers()
+                : Optional.of(Identities.asKnownGroup(member.identity()));
+        return known.filter(group -> !Collections.disjoint(cluster, group.getDirectoriesList()))
+                .isPresent();
     }
 
     @Override

@@ -13,8 +13,10 @@ import io.multiraft.host.membership.RefusedException;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusServiceGrpc;
+import io.multiraft.host.storage.CodeRecord;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
+import io.multiraft.host.storage.OtherCodeException;
 import io.multiraft.host.storage.RateLimitedStorage;
 import io.multiraft.host.storage.StorageException;
 import io.multiraft.host.transport.Routes;
@@ -51,6 +53,7 @@ public final class Server implements AutoCloseable {
      * @throws DataDirectoryException if the directory cannot be used; the message is a single line for the user
      * @throws IOException if the server cannot listen, or if the directory was used with other addresses; the
      *     message is a single line for the user
+     * @throws OtherCodeException if other code has written the directory
      */
     public static Server open(
             ServerDefinition definition,
@@ -62,10 +65,14 @@ public final class Server implements AutoCloseable {
         LevelDbStorage storage = LevelDbStorage.open(dataDirectory, definition.identity(), warnings);
         Membership membership;
         try {
+            CodeRecord.recordOrRequire(storage, definition.code());
             membership = Membership.open(definition.memberOptions(), storage, dataDirectory, warnings);
         } catch (RefusedException | StorageException e) {
             storage.close();
             throw new IOException(e.getMessage(), e);
+        } catch (OtherCodeException e) {
+            storage.close();
+            throw e;
         }
         List<ServiceDescriptor> services = new ArrayList<>(definition.services());
         services.add(StatusServiceGrpc.getServiceDescriptor());

@@ -5,12 +5,14 @@ import io.grpc.ServiceDescriptor;
 import io.multiraft.host.RequestRules;
 import io.multiraft.host.membership.ConfigLink;
 import io.multiraft.host.membership.MemberOptions;
+import io.multiraft.host.rpc.Author;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
 import io.multiraft.raft.RaftStatus;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -30,6 +32,7 @@ import java.util.function.Supplier;
  * @param diskBytesPerSecond a limit on the rate at which the server writes, for experiments; 0 for no limit
  * @param raft reaches the node's Raft; without it, the leadership cannot be transferred and the members cannot change
  * @param rules what the server demands of requests to the services of its lab
+ * @param code for each layer that stores data, whose code it runs; empty if that is not known
  */
 public record ServerDefinition(
         NodeIdentity identity,
@@ -42,11 +45,13 @@ public record ServerDefinition(
         boolean firstStart,
         long diskBytesPerSecond,
         Optional<RaftAccess> raft,
-        RequestRules rules) {
+        RequestRules rules,
+        Map<String, Author> code) {
 
     public ServerDefinition {
         services = List.copyOf(services);
         peers = Set.copyOf(peers);
+        code = Map.copyOf(code);
     }
 
     /** A copy for a server of a group that owns buckets. */
@@ -62,7 +67,8 @@ public record ServerDefinition(
                 firstStart,
                 diskBytesPerSecond,
                 raft,
-                rules);
+                rules,
+                code);
     }
 
     /** A copy with another value of {@link #firstStart}. */
@@ -78,13 +84,25 @@ public record ServerDefinition(
                 isFirstStart,
                 diskBytesPerSecond,
                 raft,
-                rules);
+                rules,
+                code);
     }
 
     /** A copy with another value of {@link #diskBytesPerSecond}. */
     public ServerDefinition withDiskRate(long bytesPerSecond) {
         return new ServerDefinition(
-                identity, address, peers, services, node, status, configLink, firstStart, bytesPerSecond, raft, rules);
+                identity,
+                address,
+                peers,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                bytesPerSecond,
+                raft,
+                rules,
+                code);
     }
 
     /** A copy with another node, usually one that wraps {@link #node}. */
@@ -100,7 +118,8 @@ public record ServerDefinition(
                 firstStart,
                 diskBytesPerSecond,
                 raft,
-                rules);
+                rules,
+                code);
     }
 
     /** A copy with other {@link #rules}. */
@@ -116,7 +135,25 @@ public record ServerDefinition(
                 firstStart,
                 diskBytesPerSecond,
                 raft,
-                newRules);
+                newRules,
+                code);
+    }
+
+    /** A copy with another value of {@link #code}. */
+    public ServerDefinition withCode(Map<String, Author> newCode) {
+        return new ServerDefinition(
+                identity,
+                address,
+                peers,
+                services,
+                node,
+                status,
+                configLink,
+                firstStart,
+                diskBytesPerSecond,
+                raft,
+                rules,
+                newCode);
     }
 
     MemberOptions memberOptions() {
@@ -145,6 +182,7 @@ public record ServerDefinition(
                 false,
                 0,
                 Optional.of(raft),
-                RequestRules.NONE);
+                RequestRules.NONE,
+                Map.of());
     }
 }

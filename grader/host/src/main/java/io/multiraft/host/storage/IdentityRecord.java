@@ -16,7 +16,7 @@ import java.util.Optional;
  * it cannot outlive the data or be restored without it.
  */
 public final class IdentityRecord {
-    private static final String KEYSPACE = "multiraft.host";
+    static final String KEYSPACE = "multiraft.host";
     private static final ByteString KEY = Keys.ofText("identity");
     private static final SecureRandom RANDOM = new SecureRandom();
 

@@ -366,6 +366,10 @@ public final class LevelDbStorage implements DurableStorage {
         return keyspaceNumbers.isEmpty();
     }
 
+    boolean hasKeyspacesOtherThan(String keyspace) {
+        return keyspaceNumbers.keySet().stream().anyMatch(name -> !name.equals(keyspace));
+    }
+
     @Override
     public Optional<ByteString> get(String keyspace, ByteString key) {
         db.requireOpen();

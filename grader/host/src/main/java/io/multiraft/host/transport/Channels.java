@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Creates the gRPC channels of all servers, commands and clients. */
@@ -24,6 +25,9 @@ public final class Channels {
      * notices soon that the link is back.
      */
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** A connection is pinged after so long a silence, and is closed if the ping is not answered within as long again. */
+    static final long KEEP_ALIVE_SECONDS = 10;
 
     private Channels() {}
 
@@ -37,9 +41,15 @@ public final class Channels {
         return builderFor(server, CONNECT_TIMEOUT).build();
     }
 
-    /** Like {@link #open(InetSocketAddress)}, but its callbacks run on the network's thread, and must not block. */
+    /**
+     * A channel to a server of another system, which may not tolerate pings on an idle connection. Its callbacks run on
+     * the network's thread, and must not block.
+     */
     public static ManagedChannel openWithDirectCallbacks(InetSocketAddress server) {
-        return builderFor(server, CONNECT_TIMEOUT).directExecutor().build();
+        return builderFor(server, CONNECT_TIMEOUT)
+                .keepAliveWithoutCalls(false)
+                .directExecutor()
+                .build();
     }
 
     static NettyChannelBuilder builderFor(InetSocketAddress server, Duration connectTimeout) {
@@ -51,7 +61,11 @@ public final class Channels {
             builder = NettyChannelBuilder.forAddress(
                     new InetSocketAddress(renamed(server.getAddress()), server.getPort()));
         }
+        // A connection that is accepted but never answered has no calls: they wait until it is ready.
         return builder.usePlaintext()
+                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveWithoutCalls(true)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()));
     }
 

@@ -6,12 +6,33 @@ import io.multiraft.host.rpc.Greeting;
 import io.multiraft.node.Address;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides with whom a node may have streams. Called on the node's event loop. */
 public interface ConnectionGuard {
 
-    /** Allows all streams. */
-    ConnectionGuard OPEN = new ConnectionGuard() {};
+    /** The guard of a node that is no member of a group. It accepts all streams, and has this {@link #requiredCluster}. */
+    static ConnectionGuard requiring(Set<String> cluster) {
+        return new ConnectionGuard() {
+            @Override
+            public Set<String> requiredCluster() {
+                return cluster;
+            }
+        };
+    }
+
+    /**
+     * The cluster to which the receiver of a stream must belong, or none. It is given by ids of data directories: of the
+     * config servers, or of a single group.
+     */
+    default Set<String> requiredCluster() {
+        return Set.of();
+    }
+
+    /** Whether this server is known to belong to the {@link #requiredCluster} of a caller. */
+    default boolean belongsTo(Set<String> cluster) {
+        return false;
+    }
 
     /** The gRPC services through which guards talk to each other. */
     default List<ServerServiceDefinition> services() {

@@ -2,6 +2,7 @@
 package io.multiraft.host.transport;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -30,6 +31,13 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
     /** Header with the identity of the server that opened the stream. */
     static final Metadata.Key<Greeting> GREETING =
             Metadata.Key.of("multiraft-greeting-bin", ProtoUtils.metadataMarshaller(Greeting.getDefaultInstance()));
+
+    /** Header with the {@link ConnectionGuard#requiredCluster}; it is repeated for each id. */
+    static final Metadata.Key<String> CLUSTER = Metadata.Key.of("multiraft-cluster", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The status of a stream that was meant for another cluster. */
+    static final Status OTHER_CLUSTER =
+            Status.NOT_FOUND.withDescription("the server there is not known to belong to this cluster");
 
     /** The status of a stream that the {@link ConnectionGuard} has refused. */
     static final Status REFUSED =
@@ -79,6 +87,8 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
         }
         if (!greeting.map(Greetings::isComplete).orElse(true)) {
             return refuseStream(call, Greetings.INCOMPLETE);
+        } else if (headers.containsKey(CLUSTER) && !guard.belongsTo(ImmutableSet.copyOf(headers.getAll(CLUSTER)))) {
+            return refuseStream(call, OTHER_CLUSTER);
         } else if (!guard.accepts(from, greeting)) {
             return refuseStream(call, REFUSED);
         }

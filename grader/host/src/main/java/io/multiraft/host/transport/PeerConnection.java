@@ -12,6 +12,7 @@ import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.host.rpc.Item;
 import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -230,6 +231,8 @@ final class PeerConnection {
         public void onClose(Status status, Metadata trailers) {
             if (status.getCode() == ExchangeHandler.REFUSED.getCode()) {
                 guard.refusedBy(peer);
+            } else if (status.getCode() == ExchangeHandler.OTHER_CLUSTER.getCode()) {
+                listener.connectFailed(peer, new IOException(status.getDescription()));
             }
             handleClosedStream(this);
         }

@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -22,7 +23,6 @@ import io.grpc.stub.ClientCalls;
 import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -43,7 +44,6 @@ import java.util.function.Supplier;
  * from one thread to another.
  */
 public final class Transport {
-    private static final long KEEP_ALIVE_SECONDS = 10;
     private static final int FLOW_CONTROL_BYTES = 2 << 20;
 
     /** The header of a stream names all members of the sender's group. */
@@ -94,15 +94,15 @@ public final class Transport {
     public Address serve(List<ServiceDescriptor> services) throws IOException {
         Address listen = routes.listen().orElse(self);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(SocketAddresses.resolve(listen))
-                .channelType(NioServerSocketChannel.class)
+                .channelFactory(ConnectionLimit.OF_PROCESS::newServerSocket)
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
                 .directExecutor()
                 .maxInboundMessageSize(limits.maxMessageBytes() + limits.maxFrameBytes())
                 .maxInboundMetadataSize(MAX_HEADER_BYTES)
                 .flowControlWindow(FLOW_CONTROL_BYTES)
-                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTime(Channels.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(Channels.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);
         setServing(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, false);
@@ -210,7 +210,7 @@ public final class Transport {
                 .thenComposeAsync(
                         found -> closed
                                 ? CompletableFuture.<R>failedFuture(new ClosedChannelException())
-                                : callAndClose(channelTo(to, found, timeout), method, request, timeout),
+                                : callAndClose(to, channelTo(to, found, timeout), method, request, timeout),
                         loop)
                 .whenCompleteAsync(
                         (reply, failure) -> {
@@ -223,7 +223,7 @@ public final class Transport {
     }
 
     private <Q, R> CompletableFuture<R> callAndClose(
-            ManagedChannel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+            Address to, ManagedChannel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         temporaryChannels.add(channel);
         CompletableFuture<R> result = new CompletableFuture<>();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -242,6 +242,10 @@ public final class Transport {
                 ClientCalls.futureUnaryCall(channel.newCall(method, options), request), callback, Runnable::run);
         return result.whenCompleteAsync(
                 (reply, error) -> {
+                    // The deadline of the call may come before the attempt to connect can report its own timeout.
+                    if (error != null && channel.getState(false) == ConnectivityState.CONNECTING) {
+                        reportFailure(to, new TimeoutException());
+                    }
                     temporaryChannels.remove(channel);
                     channel.shutdownNow();
                 },
@@ -264,8 +268,6 @@ public final class Transport {
                 .disableRetry()
                 .maxInboundMessageSize(limits.maxMessageBytes() + limits.maxFrameBytes())
                 .flowControlWindow(FLOW_CONTROL_BYTES)
-                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .build();
     }
 
@@ -278,6 +280,7 @@ public final class Transport {
     private Metadata headers(Address peer) {
         Metadata headers = new Metadata();
         headers.put(ExchangeHandler.SENDER, self.text());
+        guard.requiredCluster().forEach(id -> headers.put(ExchangeHandler.CLUSTER, id));
         guard.greetingFor(peer).ifPresent(greeting -> headers.put(ExchangeHandler.GREETING, greeting));
         return headers;
     }

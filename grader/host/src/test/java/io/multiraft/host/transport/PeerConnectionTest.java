@@ -10,6 +10,7 @@ import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ class PeerConnectionTest {
                     loop,
                     TransportLimits.DEFAULT,
                     null,
-                    ConnectionGuard.OPEN);
+                    ConnectionGuard.requiring(Set.of()));
             loop.execute(connection::connect);
             assertThat(channel.awaitTermination(2, TimeUnit.MINUTES)).isTrue();
             assertThat(loop.submit(connection::isClosed).get()).isTrue();

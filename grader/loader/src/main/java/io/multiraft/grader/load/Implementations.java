@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -44,6 +45,7 @@ public final class Implementations {
     private final Source source;
     private final Map<Class<?>, Object> factories = new HashMap<>();
     private final Set<Layer> layers;
+    private final Predicate<Layer> isReference;
     private final Function<ShownSource, ProbedCode> loadWithProbes;
     private final Map<ShownSource, ProbedCode> probedCopies = new EnumMap<>(ShownSource.class);
 
@@ -60,6 +62,7 @@ public final class Implementations {
         boolean isAllReference = classes.layers().values().stream().allMatch(CompiledPackage::belongsToReference);
         this.source = loadingFrom(loaders, classes::packageOf, /* showsReference= */ isAllReference);
         this.layers = classes.layers().keySet();
+        this.isReference = layer -> classes.packageOf(layer).belongsToReference();
         this.loadWithProbes = shown -> ProbedCode.load(this, classes, packages, shown);
     }
 
@@ -67,6 +70,7 @@ public final class Implementations {
     public Implementations(Source source) {
         this.source = source;
         this.layers = Set.of(Layer.values());
+        this.isReference = layer -> false;
         this.loadWithProbes = shown -> ProbedCode.unavailable(this, Text.of("probe.runs-isolated"));
     }
 
@@ -181,6 +185,11 @@ public final class Implementations {
         return factory == TxnFactory.class
                 ? layers.contains(Layer.SHARD)
                 : layers.stream().anyMatch(layer -> layer.factories().contains(factory));
+    }
+
+    /** Whether {@code layer}, which must be among the classes under test, is known to come from the reference. */
+    public boolean isReference(Layer layer) {
+        return isReference.test(layer);
     }
 
     /** The factory with this type. */

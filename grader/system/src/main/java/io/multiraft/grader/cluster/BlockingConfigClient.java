@@ -6,12 +6,14 @@ import io.multiraft.config.ConfigClientOptions;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.host.HostConfig;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.node.Address;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A blocking client of the config servers, for the command line. It executes one command at a time. */
 public record BlockingConfigClient(ClientHost<ConfigClient> clients) implements AutoCloseable {
@@ -21,11 +23,18 @@ public record BlockingConfigClient(ClientHost<ConfigClient> clients) implements 
      * @param timeout time limit for each command
      */
     public static BlockingConfigClient open(List<Address> servers, Duration timeout) {
+        return open(new Destination.Sharded(servers), timeout);
+    }
+
+    /** Like {@link #open(List, Duration)}, for the config servers of {@code cluster}. */
+    public static BlockingConfigClient open(Destination.Sharded cluster, Duration timeout) {
         ConfigClientOptions options = ConfigClientOptions.DEFAULT.withDeadline(timeout);
         Address name = new Address("client-" + ProcessHandle.current().pid());
         try {
-            return new BlockingConfigClient(
-                    ClientHost.open(name, List.of(RetryingConfigClient.learningServers(servers, options))));
+            return new BlockingConfigClient(ClientHost.open(
+                    HostConfig.client(name).withRequiredCluster(cluster.requiredCluster()),
+                    UnaryOperator.identity(),
+                    List.of(RetryingConfigClient.learningServers(cluster.configServers(), options))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

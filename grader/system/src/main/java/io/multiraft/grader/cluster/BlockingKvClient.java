@@ -20,21 +20,16 @@ import java.util.function.Supplier;
 /** The client library as the command line uses it: its failures become messages of the catalogue. */
 public record BlockingKvClient(KeyValueStore store) implements AutoCloseable {
 
-    /** Like {@link #open(Supplier, int, Duration)}, with a single session. */
+    /** Like {@link #open(Supplier)}, with a single session. */
     public static BlockingKvClient open(KvClient client, Duration timeout) {
-        return open(() -> client, 1, timeout);
+        return open(() -> KeyValueStore.open(() -> client, 1, timeout));
     }
 
     /**
-     * See {@link KeyValueStore#open}.
+     * Opens the {@code store}.
      *
      * @throws CannotRunException if the client's code fails
      */
-    public static BlockingKvClient open(Supplier<KvClient> clients, int sessions, Duration timeout) {
-        return open(() -> KeyValueStore.open(clients, sessions, timeout));
-    }
-
-    /** Like {@link #open(Supplier, int, Duration)}, for any way to open the store. */
     public static BlockingKvClient open(Supplier<KeyValueStore> store) {
         try {
             return new BlockingKvClient(store.get());

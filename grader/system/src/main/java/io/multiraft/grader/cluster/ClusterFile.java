@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -261,12 +262,12 @@ public record ClusterFile(
         return new ClusterFile(kv, config, more, buckets, added, removed, successors);
     }
 
-    /** The servers to which clients connect. */
-    public Destination destination(Path folder) {
+    /** The servers to which clients connect; see {@link Destination#requiredCluster}. */
+    public Destination destination(Path folder, Set<String> requiredCluster) {
         return isSharded()
-                ? new Destination.Sharded(configServers(folder))
+                ? new Destination.Sharded(configServers(folder), requiredCluster)
                 : new Destination.SingleGroup(
-                        List.copyOf(servers(folder, KvLayers.KIND).values()));
+                        List.copyOf(servers(folder, KvLayers.KIND).values()), requiredCluster);
     }
 
     private static List<Address> parseAddresses(Path folder, List<String> texts) {

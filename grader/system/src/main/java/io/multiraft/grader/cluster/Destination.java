@@ -21,10 +21,14 @@ import io.multiraft.txn.layer.TxnClient;
 import io.multiraft.txn.layer.TxnCommands;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The servers to which the clients of a key-value store connect. */
 public sealed interface Destination {
+    /** The {@link io.multiraft.host.HostConfig#requiredCluster} of these clients; empty if they use any that answers. */
+    Set<String> requiredCluster();
+
     /** The layers whose code these clients need. */
     List<Layer> layers();
 
@@ -52,7 +56,12 @@ public sealed interface Destination {
      *
      * @param servers addresses of its servers
      */
-    record SingleGroup(List<Address> servers) implements Destination {
+    record SingleGroup(List<Address> servers, Set<String> requiredCluster) implements Destination {
+        /** Whichever group answers at these addresses. */
+        public SingleGroup(List<Address> servers) {
+            this(servers, Set.of());
+        }
+
         @Override
         public List<Layer> layers() {
             return List.of(Layer.KV_CLIENT);
@@ -84,7 +93,12 @@ public sealed interface Destination {
      *
      * @param configServers addresses of the config servers, from which the clients learn the owners
      */
-    record Sharded(List<Address> configServers) implements Destination {
+    record Sharded(List<Address> configServers, Set<String> requiredCluster) implements Destination {
+        /** Whichever cluster answers at these addresses. */
+        public Sharded(List<Address> configServers) {
+            this(configServers, Set.of());
+        }
+
         @Override
         public List<Layer> layers() {
             return List.of(Layer.SHARD_CLIENT);

@@ -13,6 +13,8 @@ import io.multiraft.host.server.Server;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.DiskFullException;
+import io.multiraft.host.storage.OtherCodeException;
+import io.multiraft.host.transport.ConnectionLimit;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
 import io.multiraft.node.TraceEvent;
@@ -46,6 +48,10 @@ import java.util.stream.IntStream;
 public final class ForegroundServers {
     private static final int MAX_PORT = 65_535;
     private static final int HAND_OVER_SECONDS = 5;
+
+    /** An HTTP port gets this part of the connections that the servers may have. */
+    private static final int HTTP_SHARE = 4;
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Prints a stack trace for each damaged gRPC frame, of which the caller is told anyway. A field keeps its level. */
@@ -98,6 +104,12 @@ public final class ForegroundServers {
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     }
 
+    /** Keeps the connections to pages and metrics from taking the servers' file descriptors. Call it before these are served. */
+    public static void limitHttpConnections() {
+        System.setProperty(
+                "jdk.httpserver.maxConnections", Integer.toString(ConnectionLimit.OF_PROCESS.max() / HTTP_SHARE));
+    }
+
     /**
      * Serves the metrics of the servers that are opened from now on, and prints the address.
      *
@@ -126,10 +138,18 @@ public final class ForegroundServers {
      * @throws CannotRunException if the directory or the port cannot be opened
      */
     public void open(ServerDefinition definition, Path data, Routes routes) {
-        open(definition, data, routes, Text.format("cluster.free-port"));
+        try {
+            open(definition, data, routes, Text.format("cluster.free-port"));
+        } catch (OtherCodeException e) {
+            throw CodeAuthors.refusalToStart(data, e.needed());
+        }
     }
 
-    /** Opens a server; {@code portAdvice} tells the user what to do if its port is in use. */
+    /**
+     * Opens a server; {@code portAdvice} tells the user what to do if its port is in use.
+     *
+     * @throws OtherCodeException if other code has written the directory
+     */
     void open(ServerDefinition definition, Path data, Routes routes, String portAdvice) {
         String name = definition.identity().toString();
         HostListener listener = listenerFor(name, definition.address());

@@ -37,7 +37,7 @@ public final class GroupAdmin implements AutoCloseable {
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(3);
 
     /** A leader accepts no writes during a transfer, so one that has failed is not repeated immediately. */
-    private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(4);
 
     private static final Optional<Text> DONE = Optional.empty();
 

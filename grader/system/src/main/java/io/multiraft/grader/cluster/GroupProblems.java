@@ -39,16 +39,31 @@ final class GroupProblems {
             }
         }
         if (!hasLeader && !replying.isEmpty()) {
-            problems.add(unnamedLeader(servers)
-                    .map(leader -> Text.verbatim(leader).asSentence().shown())
-                    .orElse(Text.format(
-                            "cluster.group-without-leader", replying.get(0).address())));
+            problems.add(describeMissingLeader(servers, replying.get(0), hasMajority));
         }
         boolean isNew = !replying.isEmpty() && replying.stream().allMatch(ServerStatus::isWaitingForAdmission);
-        if (!hasMajority && !isNew) {
+        if (!hasMajority && !isNew && withUnnamedMembers(servers).isEmpty()) {
             problems.add(Text.format("cluster.majority-lost", Text.page("docs/export.md")));
         }
         return new ArrayList<>(problems);
+    }
+
+    private static String describeMissingLeader(List<ServerStatus> servers, ServerStatus replier, boolean hasMajority) {
+        return unnamedLeader(servers)
+                .map(leader -> Text.verbatim(leader).asSentence().shown())
+                .or(() -> withUnnamedMembers(servers)
+                        .map(server ->
+                                Text.format("cluster.no-leader-among-named", Addresses.format(server.members()))))
+                .orElseGet(() -> Text.format(
+                        hasMajority ? "cluster.majority-without-leader" : "cluster.group-without-leader",
+                        replier.address()));
+    }
+
+    /** A server whose group has members that the user has not named. Nobody has asked these, so they may well be running. */
+    private static Optional<ServerStatus> withUnnamedMembers(List<ServerStatus> servers) {
+        return servers.stream()
+                .filter(server -> server.reachable() && server.members().size() > servers.size())
+                .findFirst();
     }
 
     /** What the failure of a query shows about the way to {@code server}; nothing if the server is merely stopped or slow. */

@@ -13,11 +13,13 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.membership.KnownGroups;
+import io.multiraft.host.rpc.Author;
 import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
+import io.multiraft.host.storage.OtherCodeException;
 import io.multiraft.host.transport.ReservedPorts;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.kv.KvLayers;
@@ -33,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +66,11 @@ import java.util.stream.Stream;
  * @param groups the servers with which each group began; {@link LocalMembers} knows the present ones
  */
 public record LocalCluster(
-        Path folder, List<Address> configServers, SortedMap<Long, List<Address>> groups, int buckets) {
+        Path folder,
+        List<Address> configServers,
+        SortedMap<Long, List<Address>> groups,
+        int buckets,
+        ServerTimeouts timeouts) {
     static final String HOST = "127.0.0.1";
     private static final int CONFIG_SERVERS = 3;
     private static final int DEFAULT_GROUPS = 2;
@@ -109,7 +116,8 @@ public record LocalCluster(
         if (file.isSharded()) {
             requireUnchanged(folder, "--buckets", shape.bucketCount(), file.buckets());
         }
-        return new LocalCluster(folder, configServers, groups, file.isSharded() ? file.buckets() : 0);
+        return new LocalCluster(
+                folder, configServers, groups, file.isSharded() ? file.buckets() : 0, ServerTimeouts.SHORT);
     }
 
     static int portOf(Address server) {
@@ -129,7 +137,7 @@ public record LocalCluster(
         if (groupCount == 0) {
             SortedMap<Long, List<Address>> single = new TreeMap<>();
             single.put(ClusterFile.SINGLE_GID, localAddresses(replicas, port));
-            return new LocalCluster(folder, List.of(), single, 0);
+            return new LocalCluster(folder, List.of(), single, 0, ServerTimeouts.SHORT);
         }
         List<Address> all = localAddresses(CONFIG_SERVERS + groupCount * replicas, port);
         SortedMap<Long, List<Address>> groups = new TreeMap<>();
@@ -141,7 +149,8 @@ public record LocalCluster(
                 folder,
                 all.subList(0, CONFIG_SERVERS),
                 groups,
-                shape.bucketCount().orElse(Config.DEFAULT_BUCKETS));
+                shape.bucketCount().orElse(Config.DEFAULT_BUCKETS),
+                ServerTimeouts.SHORT);
     }
 
     /** Throws {@link CannotRunException} if the folder contains other files, but no cluster. */
@@ -184,6 +193,11 @@ public record LocalCluster(
         }
     }
 
+    /** A copy whose servers have other timeouts than the {@linkplain ServerTimeouts#SHORT short} ones. */
+    public LocalCluster withTimeouts(ServerTimeouts other) {
+        return new LocalCluster(folder, configServers, groups, buckets, other);
+    }
+
     /** Whether the cluster has config servers, and groups that share the buckets. */
     public boolean isSharded() {
         return !configServers.isEmpty();
@@ -198,7 +212,7 @@ public record LocalCluster(
      * Opens all servers in {@code foreground}, and saves their addresses in the folder.
      *
      * @param code implementations of {@link #layers}; for a single group, Raft alone is enough ({@link RaftOnlyServer})
-     * @throws CannotRunException if a data directory or a port cannot be opened
+     * @throws CannotRunException if a data directory or a port cannot be opened, or if other code has written the data
      */
     public void open(Implementations code, ForegroundServers foreground, Routes routes) {
         Optional<ClusterFile> existing = ClusterFile.readIfPresent(folder);
@@ -211,21 +225,17 @@ public record LocalCluster(
                 ? Text.format("cluster.free-port-of-new-cluster")
                 : Text.format("cluster.free-port-of-old-cluster");
         List<Group> lostGroups = new ArrayList<>();
+        Map<String, Author> neededCode = new HashMap<>();
         for (Group group : all) {
             if (hasData && !group.hasData()) {
                 reportLostGroup(group, group.equals(all.get(0)), foreground);
                 lostGroups.add(group);
                 continue;
             }
-            Set<Path> lost = group.lostFounders();
-            group.servers().forEach((directory, server) -> {
-                if (lost.contains(directory)) {
-                    foreground.printError(Text.format(
-                            "cluster.founder-lost", directory, server.get().address()));
-                } else {
-                    foreground.open(server.get().withFirstStart(isNew), directory, routes, portAdvice);
-                }
-            });
+            neededCode.putAll(openGroup(group, isNew, foreground, routes, portAdvice));
+        }
+        if (!neededCode.isEmpty()) {
+            throw CodeAuthors.refusalToStart(folder, neededCode);
         }
         if (existing.isEmpty()) {
             Json.writeDurably(folder.resolve(ClusterFile.FILE_NAME), file);
@@ -241,6 +251,26 @@ public record LocalCluster(
                 startForgottenGroups(lostGroups, foreground, routes);
             }
         });
+    }
+
+    /** Returns the layers for which other code has written a directory, so that one message can name those of all groups. */
+    private static Map<String, Author> openGroup(
+            Group group, boolean isNew, ForegroundServers foreground, Routes routes, String portAdvice) {
+        Map<String, Author> neededCode = new HashMap<>();
+        Set<Path> lost = group.lostFounders();
+        group.servers().forEach((directory, server) -> {
+            if (lost.contains(directory)) {
+                foreground.printError(Text.format(
+                        "cluster.founder-lost", directory, server.get().address()));
+                return;
+            }
+            try {
+                foreground.open(server.get().withFirstStart(isNew), directory, routes, portAdvice);
+            } catch (OtherCodeException e) {
+                neededCode.putAll(e.needed());
+            }
+        });
+        return neededCode;
     }
 
     /** Starts those of {@code lostGroups} anew that the config servers have forgotten, unless their members had changed. */
@@ -319,24 +349,27 @@ public record LocalCluster(
 
     /** The config servers come first. */
     private List<Group> allGroups(Implementations code, ClusterFile file) {
-        ServiceOptions service = ServiceOptions.REAL_SERVERS;
+        ServiceOptions service = timeouts.service();
         if (!isSharded()) {
             return List.of(group(
+                    code,
                     file,
                     KvLayers.KIND,
                     position -> code.contains(ServiceFactory.class)
                             ? ProcessLayers.kvServer(code).define(position, service, KvLimits.DEFAULT)
-                            : RaftOnlyServer.define(code.raft(), position)));
+                            : RaftOnlyServer.define(code.raft(), position, service.raft())));
         }
         List<Group> all = new ArrayList<>();
         all.add(group(
+                code,
                 file,
                 ConfigLayers.KIND,
                 position -> ProcessLayers.configServer(code).define(position, service, buckets)));
-        ShardOptions options = ShardOptions.DEFAULT.withService(service);
+        ShardOptions options = timeouts.shard();
         file.groups(folder)
                 .keySet()
                 .forEach(gid -> all.add(group(
+                        code,
                         file,
                         ShardLayers.KIND + " " + gid,
                         position -> ProcessLayers.shardServer(code)
@@ -344,13 +377,14 @@ public record LocalCluster(
         return all;
     }
 
-    private Group group(ClusterFile file, String name, Function<GroupPosition, ServerDefinition> definition) {
+    private Group group(
+            Implementations code, ClusterFile file, String name, Function<GroupPosition, ServerDefinition> definition) {
         Map<Path, Supplier<ServerDefinition>> servers = new LinkedHashMap<>();
         file.servers(folder, name)
                 .keySet()
                 .forEach(id -> servers.put(
                         folder.resolve(ClusterFile.directoryName(name, id)),
-                        () -> definition.apply(file.position(folder, name, id))));
+                        () -> CodeAuthors.recordedIn(definition.apply(file.position(folder, name, id)), code)));
         Set<Path> founders = IntStream.rangeClosed(
                         1, file.firstServers(folder).get(name).size())
                 .mapToObj(id -> folder.resolve(ClusterFile.directoryName(name, id)))

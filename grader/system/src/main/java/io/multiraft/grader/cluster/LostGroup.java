@@ -54,8 +54,7 @@ public final class LostGroup {
      * Makes the cluster forget the directories of the group {@code gid}.
      *
      * @param history returns the configuration with a given version, or the {@linkplain ConfigCommands#LATEST latest}
-     * @param acceptsLoss whether buckets may fall back to frozen copies although the group might only be stopped
-     * @param local the folder of a local cluster, which may show that the directories are gone
+     * @param acceptsLoss whether buckets may fall back to frozen copies, which may lack writes
      * @param warnings is told the buckets that fall back, before anything changes
      * @return what has happened, and how the group can start again
      * @throws GroupChangeException if the group runs, if it may have data that is needed, or if servers do not reply
@@ -65,15 +64,13 @@ public final class LostGroup {
             List<Address> configServers,
             LongFunction<Config> history,
             boolean acceptsLoss,
-            LocalMembers local,
             Consumer<Text> warnings) {
         try (UnaryCalls calls = new GrpcCalls()) {
-            return new LostGroup(gid, configServers, calls)
-                    .forget(history, acceptsLoss || local.hasLostDirectories(configServers, gid), warnings);
+            return new LostGroup(gid, configServers, calls).forget(history, acceptsLoss, warnings);
         }
     }
 
-    Text forget(LongFunction<Config> history, boolean isGivenUp, Consumer<Text> warnings) {
+    Text forget(LongFunction<Config> history, boolean acceptsLoss, Consumer<Text> warnings) {
         if (!config.isMajority(config.views().keySet())) {
             throw unconfirmed(Text.of("cluster.forget-unconfirmed"));
         }
@@ -89,8 +86,7 @@ public final class LostGroup {
                 lastVersionByAddresses.put(each.groups().get(gid), each.version());
             }
         });
-        boolean isRepeated = KnownGroups.isForgotten(known);
-        Generation next = isRepeated
+        Generation next = KnownGroups.isForgotten(known)
                 ? known.getGeneration()
                 : known.getGeneration().toBuilder()
                         .setNumber(known.getGeneration().getNumber() + 1)
@@ -102,7 +98,7 @@ public final class LostGroup {
         List<Holder> atRisk = notPassedOn(fallingBack);
         if (!atRisk.isEmpty()) {
             long since = atRisk.stream().mapToLong(Holder::firstVersion).min().orElseThrow();
-            if (!isRepeated && !isGivenUp && !config.isMajority(config.refusing(gid))) {
+            if (!acceptsLoss) {
                 throw refusal(
                         Text.of("cluster.group-may-be-stopped", gid, Addresses.format(servers), name(atRisk), since));
             }

@@ -17,7 +17,6 @@ import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.KvServiceGrpc;
 import io.multiraft.kv.rpc.Operation;
-import io.multiraft.node.Address;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Reply;
@@ -26,6 +25,7 @@ import io.multiraft.raft.Proposal;
 import io.multiraft.raft.Raft;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
+import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.Snapshot;
 import io.multiraft.raft.StateMachine;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
@@ -53,7 +53,7 @@ final class RaftOnlyServer implements Node, StateMachine {
     private static final Set<Operation> OPERATIONS = Set.of(Operation.GET, Operation.PUT, Operation.DELETE);
 
     private final RaftFactory raftFactory;
-    private final List<Address> members;
+    private final RaftConfig config;
 
     /** The requests that this leader has proposed in its current term, by their encoding in the log. */
     private final Map<ByteString, Reply<KvReply>> pending = new HashMap<>();
@@ -62,14 +62,14 @@ final class RaftOnlyServer implements Node, StateMachine {
     private Raft raft;
     private long bytesSinceCompaction;
 
-    private RaftOnlyServer(RaftFactory raftFactory, List<Address> members) {
+    private RaftOnlyServer(RaftFactory raftFactory, RaftConfig config) {
         this.raftFactory = raftFactory;
-        this.members = members;
+        this.config = config;
     }
 
-    static ServerDefinition define(RaftFactory raftFactory, GroupPosition position) {
+    static ServerDefinition define(RaftFactory raftFactory, GroupPosition position, RaftOptions options) {
         RaftAccess access = new RaftAccess(raftFactory, position);
-        RaftOnlyServer server = new RaftOnlyServer(access, position.membersWithSelf());
+        RaftOnlyServer server = new RaftOnlyServer(access, new RaftConfig(position.membersWithSelf(), options));
         return ServerDefinition.groupMember(
                         new NodeIdentity(KIND, Integer.toString(position.id())),
                         access,
@@ -87,8 +87,7 @@ final class RaftOnlyServer implements Node, StateMachine {
         storage = context.storage();
         DigestingStateMachine machine = new DigestingStateMachine(this, () -> storage.scan(KEYSPACE));
         machine.serve(context, services);
-        raft = raftFactory.create(
-                new RaftConfig(members, ServiceOptions.REAL_SERVERS.raft()), machine, (term, role) -> pending.clear());
+        raft = raftFactory.create(config, machine, (term, role) -> pending.clear());
         raft.start(context, services);
         services.handleAsync(KvServiceGrpc.getDoCommandMethod(), this::doCommand);
     }

@@ -22,10 +22,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Queries the status of the config servers and of all groups in the latest configuration. */
@@ -171,7 +175,37 @@ public final class ShardedStatusQuery {
             groups.replaceAll((gid, group) -> new ShardGroupStatus(
                     group.servers().withProblems(stuck.problemsOf(gid)), group.configVersion(), group.buckets()));
         }
-        return new ClusterStatus(StatusQuery.examine(StatusQuery.allMembers(configServers)), config, groups);
+        StatusQuery.GroupStatus status = StatusQuery.examine(StatusQuery.allMembers(configServers));
+        return new ClusterStatus(
+                config == null ? status : status.withProblems(findBucketsOfFormerGroups(configServers, config)),
+                config,
+                groups);
+    }
+
+    /** A bucket without an owner stays with its last one. Scripts delete a group's directories when the status is good. */
+    private static List<String> findBucketsOfFormerGroups(List<Address> configServers, Config latest) {
+        Set<Integer> ownerless = IntStream.range(0, latest.buckets().size())
+                .filter(bucket -> latest.buckets().get(bucket) == Config.UNASSIGNED)
+                .boxed()
+                .collect(Collectors.toCollection(TreeSet::new));
+        Map<Long, Set<Integer>> byLastOwner = new TreeMap<>();
+        for (long version = latest.version() - 1; version > 0 && !ownerless.isEmpty(); version--) {
+            Config earlier = queryConfig(configServers, version);
+            if (earlier == null) {
+                return List.of(Text.format("cluster.configuration-unknown"));
+            }
+            for (int bucket : List.copyOf(ownerless)) {
+                long gid = earlier.buckets().get(bucket);
+                if (gid != Config.UNASSIGNED) {
+                    byLastOwner.computeIfAbsent(gid, any -> new TreeSet<>()).add(bucket);
+                    ownerless.remove(bucket);
+                }
+            }
+        }
+        return byLastOwner.entrySet().stream()
+                .map(held -> Text.format(
+                        "cluster.only-copy-at-former-owner", BucketNumbers.name(held.getValue()), held.getKey()))
+                .toList();
     }
 
     /** Like {@link #queryConfig(List)}, with the {@link CurrentMembers} of the groups. */

@@ -112,7 +112,10 @@ public sealed interface ExportTarget extends Closeable {
         }
     }
 
-    /** A file that gets its name only when it is complete and synced, so that a failure keeps an earlier export. */
+    /**
+     * A file that gets its name only when it is complete and synced, so that a failure keeps an earlier export. So does an
+     * export without keys: the earlier one may be all that is left of them.
+     */
     record AtomicFile(Path file, Path temporary, FileChannel channel) implements ExportTarget {
         private static AtomicFile create(Path file) throws IOException {
             Path temporary = Path.of(
@@ -134,6 +137,9 @@ public sealed interface ExportTarget extends Closeable {
         @Override
         public Optional<Path> finish(boolean isComplete) throws IOException {
             Path name = isComplete ? file : Path.of(file + ".incomplete");
+            if (channel.size() == 0 && Files.exists(name) && Files.size(name) > 0) {
+                throw new IncompleteException(Text.format("export.would-empty-file", name));
+            }
             channel.force(true);
             channel.close();
             FileAccess.move(temporary, name);

@@ -3,6 +3,7 @@ package io.multiraft.grader.export;
 
 import com.google.protobuf.TextFormat;
 import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.CodeAuthors;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.export.RecoveredStore.Condition;
 import io.multiraft.grader.files.TemporaryFolder;
@@ -14,12 +15,14 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.server.GroupPosition;
+import io.multiraft.host.storage.CodeRecord;
 import io.multiraft.host.storage.Damage;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.DirectoryCopy;
 import io.multiraft.host.storage.IdentityRecord;
 import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.storage.NodeIdentity;
+import io.multiraft.host.storage.OtherCodeException;
 import io.multiraft.host.storage.StorageException;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.node.Address;
@@ -62,7 +65,7 @@ public final class StoppedServer implements KeySource {
      *
      * @param code loads the implementation that has written it
      * @param notices receives lines for the user that say what the directory contains
-     * @throws CannotRunException if it is in use, or belongs to a server without keys
+     * @throws CannotRunException if it is in use, belongs to a server without keys, or was written by other code
      */
     public static StoppedServer open(
             Path directory, Function<List<Layer>, Implementations> code, Consumer<String> notices) {
@@ -103,8 +106,15 @@ public final class StoppedServer implements KeySource {
                 ? OptionalLong.of(
                         Long.parseLong(owner.id().substring(0, owner.id().lastIndexOf('-'))))
                 : OptionalLong.empty();
-        GroupPosition position = positionOf(IdentityRecord.readOrCreate(storage.get()));
+        Identity identity = IdentityRecord.readOrCreate(storage.get());
+        GroupPosition position = positionOf(identity);
         Implementations loaded = code.apply(isSharded ? ProcessLayers.SHARD_SERVER : ProcessLayers.KV_SERVER);
+        try {
+            CodeRecord.require(identity, CodeAuthors.of(owner.kind(), loaded));
+        } catch (OtherCodeException e) {
+            throw new CannotRunException(
+                    CodeAuthors.describeMismatch(directory, e.needed()).shown(), e);
+        }
         Function<Condition, RecoveredStore> run =
                 condition -> new RecoveredStore(storage.get(), position, gid, loaded, condition, notices);
         store = damages.isEmpty() ? run.apply(Condition.INTACT) : recoverDamaged(run);

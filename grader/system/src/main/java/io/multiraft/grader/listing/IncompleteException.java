@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.listing;
 
-/** Not all keys could be read or written. The message is a single line for the user. */
+/** A command could not read or write all that it should. The message is a single line for the user. */
 public final class IncompleteException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

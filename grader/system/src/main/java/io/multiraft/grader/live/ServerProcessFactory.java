@@ -2,6 +2,7 @@
 package io.multiraft.grader.live;
 
 import io.multiraft.grader.cluster.ProcessLayers;
+import io.multiraft.grader.cluster.ServerTimeouts;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import java.util.ArrayList;
@@ -49,6 +50,10 @@ record ServerProcessFactory(
         command.addAll(List.of("--listen", "127.0.0.1:0", "--until-eof"));
         command.addAll(List.of("--data", folder.dataDirectory(name).toString()));
         command.addAll(List.of("--compact-after", Long.toString(schedule.compactAfterBytes())));
+        // most faults of a schedule are too brief to cause an election with the default timeout
+        command.addAll(List.of(
+                "--election-timeout",
+                Long.toString(ServerTimeouts.SHORT.election().toMillis())));
         command.addAll(setup.serverOptions());
         // a group that owns buckets connects to all servers, any other group only to its own members
         Stream<String> peers =

@@ -157,11 +157,12 @@ class ForgetDuringHandoverTest {
 
         boolean isForgotten = requests <= DELETE;
         if (isForgotten) {
-            assertThat(cluster.forget(2, !isWiped))
+            assertThatThrownBy(() -> cluster.forget(2, false)).hasMessageContaining("--accept-data-loss");
+            assertThat(cluster.forget(2, true))
                     .contains("frozen copies of bucket 1", "any write to these keys since version 2 is lost")
-                    .contains("--data DIRECTORY --bucket 1 ", "overwrites later writes", "A transaction");
+                    .contains("--data DIRECTORY --bucket 1 ", "--overwrite", "A transaction");
         } else {
-            assertThatThrownBy(() -> cluster.forget(2, !isWiped)).hasMessageContaining("only copy of bucket 1");
+            assertThatThrownBy(() -> cluster.forget(2, true)).hasMessageContaining("only copy of bucket 1");
         }
         two.restore(directory);
         restartInOrder(order);

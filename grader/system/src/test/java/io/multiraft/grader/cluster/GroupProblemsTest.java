@@ -41,6 +41,23 @@ class GroupProblemsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "candidate follower follower, --election-timeout",
+        "candidate candidate down, --election-timeout",
+        "candidate down, Name all servers",
+        "follower, Name all servers"
+    })
+    void aMajorityThatIsThereOrWasNotAskedIsNotCalledMissing(String roles, String advice) {
+        List<ServerStatus> servers = Splitter.on(' ')
+                .splitToStream(roles)
+                .map(GroupProblemsTest::server)
+                .toList();
+        assertThat(GroupProblems.of(servers, /* hasLeader= */ false).toString())
+                .contains(advice)
+                .doesNotContain("needs a majority", "without a majority");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"leader", "follower", "learner"})
     void aServerWithTheWholeLogIsAProblemUntilItHasAppliedIt(String role) {
         ServerStatus leader = server("leader");

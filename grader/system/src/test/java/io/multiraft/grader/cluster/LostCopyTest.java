@@ -100,7 +100,6 @@ class LostCopyTest {
                 config.addresses,
                 version -> ((ConfigResult.Found) admin.execute(ConfigCommands.query(version))).config(),
                 true,
-                new LocalMembers(data),
                 warning -> {});
 
         assertThatExceptionOfType(StatusException.class)

@@ -134,7 +134,8 @@ class LostGroupTest {
                     .forEach(step -> assertThat(apply(commandOf(step))).isTrue());
             config.founders.get(generation).stop();
 
-            assertThat(forget()).contains("falls back on the frozen copies");
+            assertThatThrownBy(this::forget).hasMessageContaining("--accept-data-loss");
+            assertThat(cluster.forget(1, true)).contains("falls back on the frozen copies");
             config.founders.forEach(SimulatedServer::start);
             startFounders();
             requireAllKeys();
@@ -330,7 +331,7 @@ class LostGroupTest {
     }
 
     private String forget() {
-        return cluster.forget(1, areDirectoriesVisiblyGone);
+        return cluster.forget(1, false);
     }
 
     private void wipe() {

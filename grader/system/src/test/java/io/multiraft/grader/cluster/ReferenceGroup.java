@@ -76,7 +76,7 @@ public final class ReferenceGroup implements AutoCloseable {
     }
 
     static ServerDefinition raftOnly(GroupPosition position) {
-        return RaftOnlyServer.define(new RaftNodeFactory(), position);
+        return RaftOnlyServer.define(new RaftNodeFactory(), position, OPTIONS.raft());
     }
 
     public static ServerDefinition config(GroupPosition position) {

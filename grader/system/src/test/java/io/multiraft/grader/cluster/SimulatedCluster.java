@@ -113,7 +113,8 @@ final class SimulatedCluster {
                     RaftOnlyServer.define(
                             (config, machine, listener) ->
                                     raft.create(new RaftConfig(config.members(), SERVICE.raft()), machine, listener),
-                            position);
+                            position,
+                            ServiceOptions.REAL_SERVERS.raft());
                 case CONFIG ->
                     new ConfigLayers(
                                     raft, DigestingService.around(new ReplicaFactory()), new ConfigApplicationFactory())

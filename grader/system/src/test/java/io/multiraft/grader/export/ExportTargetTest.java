@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -57,6 +58,19 @@ class ExportTargetTest {
             assertThatThrownBy(() -> exportTo(descriptorOf(file))).hasMessageContaining("not open for writing");
             assertThat(in).hasContent("a");
         }
+    }
+
+    @Test
+    void anExportWithoutKeysReplacesNoFileWithContent() throws IOException {
+        Path backup = folder.resolve("backup");
+        for (Path file : List.of(backup, folder.resolve("backup.incomplete"))) {
+            Files.writeString(file, "keys");
+            try (ExportTarget target = ExportTarget.open(backup)) {
+                assertThatThrownBy(() -> target.finish(file.equals(backup))).hasMessageContaining("keeps its content");
+            }
+            assertThat(file).hasContent("keys");
+        }
+        assertThat(FileAccess.list(folder)).hasSize(2);
     }
 
     @Test

@@ -19,7 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ImportFileTest {
-    private static final String LINE = "{\"key\":\"键\",\"value\":\"v\"}";
+    private static String lineOf(int number) {
+        return "{\"key\":\"键" + number + "\",\"value\":\"v\"}";
+    }
 
     private static long check(byte[] content) throws IOException {
         try (CheckedImport puts = new CheckedImport()) {
@@ -49,7 +51,8 @@ class ImportFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void byteOrderMarksAllLineEndsAndEmptyLinesAreAccepted(String encoding) throws IOException {
-        assertThat(check(("\uFEFF" + LINE + "\r\n\r\n \t\n\uFEFF" + LINE + "\r" + LINE).getBytes(encoding)))
+        assertThat(check(("\uFEFF" + lineOf(1) + "\r\n\r\n \t\n\uFEFF" + lineOf(2) + "\r" + lineOf(3))
+                        .getBytes(encoding)))
                 .isEqualTo(3);
         assertThat(check(new byte[0])).isZero();
     }

@@ -8,6 +8,7 @@ import io.multiraft.config.ConfigResult;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.export.CheckedImport;
 import io.multiraft.grader.export.KeySource;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.listing.KeyLister;
@@ -21,6 +22,7 @@ import io.multiraft.txn.rpc.TxnOperation;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,14 +30,19 @@ import java.util.stream.IntStream;
 
 /** A cluster that executes the commands of {@code ./lab kv}. Tells the user what a slow command is waiting for. */
 record ClusterConnection(Destination target, KeyValueStore store, int timeoutSeconds, Consumer<String> notices)
-        implements KeySource {
+        implements KeySource, CheckedImport.Target {
 
     /** For many commands at once, and for large replies: an early retry would only add to the load. */
     static final KvClientOptions BULK_OPTIONS = new KvClientOptions(
             Duration.ofSeconds(1), KvClientOptions.DEFAULT.backoff(), KvClientOptions.DEFAULT.deadline());
 
     KvResult execute(KvCommand command) {
-        return await(command, store.execute(command));
+        return await(command.getKey(), start(command));
+    }
+
+    @Override
+    public CompletableFuture<KvResult> start(KvCommand command) {
+        return store.execute(command);
     }
 
     TxnResult transact(Transaction transaction) {
@@ -44,10 +51,11 @@ record ClusterConnection(Destination target, KeyValueStore store, int timeoutSec
         return withNotice(keys, () -> BlockingKvClient.await(store.execute(transaction), TxnResult.Unknown::new));
     }
 
-    KvResult await(KvCommand command, Future<KvResult> result) {
+    @Override
+    public KvResult await(ByteString key, Future<KvResult> result) {
         return result.isDone()
                 ? BlockingKvClient.await(result)
-                : withNotice(List.of(command.getKey()), () -> BlockingKvClient.await(result));
+                : withNotice(List.of(key), () -> BlockingKvClient.await(result));
     }
 
     private <T> T withNotice(List<ByteString> keys, Supplier<T> command) {
@@ -59,8 +67,7 @@ record ClusterConnection(Destination target, KeyValueStore store, int timeoutSec
         if (!(target instanceof Destination.Sharded sharded)) {
             return 1;
         }
-        try (BlockingConfigClient client =
-                BlockingConfigClient.open(sharded.configServers(), Duration.ofSeconds(timeoutSeconds))) {
+        try (BlockingConfigClient client = BlockingConfigClient.open(sharded, Duration.ofSeconds(timeoutSeconds))) {
             ConfigResult result =
                     withNotice(List.of(), () -> client.execute(ConfigCommands.query(ConfigCommands.LATEST)));
             if (result instanceof ConfigResult.Found found) {

@@ -5,6 +5,7 @@ import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.DataCheck;
 import io.multiraft.grader.cluster.DataComparison;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.FolderServers;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.ShardedStatusQuery.BucketInfo;
 import io.multiraft.grader.cluster.ShardedStatusQuery.ShardGroupStatus;
@@ -52,6 +53,9 @@ public final class ClusterStatusCommand extends Subcommand {
             throw new IllegalArgumentException(Text.format("cluster.negative-wait"));
         }
         Destination target = destinationOptions.clusterOrGroup();
+        if (waitSeconds > 0) {
+            requireNoOtherCluster(); // and again afterwards, because another one may start meanwhile
+        }
         if (json) {
             Language.ENGLISH.select(); // the problems are values of the JSON
         }
@@ -60,15 +64,21 @@ public final class ClusterStatusCommand extends Subcommand {
             ShardedStatusQuery.ClusterStatus found = ShardedStatusQuery.awaitSettled(
                             sharded.configServers(), Duration.ofSeconds(waitSeconds))
                     .withEachGroup(this::withDataCheck);
+            requireNoOtherCluster();
             show(found);
             isSuccessful = waitSeconds > 0 ? found.isSettled() : found.isHealthy();
         } else {
             List<Address> servers = ((Destination.SingleGroup) target).servers();
             StatusQuery.GroupStatus found = withDataCheck(awaitHealthy(servers));
+            requireNoOtherCluster();
             show(found);
             isSuccessful = found.isHealthy();
         }
         return isSuccessful ? ExitCode.OK : ExitCode.FAILURE;
+    }
+
+    private void requireNoOtherCluster() {
+        destinationOptions.localFolder().map(FolderServers::new).ifPresent(FolderServers::requireNoOtherCluster);
     }
 
     /** With {@code --check-data}, adds the problems that a comparison of the servers' data finds. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
+import com.google.common.base.Suppliers;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
@@ -12,6 +13,7 @@ import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.ChangeCheck;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.CurrentMembers;
+import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ExpectedServers;
 import io.multiraft.grader.cluster.GroupChangeException;
 import io.multiraft.grader.cluster.LocalMembers;
@@ -28,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -49,6 +52,8 @@ final class ConfigCommandRunner extends CommandOutput {
 
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
     private int timeout;
+
+    private final Supplier<Destination.Sharded> cluster = Suppliers.memoize(this::findCluster);
 
     /**
      * Executes a command that changes the configuration, prints the new version, and warns of groups that do not answer.
@@ -92,7 +97,6 @@ final class ConfigCommandRunner extends CommandOutput {
                         configServers,
                         version -> query(client, configServers, version),
                         acceptsLoss,
-                        new LocalMembers(localFolder()),
                         warning -> printNotice(Text.format("usage.warning", warning)));
                 return print(result.shown());
             } catch (GroupChangeException | CannotRunException e) {
@@ -116,12 +120,8 @@ final class ConfigCommandRunner extends CommandOutput {
     }
 
     private int withClient(ToIntBiFunction<BlockingConfigClient, List<Address>> action) {
-        if (timeout < 1) {
-            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
-        }
-        List<Address> configServers = addresses();
-        try (BlockingConfigClient client = BlockingConfigClient.open(configServers, Duration.ofSeconds(timeout))) {
-            return action.applyAsInt(client, configServers);
+        try (BlockingConfigClient client = BlockingConfigClient.open(cluster.get(), Duration.ofSeconds(timeout))) {
+            return action.applyAsInt(client, cluster.get().configServers());
         }
     }
 
@@ -153,7 +153,7 @@ final class ConfigCommandRunner extends CommandOutput {
 
     /** What the config servers know about groups whose members have changed. */
     CurrentMembers currentMembers() {
-        return CurrentMembers.knownTo(addresses());
+        return CurrentMembers.knownTo(cluster.get().configServers());
     }
 
     /** Reports a change that was not sent. Returns the exit code. */
@@ -165,11 +165,16 @@ final class ConfigCommandRunner extends CommandOutput {
         return data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
     }
 
-    private List<Address> addresses() {
-        if (servers != null) {
-            return ExpectedServers.CONFIG_SERVERS.require("--servers", Addresses.parse("--servers", servers));
+    private Destination.Sharded findCluster() {
+        if (timeout < 1) {
+            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
+        } else if (servers != null && data != null) {
+            throw new IllegalArgumentException(Text.format("cluster.folder-and-addresses", "--servers"));
+        } else if (servers != null) {
+            return new Destination.Sharded(
+                    ExpectedServers.CONFIG_SERVERS.require("--servers", Addresses.parse("--servers", servers)));
         } else if (data == null && DestinationOptions.isSet(CONFIG_SERVERS_VARIABLE)) {
-            return DestinationOptions.configServersIn(CONFIG_SERVERS_VARIABLE);
+            return new Destination.Sharded(DestinationOptions.configServersIn(CONFIG_SERVERS_VARIABLE));
         }
         Path folder = localFolder();
         List<Address> localServers = ClusterFile.readIfPresent(folder)
@@ -179,7 +184,8 @@ final class ConfigCommandRunner extends CommandOutput {
             throw new IllegalArgumentException(
                     Text.format("cluster.no-config-servers", folder, CONFIG_SERVERS_VARIABLE));
         }
-        return localServers;
+        return (Destination.Sharded) DestinationOptions.awaitServersOf(
+                folder, new Destination.Sharded(localServers), timeout, this::printNotice);
     }
 
     private int print(ConfigResult result, ConfigCommand command, Function<Config, String> format) {

@@ -3,14 +3,15 @@ package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.client.KeyValueStore;
 import io.multiraft.grader.cluster.BlockingKvClient;
+import io.multiraft.grader.cluster.CodeAuthors;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.options.LayerOptions;
 import io.multiraft.grader.text.Text;
-import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
+import io.multiraft.txn.layer.TxnClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,14 +51,16 @@ final class ConnectionOptions extends CommandOutput {
             throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
         }
         Duration timeout = Duration.ofSeconds(timeoutSeconds);
-        Destination target = destinationOptions.destination();
+        Destination target = destinationOptions.destination(timeoutSeconds, this::printNotice);
         Implementations code = layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {});
+        if (withTransactions && target instanceof Destination.Sharded sharded) {
+            CodeAuthors.requireSameTransactions(sharded, code);
+        }
         KvClientOptions limited = options.withDeadline(timeout);
-        Supplier<KvClient> clients = () -> target.createClient(code, limited);
-        BlockingKvClient client = withTransactions
-                ? BlockingKvClient.open(() ->
-                        KeyValueStore.open(clients, () -> target.createTxnClient(code, limited), sessions, timeout))
-                : BlockingKvClient.open(clients, sessions, timeout);
+        Optional<Supplier<TxnClient>> txnClients =
+                withTransactions ? Optional.of(() -> target.createTxnClient(code, limited)) : Optional.empty();
+        BlockingKvClient client = BlockingKvClient.open(() -> KeyValueStore.open(
+                () -> target.createClient(code, limited), txnClients, sessions, timeout, target.requiredCluster()));
         return new ClusterConnection(target, client.store(), timeoutSeconds, this::printNotice);
     }
 }

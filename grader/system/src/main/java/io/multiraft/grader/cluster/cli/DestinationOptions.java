@@ -6,13 +6,17 @@ import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ExpectedServers;
+import io.multiraft.grader.cluster.FolderServers;
 import io.multiraft.grader.export.StoppedServer;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** Options that choose the cluster for a client's commands: by address, environment variable or data directory. */
@@ -33,19 +37,40 @@ public final class DestinationOptions {
         return servers != null || configServers != null || data != null;
     }
 
-    /** The chosen cluster, for commands on keys. */
-    public Destination destination() {
+    /**
+     * The chosen cluster, for commands on keys.
+     *
+     * @param timeoutSeconds how long to wait for the servers of a folder; see {@link FolderServers#await}
+     */
+    public Destination destination(int timeoutSeconds, Consumer<String> notices) {
         Destination chosen = clusterOrGroup();
-        if (chosen instanceof Destination.SingleGroup single && localFolder().isEmpty()) {
+        if (localFolder().isPresent()) {
+            return awaitServersOf(folder(), chosen, timeoutSeconds, notices);
+        } else if (chosen instanceof Destination.SingleGroup single) {
             ExpectedServers.SINGLE_GROUP.require(servers == null ? SERVERS_VARIABLE : "--servers", single.servers());
         }
         return chosen;
     }
 
-    /** Like {@link #destination}, but {@code --servers} may name a group of any kind. */
+    /** Calls {@link FolderServers#await}, and tells the user if that takes long. {@code listed} has the folder's addresses. */
+    static Destination awaitServersOf(Path folder, Destination listed, int timeoutSeconds, Consumer<String> notices) {
+        return WaitingNotice.execute(
+                () -> new FolderServers(folder).await(Duration.ofSeconds(timeoutSeconds)),
+                timeoutSeconds,
+                () -> listed.findMissing(List.of()),
+                notices);
+    }
+
+    /** The chosen addresses. {@code --servers} may name a group of any kind, and nobody has asked a folder's servers yet. */
     Destination clusterOrGroup() {
         if (servers != null && configServers != null) {
             throw new IllegalArgumentException(Text.format("cluster.two-destinations"));
+        } else if (data != null && (servers != null || configServers != null)) {
+            throw new IllegalArgumentException(
+                    Text.format("cluster.folder-and-addresses", servers != null ? "--servers" : "--config"));
+        } else if (!isSpecified() && isSet(SERVERS_VARIABLE) && isSet(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE)) {
+            throw new IllegalArgumentException(Text.format(
+                    "cluster.two-variables", SERVERS_VARIABLE, ConfigCommandRunner.CONFIG_SERVERS_VARIABLE));
         } else if (servers != null) {
             return new Destination.SingleGroup(Addresses.parse("--servers", servers));
         } else if (configServers != null) {
@@ -58,7 +83,7 @@ public final class DestinationOptions {
         }
         Path folder = folder();
         return ClusterFile.readIfPresent(folder)
-                .map(cluster -> cluster.destination(folder))
+                .map(cluster -> cluster.destination(folder, Set.of()))
                 .orElseThrow(() -> new IllegalArgumentException(Text.format("cluster.no-cluster", folder)));
     }
 

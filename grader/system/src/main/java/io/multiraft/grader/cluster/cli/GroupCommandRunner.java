@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
+import io.multiraft.config.ConfigLayers;
 import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.FolderServers;
 import io.multiraft.grader.cluster.GroupAdmin;
 import io.multiraft.grader.cluster.GroupChangeException;
 import io.multiraft.grader.cluster.GroupFinder;
@@ -11,6 +13,7 @@ import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -108,7 +111,7 @@ final class GroupCommandRunner extends CommandOutput {
             throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
         }
         try (GroupAdmin admin = new GroupAdmin(
-                finder().find(Optional.ofNullable(group), member),
+                findGroup(member),
                 Duration.ofSeconds(timeoutSeconds),
                 missing -> printNotice(Text.format("cluster.waiting", timeoutSeconds, missing)))) {
             action.accept(admin);
@@ -117,6 +120,26 @@ final class GroupCommandRunner extends CommandOutput {
             printNotice(e.getMessage());
             return ExitCode.FAILURE;
         }
+    }
+
+    /** The group of a folder must have replied, because a {@link GroupAdmin} follows the first group that it meets. */
+    private List<Address> findGroup(Optional<Address> member) {
+        GroupFinder finder = finder();
+        Optional<FolderServers> folder = destinationOptions.localFolder().map(FolderServers::new);
+        folder.ifPresent(FolderServers::requireNoOtherCluster);
+        List<Address> servers = finder.find(Optional.ofNullable(group), member);
+        if (folder.isPresent()) {
+            // a group that is not in the folder was named by the config servers
+            String name = local().orElseThrow().groupOf(servers.get(0)).orElse(ConfigLayers.KIND);
+            WaitingNotice.execute(
+                    () -> folder.get().awaitGroup(name, Duration.ofSeconds(timeoutSeconds)),
+                    timeoutSeconds,
+                    () -> Optional.of(Text.format(
+                            "group.reply",
+                            Addresses.format(local().orElseThrow().servers(name)))),
+                    this::printNotice);
+        }
+        return servers;
     }
 
     private GroupFinder finder() {

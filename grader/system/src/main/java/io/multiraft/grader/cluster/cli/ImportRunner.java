@@ -8,6 +8,7 @@ import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.options.ClientLayerOptions;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.storage.StorageException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,17 +16,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Executes {@code ./lab kv import}, and has its options. */
 @Command(sortOptions = false)
 final class ImportRunner extends CommandOutput {
+    @Option(names = "--overwrite")
+    private boolean overwrites;
+
     @Mixin
     private ConnectionOptions connection;
 
     @Mixin
     private ClientLayerOptions layers;
 
-    /** Checks {@code file}, and then writes its keys. Returns the exit code. */
+    /** Checks {@code file}, and the values that it would replace, and then writes its keys. Returns the exit code. */
     int importFrom(Path file) {
         try (InputStream content = open(file);
                 CheckedImport puts = new CheckedImport();
@@ -35,16 +40,20 @@ final class ImportRunner extends CommandOutput {
                     file.toString(),
                     content,
                     new ProgressNotice(keys -> printNotice(Text.format("export.checking", keys))));
+            if (!overwrites) {
+                puts.requireNoOtherValues(
+                        cluster,
+                        new ProgressNotice(keys -> printNotice(Text.format("export.comparing", keys, puts.size()))));
+            }
             puts.writeTo(
-                    cluster.store(),
-                    cluster::await,
+                    cluster,
                     new ProgressNotice(keys -> printNotice(Text.format("export.importing", keys, puts.size()))));
             printLine(Text.format("export.imported", puts.size()));
             return ExitCode.OK;
         } catch (IncompleteException e) {
             printNotice(e.getMessage());
             return ExitCode.FAILURE;
-        } catch (IOException e) {
+        } catch (IOException | StorageException e) {
             throw new CannotRunException(
                     Text.format("export.cannot-import", file, System.getProperty("java.io.tmpdir"), e.getMessage()), e);
         }

@@ -26,7 +26,7 @@ public final class ServerCommand {
         GroupPosition position = server.position();
         Implementations code = layers.loadRunnable(LabStep::isOptional, ProcessLayers.KV_SERVER, server::printNotice);
         return server.runWithPeersOnly(
-                ProcessLayers.kvServer(code).define(position, server.serviceOptions(), KvLimits.DEFAULT));
+                ProcessLayers.kvServer(code).define(position, server.serviceOptions(), KvLimits.DEFAULT), code);
     }
 
     @Command(name = "config", mixinStandardHelpOptions = true, sortOptions = false)
@@ -42,7 +42,7 @@ public final class ServerCommand {
         Implementations code =
                 layers.loadRunnable(LabStep::isOptional, ProcessLayers.CONFIG_SERVER, server::printNotice);
         return server.runWithPeersOnly(
-                ProcessLayers.configServer(code).define(position, server.serviceOptions(), buckets));
+                ProcessLayers.configServer(code).define(position, server.serviceOptions(), buckets), code);
     }
 
     @Command(name = "shard", mixinStandardHelpOptions = true, sortOptions = false)
@@ -58,7 +58,7 @@ public final class ServerCommand {
         List<Address> configServers = Addresses.parseWithoutLookup("--config", config);
         Implementations code =
                 layers.loadRunnable(LabStep::isOptional, ProcessLayers.SHARD_SERVER, server::printNotice);
-        ShardOptions options = ShardOptions.DEFAULT.withService(server.serviceOptions());
-        return server.run(ProcessLayers.shardServer(code).define(gid, position, configServers, options));
+        ShardOptions options = server.timeouts().shard().withService(server.serviceOptions());
+        return server.run(ProcessLayers.shardServer(code).define(gid, position, configServers, options), code);
     }
 }

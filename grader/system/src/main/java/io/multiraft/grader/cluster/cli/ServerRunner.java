@@ -2,8 +2,11 @@
 package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.CodeAuthors;
 import io.multiraft.grader.cluster.ForegroundServers;
+import io.multiraft.grader.cluster.ServerTimeouts;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.GroupPosition;
@@ -50,6 +53,9 @@ final class ServerRunner extends CommandOutput {
     @Option(names = "--compact-after", paramLabel = "BYTES")
     private long compactAfterBytes = ServiceOptions.REAL_SERVERS.compactAfterBytes();
 
+    @Mixin
+    private ElectionTimeoutOption electionTimeout;
+
     @Option(names = "--disk-rate", paramLabel = "KB/S")
     private Integer diskKilobytesPerSecond;
 
@@ -93,7 +99,11 @@ final class ServerRunner extends CommandOutput {
             throw new IllegalArgumentException(
                     Text.format("usage.value-not-positive", "--compact-after", compactAfterBytes));
         }
-        return ServiceOptions.REAL_SERVERS.withCompactAfterBytes(compactAfterBytes);
+        return timeouts().service().withCompactAfterBytes(compactAfterBytes);
+    }
+
+    ServerTimeouts timeouts() {
+        return electionTimeout.orElse(ServerTimeouts.DEFAULT);
     }
 
     private long diskBytesPerSecond() {
@@ -105,24 +115,30 @@ final class ServerRunner extends CommandOutput {
     }
 
     /** Like {@link #run}, for a server that connects only to its peers: warns of other routes. */
-    int runWithPeersOnly(ServerDefinition definition) {
+    int runWithPeersOnly(ServerDefinition definition, Implementations code) {
         for (Address peer : Addresses.parseRoutes(routes).keySet()) {
             if (!peers().contains(peer)) {
                 printNotice(Text.format("cluster.route-without-peer", peer));
             }
         }
-        return run(definition);
+        return run(definition, code);
     }
 
-    /** Runs a server until it stops, and returns the exit code. */
-    int run(ServerDefinition definition) {
+    /** Runs a server that was defined with {@code code} until it stops, and returns the exit code. */
+    int run(ServerDefinition definition, Implementations code) {
+        ForegroundServers.limitHttpConnections();
         engine.apply();
         Routes parsedRoutes = new Routes(Optional.ofNullable(listen).map(Address::new), Addresses.parseRoutes(routes));
         ForegroundServers foreground = new ForegroundServers(out(), err(), trace);
         if (metricsPort != null) {
             foreground.serveMetrics(parsedRoutes.listen().orElse(definition.address()), metricsPort);
         }
-        foreground.open(definition.withFirstStart(firstStart).withDiskRate(diskBytesPerSecond()), data, parsedRoutes);
+        foreground.open(
+                CodeAuthors.recordedIn(definition, code)
+                        .withFirstStart(firstStart)
+                        .withDiskRate(diskBytesPerSecond()),
+                data,
+                parsedRoutes);
         definition.peers().stream()
                 .filter(peer -> !Addresses.hasKnownHost(parsedRoutes.overrides().getOrDefault(peer, peer)))
                 .sorted()

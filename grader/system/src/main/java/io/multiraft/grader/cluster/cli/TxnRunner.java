@@ -4,6 +4,7 @@ package io.multiraft.grader.cluster.cli;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.export.JsonLine;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.options.ClientLayerOptions;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
@@ -30,6 +31,8 @@ final class TxnRunner extends CommandOutput {
     int execute(Transaction transaction) {
         try (ClusterConnection cluster = connection.openForTransactions(layers)) {
             return print(cluster.transact(transaction), transaction.operations());
+        } catch (IncompleteException e) {
+            return printFailure("aborted", Text.verbatim(e.getMessage()));
         }
     }
 

@@ -134,7 +134,9 @@ class ExportAndImportTest {
         assertThat(kv(2, "export", out, "--data", directory)).contains("is in use");
         servers.get(first).halt();
         assertThat(kv(1, "export", out, "--servers", first, "--timeout", 1)).contains("the export has failed");
-        assertThat(kv(1, "import", in, "--servers", first, "--timeout", 1)).contains("after 0 of 2501");
+        assertThat(kv(1, "import", in, "--servers", first, "--timeout", 1)).contains("Nothing was imported");
+        assertThat(kv(1, "import", in, "--overwrite", "--servers", first, "--timeout", 1))
+                .contains("after 0 of 2500");
         assertExport(out);
         assertThat(FileAccess.list(folder)).containsExactly(in, directory, out);
 

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.cli;
+
+import static io.multiraft.grader.cli.RealServers.lab;
+import static io.multiraft.grader.cli.RealServers.outputOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.testing.Polling;
+import java.io.File;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Ordinary commands that could lose or hide a stored value. */
+@Tag("ci")
+class SafeDefaultsTest {
+    private static final String UP = "cluster up --replicas 1 --no-page --election-timeout 200 --port ";
+    private static final String SINGLE = " --groups 0";
+
+    @TempDir
+    private Path folder;
+
+    @RegisterExtension
+    private final RealServers servers = new RealServers();
+
+    private LabProcess up(String words, Path data) throws Exception {
+        LabProcess cluster = servers.start(UP + words, data);
+        cluster.awaitLine("The cluster is running");
+        return cluster;
+    }
+
+    private static String[] in(Path data, String... more) {
+        return Stream.concat(Stream.of("--impl=reference", "--data=" + data), Stream.of(more))
+                .toArray(String[]::new);
+    }
+
+    private static void assertRefused(LabCommand command, int exitCode, String... phrases) {
+        assertThat(command.err()).contains(phrases).hasLineCount(1);
+        assertThat(command.exitCode()).isEqualTo(exitCode);
+    }
+
+    /** A repository whose labs 2 and 4 are copies of the reference. */
+    private Path learnersRepository() throws IOException {
+        Path repository = folder.resolve("learner");
+        for (Layer layer : List.of(Layer.KV, Layer.SHARD)) {
+            Path target = Files.createDirectories(
+                    repository.resolve(layer.module() + "/src/main/java/io/multiraft/" + layer.lab()));
+            for (Path file : FileAccess.list(
+                    LabHome.path().resolve("solutions/src/main/java/io/multiraft/solutions/" + layer.lab()))) {
+                Files.writeString(
+                        target.resolve(file.getFileName()),
+                        Files.readString(file).replace("io.multiraft.solutions.", "io.multiraft."));
+            }
+        }
+        return repository;
+    }
+
+    @Test
+    void otherCodeNeitherOpensAShardedClusterNorCoordinatesItsTransactions() throws Exception {
+        Path data = folder.resolve("data");
+        Path learner = learnersRepository();
+        LabProcess cluster = up("0 --groups 1", data);
+        assertThat(cluster.out().get(0)).contains("the reference for lab1", "the reference for lab4");
+        outputOf("kv txn put k v", in(data));
+        assertRefused(lab("kv txn put k w", in(data, "--client=" + learner)), 2, "Add --client reference");
+
+        outputOf("config leave 1", "--data=" + data);
+        RealServers.awaitProblem("group 1, has the only copy", "--data=" + data);
+        cluster.terminate();
+
+        LabProcess other = servers.start("cluster up --no-page --kv " + learner + " --shard " + learner, data);
+        assertThat(other.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
+        assertThat(other.err()).singleElement().asString().contains("--kv reference --shard reference", "new folder");
+        Path directory = data.resolve("shard-1-1");
+        assertRefused(lab("kv export -", in(directory, "--kv=" + learner)), 2, "choose it with --kv reference.");
+        assertThat(outputOf("kv export - --bucket 0-9", in(directory))).isEqualTo("{\"key\":\"k\",\"value\":\"v\"}\n");
+    }
+
+    @Test
+    void aCommandReachesNeitherAnotherClusterNorACopyAtTheAddressesOfItsFolder() throws Exception {
+        Path first = folder.resolve("first");
+        Path copy = folder.resolve("copy");
+        LabProcess cluster = up("0" + SINGLE, first);
+        outputOf("kv put k stored", in(first));
+        cluster.terminate();
+        assertRefused(lab("kv put k changed --timeout 1", in(first)), 1, "nothing was changed");
+
+        RealServers.copyTree(first, copy);
+        up("0" + SINGLE, copy);
+        for (String command : List.of("kv put k changed", "kv get k", "kv keys", "kv export -", "bench put")) {
+            assertRefused(lab(command, in(first)), 2, "another data directory", copy.getFileName() + File.separator);
+        }
+        for (String command : List.of("cluster status", "group transfer", "group add")) {
+            assertRefused(lab(command, "--data=" + first), 2, "another data directory");
+        }
+        assertThat(outputOf("kv get k", in(copy))).isEqualTo("stored\n");
+    }
+
+    @Test
+    void neitherAnImportNorAnExportNorALoadReplacesAValue() throws Exception {
+        Path data = folder.resolve("data");
+        String line = "{\"key\":\"bench/1\",\"value\":\"old\"}\n";
+        Path backup = Files.writeString(folder.resolve("backup"), line);
+        up("0" + SINGLE, data);
+        assertRefused(lab("kv export", in(data, backup.toString())), 1, "keeps its content");
+
+        outputOf("kv put bench/1 new", in(data));
+        assertRefused(lab("kv import", in(data, backup.toString())), 1, "bench/1", "--overwrite");
+        for (String load : List.of("put", "get")) {
+            outputOf("bench " + load + " --seconds 1 --warm-up 0 --clients 2 --keys 5 --timeout 120", in(data));
+        }
+        assertThat(outputOf("kv export -", in(data))).isEqualTo(line.replace("old", "new"));
+        outputOf("kv import --overwrite", in(data, backup.toString()));
+
+        LabProcess bench = servers.start("bench put --seconds 600 --keys 5 --timeout 120", data);
+        Polling polling = new Polling();
+        while (outputOf("kv keys", in(data)).lines().count() == 1) {
+            polling.pause(bench.err());
+        }
+        bench.terminate();
+        assertThat(outputOf("kv export -", in(data))).isEqualTo(line);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void twoChoicesOfAClusterAreRefused() throws IOException {
+        String address = RealServers.freeAddresses(1).get(0);
+        for (String command : List.of("kv get k --servers ", "kv get k --config ", "config query --servers ")) {
+            assertRefused(lab(command + address, "--data=" + folder), 2, "cannot be combined");
+        }
+        List<String> variables = List.of("env", "LAB_SERVERS=" + address, "LAB_CONFIG_SERVERS=" + address);
+        try (LabProcess command = LabProcess.start(variables, List.of(), List.of("kv", "get", "k"))) {
+            assertThat(command.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
+            assertThat(command.err()).singleElement().asString().contains("are both set");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void idleConnectionsLeaveAServerItsFileDescriptors() throws Exception {
+        int port = LocalCluster.freePorts(1).get(0);
+        String address = "127.0.0.1:" + port;
+        LabProcess server = servers.start(
+                        List.of("sh", "-c", "ulimit -n 512 && exec \"$@\"", "sh"),
+                        List.of(),
+                        "server kv --id 1 --first-start --peers " + address,
+                        folder)
+                .awaitReady();
+        List<Socket> idle = new ArrayList<>();
+        try {
+            for (int i = 0; i < 600; i++) {
+                idle.add(new Socket("127.0.0.1", port));
+            }
+            outputOf("kv put k v --impl reference --servers " + address);
+            assertThat(FileAccess.list(Path.of("/proc/" + server.pid() + "/fd")))
+                    .hasSizeLessThan(450);
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+    }
+}
