@@ -18,7 +18,7 @@ class HandoversTest {
     private final NavigableMap<Long, Config> versions = new TreeMap<>();
 
     private void addVersion(Long... owners) {
-        long version = versions.size() + 1;
+        long version = versions.size() + 1L;
         Map<Long, List<Address>> groups = Map.of(1L, List.of(new Address("a")), 2L, List.of(new Address("b")));
         versions.put(version, new Config(version, List.of(owners), new TreeMap<>(groups)));
     }

@@ -32,7 +32,10 @@ let selected = [];
 const code = new ExploreCode();
 /** @type {import('./texts.js').Settings} they survive a reload */
 const settings = { code: false, fields: false, all: false, hints: {}, ...JSON.parse(sessionStorage.settings ?? '{}') };
-const [picture, correctPicture] = [new Picture('picture'), new Picture('correct-picture')];
+const [picture, correctPicture] = [
+  new Picture('picture', say('faulty')),
+  new Picture('correct-picture', say('correct')),
+];
 const input = /** @type {HTMLInputElement} */ (part('line'));
 /** @type {string[]} the notices about typed lines that were refused while the user was already typing the next */
 let refusedLines = [];
@@ -184,6 +187,7 @@ function openCode(choose) {
     settings.code = true;
     draw();
   }
+  part('code').scrollIntoView({ block: 'nearest' });
   enqueue(() => updateCode(choose));
 }
 
@@ -227,6 +231,8 @@ document.addEventListener('click', ({ target }) => {
   if (!OWN_ACTIONS[action.action]) return send(action);
   OWN_ACTIONS[action.action](action);
   draw();
+  // in a narrow window, the panels lie below the history
+  if (action.action === 'toggle') document.getElementById(action.name)?.scrollIntoView({ block: 'nearest' });
 });
 
 document.addEventListener('submit', (event) => {

@@ -132,9 +132,13 @@ export class Picture {
   #messages = new Map();
   #size = '';
 
-  /** @param {string} id of the element that the picture fills */
-  constructor(id) {
+  /**
+   * @param {string} id of the element that the picture fills
+   * @param {string} label names its system while both are shown
+   */
+  constructor(id, label) {
     this.id = id;
+    part(id).dataset.label = label;
     this.wires = /** @type {SVGElement} */ (svg('svg', { class: 'wires', 'aria-hidden': 'true' }));
     this.envelopes = /** @type {HTMLElement} */ (html('div', { role: 'group', 'aria-label': say('in-flight') }));
     this.stage = /** @type {HTMLElement} */ (
@@ -225,7 +229,11 @@ export class Picture {
     if (moreMessages) {
       choices.push({ label: say('unlisted-messages', { count: moreMessages }), line: 'deliver ', action: 'type' });
     }
-    this.envelopes.append(menuButton(choices, label) ?? '');
+    const menu = menuButton(choices, label);
+    // in the picture, the button can cover a node, so it stands there only if the run offers no tools
+    const advice = part('tools').querySelector('.faint');
+    if (menu && advice) advice.replaceWith(menu);
+    else this.envelopes.append(menu ?? '');
   }
 
   /**

@@ -146,7 +146,8 @@ class ExplorePageSafetyTest {
             RunSession.Revision revision = session.revision();
 
             // The first tab cannot catch up before the clicks, because its requests wait for the page's lock.
-            synchronized (page) {
+            Object lock = page;
+            synchronized (lock) {
                 tab.click("[data-line^='timeout n2']");
                 tab.click(SAVE);
             }
