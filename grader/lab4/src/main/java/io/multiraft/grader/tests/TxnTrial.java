@@ -45,10 +45,14 @@ public final class TxnTrial extends Trial {
 
     /** Like {@link #run(List)}, with another number of buckets. */
     public void run(int bucketCount, List<? extends TxnStep> steps) {
-        execute(new RandomSteps<>(List.<TxnStep>copyOf(steps), () -> {
+        execute(inputOf(bucketCount, steps));
+    }
+
+    private RandomSteps<?> inputOf(int bucketCount, List<? extends TxnStep> steps) {
+        return new RandomSteps<>(List.<TxnStep>copyOf(steps), () -> {
             latest = new TxnModelTest(implementations(), profile(), bucketCount, seed());
             return latest;
-        }));
+        });
     }
 
     /** Runs {@code transactions} one after the other. */
@@ -61,7 +65,15 @@ public final class TxnTrial extends Trial {
     /** Begins {@code transaction} and then runs {@code meanwhile}, once for each request that can meet {@code fate}. */
     public void atEachRequest(Transaction transaction, Fate fate, TxnStep... meanwhile) {
         for (int request = 1; request <= MAX_REQUESTS; request++) {
-            run(Lists.asList(new TxnStep.Begin(transaction, new Mishap(fate, request)), meanwhile));
+            RandomSteps<?> input = inputOf(
+                    TxnProfile.BUCKETS,
+                    Lists.asList(new TxnStep.Begin(transaction, new Mishap(fate, request)), meanwhile));
+            latest = null;
+            execute(input);
+            if (latest == null) {
+                // The repetition of a later failure skips this input, but must count the inputs as the first run did.
+                input.fails(simulation -> {});
+            }
             if (!latest.hasFirstMishapHappened()) {
                 return;
             }
