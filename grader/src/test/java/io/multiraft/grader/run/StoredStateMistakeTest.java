@@ -81,7 +81,7 @@ class StoredStateMistakeTest {
                 new PlantedBug(home, TESTS.get("restart"), "AppliedState", "ofLong.appliedIndex.", "ofLong(0)");
 
         assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("Its method appliedIndex returns 0.", "At its applied index 0, the key \"");
+                .contains("Its method appliedIndex returns 0.", "At the applied index 0 of n", ", the key \"");
     }
 
     @Test

@@ -16,6 +16,7 @@ import static io.multiraft.kv.rpc.Operation.DELETE;
 import static io.multiraft.kv.rpc.Operation.GET;
 import static io.multiraft.kv.rpc.Operation.PUT;
 
+import com.google.common.base.Strings;
 import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
@@ -35,6 +36,7 @@ import java.util.List;
 
 /** Tests for exactly-once execution on the servers: duplicate and late commands, and clients with similar ids. */
 final class Lab2SessionTests {
+    private static final int SHOWN_CHARACTERS = 30;
 
     private static void expectOk(KvCluster cluster, KvReply reply, Text request) {
         cluster.require(
@@ -48,7 +50,18 @@ final class Lab2SessionTests {
         GraderClient<KvRequest> reader = cluster.graderClient(cluster.random().nextLong());
         KvReply reply = call(cluster, reader, server, 1, command(GET, key, ""));
         boolean isRight = hasValue(reply, expected);
-        cluster.require(isRight, EXACTLY_ONCE, Text.of("kv-tests.wrong-value", key, expected, why, describe(reply)));
+        String value = reply.getValue().toStringUtf8();
+        int equal = Strings.commonPrefix(expected, value).length();
+        String actual = reply.getError() + " \"" + around(equal, value) + '"';
+        cluster.require(
+                isRight, EXACTLY_ONCE, Text.of("kv-tests.wrong-value", key, around(equal, expected), why, actual));
+    }
+
+    /** The part of a value around the position of its first difference, or all of it if it is short. */
+    private static String around(int position, String value) {
+        int from = position < SHOWN_CHARACTERS ? 0 : position - SHOWN_CHARACTERS / 2;
+        int to = Math.min(value.length(), position + SHOWN_CHARACTERS);
+        return (from > 0 ? "…" : "") + value.substring(from, to) + (to < value.length() ? "…" : "");
     }
 
     /**
