@@ -137,6 +137,32 @@ class FollowedRunTest {
     }
 
     @Test
+    void transactionsThatContradictEachOtherHaveADiagramAndAreListedTogether() throws Exception {
+        PlantedBug readsUnlocked = new PlantedBug(
+                home,
+                "overlappingTransactionsAreSerializable",
+                "TransactionParticipant",
+                "keys = keysOf\\(request\\);(\\s+keys.forEach)",
+                "keys = List.copyOf(buffer.writes().keySet());$1");
+        open(readsUnlocked, ReportBudget.PRIMARY);
+
+        assertThat(rows(".key")).anyMatch(row -> row.contains("✗"));
+        assertThat(browser.texts(".commands tr")).hasSize(2).allMatch(row -> row.startsWith("✗"));
+    }
+
+    @Test
+    void theFirstSentenceOfAFindingIsItsViolationAndHasNoLongValue() {
+        for (String test : List.of(
+                "eachCommandTakesEffectOnceInEveryOrderOfDuplicates", "clientsWithSimilarIdsHaveSeparateSessions")) {
+            PlantedBug bug = new PlantedBug(home, test, "Sessions", "sequence > session", "sequence >= session");
+
+            assertThat(bug.outcome.facts().shownSentences().get(0))
+                    .contains("must have the value", ", but ")
+                    .hasSizeLessThan(300);
+        }
+    }
+
+    @Test
     void aStaleReadIsRedAndFollowsTheWriteThatItMisses() throws Exception {
         open(readsAtOnce("aPausedLeaderOrOneWithASlowClockReturnsNoStaleReads"), ReportBudget.PRIMARY);
         int value = Integer.parseInt(browser.text("#heading h1").replaceFirst(".*put of \"(\\d)\".*", "$1"));

@@ -127,12 +127,17 @@ public final class FieldText {
      * example, the string {@code log/} followed by the number 5 is shown as {@code log/5}.
      */
     public static String ofKey(ByteString key) {
+        return ofKey(key, Language.ENGLISH);
+    }
+
+    /** The same in another language. */
+    public static String ofKey(ByteString key, Language language) {
         StringBuilder text = new StringBuilder();
         boolean afterNumber = false;
         for (int i = 0; i < key.size(); ) {
             boolean isNumber = key.byteAt(i) == 0 && i + Long.BYTES <= key.size();
             if (!isNumber && !isPrintable(key.byteAt(i))) {
-                return of(key);
+                return describe(key).in(language);
             }
             text.append(afterNumber ? "/" : "");
             if (isNumber) {

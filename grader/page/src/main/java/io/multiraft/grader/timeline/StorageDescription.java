@@ -133,7 +133,9 @@ final class StorageDescription {
     }
 
     static String key(ByteString key) {
-        return key.isEmpty() ? Text.format("page.end-of-keys") : FieldText.ofKey(withoutRandomPart(key));
+        return key.isEmpty()
+                ? Text.format("page.end-of-keys")
+                : FieldText.ofKey(withoutRandomPart(key), Language.current());
     }
 
     /** The names of locks and records contain random letters, which only keep them apart from the keys of clients. */

@@ -72,7 +72,7 @@ export class Lanes {
     this.labelX = this.left + count * this.laneWidth + 10;
     this.tops = [0];
     for (const row of this.rows.rows) this.tops.push(this.tops.at(-1) + (row.event === undefined ? Math.min(FOLD_HEIGHT, this.rowHeight) : this.rowHeight));
-    this.spacer.style.height = `${this.tops.at(-1) + 40}px`;
+    this.spacer.style.height = `${this.tops.at(-1) + 20}px`;
     this.columns = undefined;
     this.#layoutArrows();
     this.draw();

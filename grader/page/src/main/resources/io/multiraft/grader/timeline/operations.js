@@ -30,7 +30,8 @@ export function operationText({ text, result, to }) {
 
 /**
  * The wrong result below the longest order that the checker has found, or else below the writes to its key that had
- * begun before it returned. Undefined if there is no wrong result, or nothing to compare it with.
+ * begun before it returned, or else below the transactions that it contradicts. Undefined if there is no wrong result,
+ * or nothing to compare it with.
  *
  * @param {import('./run.js').Run} run
  * @param {number} index the selected event
@@ -46,7 +47,10 @@ export function wrongResultSection(run, index, select) {
   const writes = all.filter(
     (each) => each !== wrong && each.writes && each.key === wrong.key && each.from < (wrong.to ?? Infinity),
   );
-  if (!order.length && wrong.key === undefined) return undefined;
+  const cycle = all.filter((each) => each !== wrong && each.problem);
+  const earlier = order.length ? order : wrong.key === undefined ? cycle : writes;
+  if (!earlier.length && wrong.key === undefined) return undefined;
+  const title = order.length ? 'longest-order' : wrong.key === undefined ? 'contradiction' : 'writes-before';
   const timeOf = (/** @type {number | undefined} */ event) =>
     event === undefined ? '' : run.timeText(run.events[event].time, 4);
   const hasTimes = run.events[wrong.to ?? wrong.from].time > 0; // in some tests, no time passes
@@ -54,21 +58,21 @@ export function wrongResultSection(run, index, select) {
     html(
       'tr',
       {
-        class: each === wrong ? 'problem' : each === run.operationAt(index) ? 'changed' : '',
+        class: each.problem ? 'problem' : each === run.operationAt(index) ? 'changed' : '',
         onclick: () => select(each.to ?? each.from),
       },
-      html('td', {}, each === wrong ? '✗' : String(each.order ?? '')),
+      html('td', {}, each.problem ? '✗' : String(each.order ?? '')),
       html('td', {}, run.nameOf(each.lane)),
       html('td', {}, html('button', { class: 'plain' }, operationText(each))),
       order.length
         ? html('td', {}, each.problem ?? each.stateAfter)
         : html('td', { class: 'times' }, hasTimes ? `${timeOf(each.from)} – ${timeOf(each.to)}` : ''),
     );
-  const rows = [...(order.length ? order : writes), wrong].map(row);
+  const rows = [...earlier, wrong].map(row);
   return html(
     'section',
     { class: 'evidence commands' },
-    html('h3', {}, order.length ? say('longest-order') : say('writes-before', { key: wrong.key ?? '' })),
+    html('h3', {}, say(title, { key: wrong.key ?? '' })),
     html('table', { class: 'order' }, earlierRows(rows, SHOWN_COMMANDS, 'earlier-commands')),
     run.omission ? html('p', {}, say('commands-omitted')) : undefined,
   );

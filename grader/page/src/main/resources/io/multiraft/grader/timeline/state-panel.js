@@ -98,7 +98,8 @@ function sentMessages(run, index, select) {
 function operationSection(run, index) {
   const operation = run.operationAt(index);
   if (!operation || (operation.to === index && run.events[index].marks)) return undefined; // a mark says the same
-  return html('section', {}, html('h3', {}, say('operation')), html('p', {}, operationText(operation)));
+  const end = operation.to > index ? html('p', { class: 'when' }, say('returns-at', { time: run.timeText(run.events[operation.to].time) })) : undefined;
+  return html('section', {}, html('h3', {}, say('operation')), html('p', {}, operationText(operation)), end);
 }
 
 /**

@@ -57,7 +57,11 @@ export function valueTable(heading) {
   if (!heading.failed) return note;
   const { values = [], rules = [] } = heading.evidence ?? {};
   /** @type {Record<string, (string | undefined)[]>} */
-  const words = { input: [heading.title], expected: rules.length ? rules : [heading.meaning], actual: [heading.facts] };
+  const words = {
+    input: [heading.title],
+    expected: rules.length ? rules : [heading.meaning],
+    actual: (heading.facts ?? '').split('\n'),
+  };
   const rows = Object.keys(words).map((row) => {
     const steps = row === 'input' ? (heading.story ?? []).map((line) => html('div', {}, line)) : [];
     const own = values
