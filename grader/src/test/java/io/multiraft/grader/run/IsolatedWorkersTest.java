@@ -6,6 +6,7 @@ import static io.multiraft.grader.run.RunFixture.request;
 import static io.multiraft.grader.run.RunFixture.test;
 import static io.multiraft.grader.run.SecretsOfTestsTest.HIDDEN_TEST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Splitter;
 import io.multiraft.grader.check.Property;
@@ -62,6 +63,28 @@ class IsolatedWorkersTest {
     @Test
     void theWorkOfAKilledProcessIsRepeated() throws IOException {
         assertThat(outcomeAfterProcessEnds(KILLED_BY_SIGKILL).message()).contains("the server has started");
+    }
+
+    @Test
+    void aProcessThatCannotStartFailsNoTest() throws IOException {
+        RunRequest request = request(VISIBLE_TEST, raftWith("", ""));
+
+        try (Workers workers = new IsolatedWorkers(Sandbox.create(Sandbox.Mode.AUTO), List.of("-Xmx1k"))) {
+            assertThatThrownBy(() -> workers.execute(request)).hasMessageContaining("Java cannot start");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        KILLED_BY_SIGKILL + ", '', true",
+        "1, '', true",
+        "3, '', false",
+        "1, Runtime.getRuntime().halt(1);, false"
+    })
+    void onlyAFullHeapOrACallOfTheCodeBlamesItForTheEndOfAProcess(int exitCode, String start, boolean isMachine)
+            throws IOException {
+        assertThat(new ScanResults().isFailureOfMachine(raftWith("", start), exitCode))
+                .isEqualTo(isMachine);
     }
 
     @Test

@@ -91,6 +91,17 @@ class ExistingGradesTest {
     }
 
     @Test
+    void newCodeWithTheSamePointsUsesNoFreeDayUnasked() {
+        you.rules("deadlines.lab3 = '2027-03-01 UTC'", "late = { percent-per-day = 10, free-days = 1 }");
+        you.put("late/L_1003_attempt_2027-03-01-10-00-00_a", 70);
+        you.run("grade lab3 late");
+        you.put("late/L_1003_attempt_2027-03-02-10-00-00_a", 70);
+        you.write("late/L_1003_attempt_2027-03-02-10-00-00_a/B.java", "package io.multiraft.lab3; class B {}");
+
+        assertThat(you.run(1, "grade lab3 late")).containsPattern("70 -> 70 .*1 day late \\(1 free\\)");
+    }
+
+    @Test
     void aMergeChangesNoGradeUnasked() {
         you.put("lab3", "other/1001", 10, -1);
         you.run("grade lab3 other --roster roster.csv --results machine");

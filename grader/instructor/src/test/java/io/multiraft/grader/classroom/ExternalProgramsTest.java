@@ -97,6 +97,19 @@ class ExternalProgramsTest {
     }
 
     @Test
+    void workOnTheNextAssignmentDoesNotMakeThisOneLateWhenADeadlineIsEntered() throws Exception {
+        commit(80, 7);
+        you.run("grade lab3 in");
+        you.write("in/ada/B.java", "package io.multiraft.lab3; class B {}");
+        commit(80, 10);
+        you.rules("");
+
+        you.run("grade lab3 in");
+        you.rules("deadlines.lab3 = '2027-03-08 UTC'", "late.percent-per-day = 10");
+        assertThat(you.grades("lab3")).isEqualTo("80");
+    }
+
+    @Test
     void codeThatIsNotCommittedHasNoTime() throws Exception {
         commit(80, 7);
         you.put("in/ada", 90);

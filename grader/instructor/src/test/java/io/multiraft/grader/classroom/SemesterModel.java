@@ -106,7 +106,7 @@ final class SemesterModel {
                 cells.add(isKnown ? Numbers.text(points * (10 - days + free) / 10.0) : "");
                 left.add(available - free);
                 if (!isKnown && !isSet) {
-                    left.addAll(hasDays ? Set.of(available) : Set.of(available, 0));
+                    left.addAll(hasDays ? List.of(available) : List.of(available, 0));
                 }
             }
             freeDays = left;

@@ -136,6 +136,13 @@ final class EarlierLabResults {
             return Json.read(file, Results.class);
         } catch (UncheckedIOException e) { // there is no such file yet, or another release has written it
             GradeReport report = quickGrading.apply(layer.lab(), choice);
+            // a failure of the grader says nothing about this lab, so it must neither hold back a step nor be cached
+            report.allTests()
+                    .filter(test -> test.status() == Status.ERROR)
+                    .findFirst()
+                    .ifPresent(test -> {
+                        throw new IllegalStateException(test.failure().message());
+                    });
             Set<String> hidden = catalogue.get().hiddenNames();
             Results result = new Results(
                     summarize(report, hidden),

@@ -2,7 +2,6 @@
 package io.multiraft.grader.classroom.cli;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeGrader;
@@ -11,8 +10,6 @@ import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.Registration;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.SubmissionResult;
-import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.AssignedFiles;
 import io.multiraft.grader.classroom.download.Download;
@@ -40,11 +37,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -140,9 +135,10 @@ final class ClassGradeCommand extends Subcommand {
         if (submissions == null) {
             requireStoredCode(stored);
         }
-        if (!part.endsWith("/1") && options.namedSeed().isEmpty() && !hasSharedSeed(semester)) {
+        if (chosenPart.count() > 1 && options.namedSeed().isEmpty() && !hasSharedSeed(semester)) {
             throw new IllegalArgumentException(
-                    "all parts need the same secret seed; create one with (umask 077; head -c 32 /dev/urandom > seed), and add --seed-file seed on each machine");
+                    "all parts need the same secret seed; create one with (umask 077; head -c 32 /dev/urandom > seed),"
+                            + " and add --seed-file seed on each machine");
         }
         chosen = chosenOptions(stored);
         roster = rosterOptions.roster(semester, lab, this::printLine);
@@ -354,89 +350,39 @@ final class ClassGradeCommand extends Subcommand {
         state.updateCopies(table, lab);
     }
 
-    /** The parts do not depend on which results exist, so all machines agree on them. */
     private int grade(Update update, Part chosenPart, GradedAssignment before) {
-        GradeTable table = update.wanted();
-        Map<String, Choice> choices = table.choices(lab);
         Map<String, Choice> counting = update.stored()
-                .<Map<String, Choice>>map(each -> each.choices(lab))
+                .<Map<String, Choice>>map(table -> table.choices(lab))
                 .orElse(Map.of());
-        ClassGrading grading = new ClassGrading(results, table.semester().lab(lab), counting, grader, this::printLine);
-        Set<Choice> givenUp = givenUp(table);
-        List<Choice> handled = new ArrayList<>();
-        int known = 0;
-        for (DownloadContents.Group group : chosenPart.of(contents.groups())) {
-            Choice choice = choices.get(group.names().get(0));
-            List<Choice> members = group.names().stream()
-                    .map(choices::get)
-                    .filter(member -> !givenUp.contains(member))
-                    .toList();
-            if (members.isEmpty()) {
-                continue;
-            }
-            handled.add(choice);
-            boolean needsGrading = grading.add(members);
-            boolean isNewlyRejected = choice.attempt().graded().isEmpty()
-                    && !before.facts().attempts().contains(choice.attempt());
-            known += needsGrading || isNewlyRejected ? 0 : 1;
-        }
-        List<Choice> others = new ArrayList<>(Sets.difference(choices.keySet(), contents.names()).stream()
-                .map(choices::get)
-                .toList());
-        chosenPart.of(others).stream()
-                .filter(other -> !givenUp.contains(other) && grading.add(List.of(other)))
-                .forEach(handled::add);
-        others.removeIf(other -> concernsEverybody || submissions == null || other.needsGrading());
+        ClassGrading grading = new ClassGrading(results, update.wanted(), lab, counting, grader, this::printLine);
+        grading.plan(contents, chosenPart, before);
+        List<String> absent = update.wanted().choices(lab).values().stream()
+                .filter(choice -> submissions != null && !concernsEverybody && !choice.needsGrading())
+                .map(Choice::submission)
+                .filter(Predicate.not(contents.names()::contains))
+                .toList();
         grading.run(jobs == null ? Runtime.getRuntime().availableProcessors() : jobs, this::sandbox);
-        printLine("");
-        if (known > 0) {
-            printLine(known + " of " + handled.size() + " submissions already had a result.");
-        }
-        Map<Status, Long> byStatus = handled.stream()
-                .collect(Collectors.groupingBy(
-                        choice -> choice.result().map(SubmissionResult::status).orElse(Status.ERROR),
-                        TreeMap::new,
-                        Collectors.counting()));
-        byStatus.forEach(
-                (status, number) -> printLine(String.format(Locale.ROOT, "%5d %s", number, status.description())));
         // new code that has earned the same points changes no grade, so it can count now
         Update last = update.unasked().isEmpty() ? update : results.update(this::store);
         if (last.stored().isPresent()) {
-            printSummary(state.finish(List.of(lab), changes, this::printLine), others);
+            printSummary(state.finish(List.of(lab), changes, this::printLine), absent);
         }
         if (!last.unasked().isEmpty()) {
             printLine("");
             AcceptOption.report(last.unasked(), last.stored().isPresent()).forEach(this::printLine);
         }
-        if (handled.stream().anyMatch(Choice::needsGrading)) {
+        if (grading.lacksVerdicts()) {
             return ExitCode.INTERNAL_ERROR;
         }
         return last.unasked().isEmpty() ? ExitCode.OK : ExitCode.FAILURE;
     }
 
-    /** The code whose grading has come to no verdict, and whose grade the instructor has set instead. It is not tried again. */
-    private Set<Choice> givenUp(GradeTable table) {
-        return table.rows().stream()
-                .filter(row -> row.grades().get(lab).isSet())
-                .flatMap(row -> Stream.ofNullable(row.choices().get(lab)))
-                .filter(choice -> choice.result().isPresent() && choice.needsGrading())
-                .collect(Collectors.toSet());
-    }
-
-    private void printSummary(GradeTable table, List<Choice> others) {
-        if (!others.isEmpty()) {
+    private void printSummary(GradeTable table, List<String> absent) {
+        if (!absent.isEmpty()) {
             printLine("These submissions are not in " + submissions + ", and keep their earlier results: "
-                    + UntrustedText.printable(
-                            others.stream().map(Choice::submission).collect(Collectors.joining(", "))));
+                    + UntrustedText.printable(String.join(", ", absent)));
         }
-        List<String> unread = table.choices(lab).values().stream()
-                .filter(choice -> submissions == null && choice.attempt().isUnread())
-                .map(Choice::submission)
-                .toList();
-        if (!unread.isEmpty()) {
-            printLine("No code is stored for these submissions; to grade them, name their download: "
-                    + UntrustedText.printable(String.join(", ", unread)));
-        }
+
         printKeptResults(table);
         printLine("The results are in " + resultsPath + ". To see a table, run: " + results.command("table"));
     }

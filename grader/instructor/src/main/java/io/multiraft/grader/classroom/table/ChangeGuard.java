@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Protects the grades that exist before a command. They change only if the instructor has asked for it, and a result never
@@ -73,7 +75,39 @@ public final class ChangeGuard {
     private static boolean areEqual(LabGrade first, LabGrade second) {
         return first.state() == second.state()
                 && (first.isSet() || first.text().equals(second.text()))
-                && Numbers.exact(100 * first.fractionOfMax()).equals(Numbers.exact(100 * second.fractionOfMax()));
+                && Numbers.exact(100 * first.fractionOfMax()).equals(Numbers.exact(100 * second.fractionOfMax()))
+                && (first.isOpen() || freeDaysOf(first).equals(freeDaysOf(second)));
+    }
+
+    /** A free day costs nothing here, but is missing in a later assignment. */
+    private static List<Text> freeDaysOf(LabGrade grade) {
+        return grade.remarkTexts().stream()
+                .filter(remark -> remark.has("feedback.free-days"))
+                .toList();
+    }
+
+    /**
+     * The keys of the students for whom nothing new may be stored. Besides those whose grades would change, these are all
+     * with a newer commit: it is usually work on the next assignment, and would be late once the rules have a deadline.
+     */
+    private List<String> keysToKeepBack(GradeTable after, Predicate<Row> isAsked) {
+        Stream<Change> newCommits =
+                pairs(after).stream().filter(change -> !isAsked.test(change.now()) && hasOtherCommit(change));
+        return Stream.concat(unasked(after, isAsked).stream(), newCommits)
+                .map(change -> change.now().name())
+                .toList();
+    }
+
+    private static boolean hasOtherCommit(Change change) {
+        Choice old = change.old().choices().get(change.lab());
+        Choice now = change.now().choices().get(change.lab());
+        return old != null
+                && now != null
+                && !change.oldGrade().isOpen()
+                && now.attempt().origin().commit() != null
+                && now.attempt().origin().commit().time().equals(now.arrival().time())
+                && old.attempt().code() != null
+                && !old.attempt().code().equals(now.attempt().code());
     }
 
     /** The 0 of a student who has handed in nothing is no grade of any work, unless a correction has made it one. */
@@ -111,11 +145,18 @@ public final class ChangeGuard {
      */
     public Optional<GradeTable> allowedPart(
             GradeTable wanted, Predicate<Row> isAsked, Function<Set<String>, GradeTable> without) {
+        return separated(wanted, without, table -> keysToKeepBack(table, isAsked))
+                .or(() ->
+                        Optional.of(wanted).filter(all -> unasked(all, isAsked).isEmpty()));
+    }
+
+    /** Keeping one student back can change the grades of others, so this goes on until {@code affected} names nobody. */
+    private Optional<GradeTable> separated(
+            GradeTable wanted, Function<Set<String>, GradeTable> without, Function<GradeTable, List<String>> affected) {
         Set<String> keptBack = new HashSet<>();
         GradeTable table = wanted;
-        for (List<Change> changes = unasked(table, isAsked); !changes.isEmpty(); changes = unasked(table, isAsked)) {
-            if (!keptBack.addAll(
-                    changes.stream().map(change -> change.now().name()).toList())) {
+        for (List<String> keys = affected.apply(table); !keys.isEmpty(); keys = affected.apply(table)) {
+            if (!keptBack.addAll(keys)) {
                 return Optional.empty();
             }
             table = without.apply(keptBack);

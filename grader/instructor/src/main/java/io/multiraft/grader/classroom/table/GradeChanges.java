@@ -159,6 +159,11 @@ public final class GradeChanges {
         }
         if (!old.code().equals(now.code()) || old.file().isEmpty() != now.file().isEmpty()) {
             reasons.add(otherAttempt(old, now));
+            if (old.grade().equals(now.grade())) {
+                now.remarks().stream()
+                        .filter(remark -> !old.remarks().contains(remark))
+                        .forEach(reasons::add);
+            }
         } else if (now.revision() != null && !now.revision().equals(old.revision())) {
             reasons.add(otherRevision(old.revision(), now.revision()));
         } else if (!old.remarks().equals(now.remarks())) {
