@@ -68,7 +68,7 @@ class ExternalProgramsTest {
     /** Commits the folder {@code in/ada}, whose code earns these {@code points}, on this day of March. */
     private void commit(int points, int day) throws Exception {
         you.put("in/ada", points);
-        shell("cd in/ada; git init -q; date >>README; git add .; GIT_COMMITTER_DATE=2027-03-%02dT12:00:00Z"
+        shell("cd in/ada; git init -q; date >>README; git add -A; GIT_COMMITTER_DATE=2027-03-%02dT12:00:00Z"
                         .formatted(day)
                 + " git -c user.name=A -c user.email=a@example.org -c commit.gpgsign=false commit -qm x");
         you.rules("deadlines.lab3 = '2027-03-08 UTC'", "late = { percent-per-day = 10, max-days = 3 }");
@@ -115,5 +115,16 @@ class ExternalProgramsTest {
         you.put("in/ada", 90);
 
         assertThat(you.run("grade lab3 in")).contains("the time of submission is unknown");
+    }
+
+    @Test
+    void deletingAFileChangesTheCodeToo() throws Exception {
+        you.write("in/ada/Oops.java", "package io.multiraft.lab3; oops");
+        commit(80, 7);
+        shell("rm in/ada/Oops.java; cp -r in/ada in/uncommitted");
+        commit(80, 10);
+        you.run("grade lab3 in");
+
+        assertThat(you.grades("lab3")).isEqualTo("64,");
     }
 }

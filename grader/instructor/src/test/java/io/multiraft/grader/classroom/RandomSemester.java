@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
  */
 final class RandomSemester {
     private static final String ACCEPT = " --accept-changes";
+    private static final int KINDS_OF_STEPS = 13;
 
     private final Instructor you;
     private final Random random;
@@ -46,6 +47,7 @@ final class RandomSemester {
     private final Map<String, List<SemesterModel.Upload>> downloads = new HashMap<>();
     private final List<Integer> unusedCode =
             new ArrayList<>(IntStream.rangeClosed(0, 100).boxed().toList());
+    private final List<Integer> unusedKinds = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
 
     /** The last grades that the instructor was told. */
@@ -146,7 +148,7 @@ final class RandomSemester {
         String lab = names.get(random.nextInt(2));
         String other = "results/" + names.get(1 - names.indexOf(lab));
         Map<String, String> untouched = withoutReports(other);
-        int kind = random.nextInt(model.labs.containsKey(lab) ? 13 : 4);
+        int kind = model.labs.containsKey(lab) ? nextKind() : random.nextInt(4);
         switch (kind) {
             case 0, 1 -> complete(lab, grade(lab));
             case 2 -> complete(lab, grade(lab) + " --part " + (1 + random.nextInt(2)) + "/2");
@@ -159,6 +161,14 @@ final class RandomSemester {
             default -> correctInPoints(lab);
         }
         assertThat(withoutReports(other)).as("the other lab after %s", log).isEqualTo(untouched);
+    }
+
+    /** All kinds of steps occur in a random order before any occurs again, so that a short semester has each of them. */
+    private int nextKind() {
+        if (unusedKinds.isEmpty()) {
+            IntStream.range(0, KINDS_OF_STEPS).forEach(unusedKinds::add);
+        }
+        return unusedKinds.remove(random.nextInt(unusedKinds.size()));
     }
 
     /** Free days can change the grade of a later lab, but not its facts. */
@@ -286,8 +296,8 @@ final class RandomSemester {
             uploads.forEach(upload -> you.put(
                     lab,
                     upload.student() == SemesterModel.WITHOUT_TIMES
-                            ? name + "/_LATE_" + SemesterModel.id(upload.student()) + "_" + (5000 + upload.minute())
-                                    + "_a"
+                            ? name + "/user-" + SemesterModel.id(upload.student()) + "_LATE_"
+                                    + SemesterModel.id(upload.student()) + "_" + (5000 + upload.minute()) + "_a"
                             : String.format(
                                     Locale.ROOT,
                                     "%s/L_%s_attempt_2027-03-%02d-%02d-%02d-00_a",

@@ -19,7 +19,7 @@ import net.jqwik.api.Tag;
 class SemesterPropertyTest {
     @Property(tries = 1, seed = "1", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
     void aSemesterFollowsTheModel(@ForAll long seed) {
-        play(seed, 20);
+        play(seed, 16);
     }
 
     @Tag("release")

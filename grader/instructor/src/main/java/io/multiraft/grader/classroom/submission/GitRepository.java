@@ -96,10 +96,10 @@ final class GitRepository {
                         "refs/remotes/origin"));
     }
 
-    /** The last commit of the current branch that has changed one of the {@code paths}; empty if Git cannot tell. */
-    static Optional<Commit> lastChangeOf(Path repository, Collection<String> paths) {
+    /** The last commit of the current branch that has changed a file which matches one of the {@code patterns}; empty if Git cannot tell. */
+    static Optional<Commit> lastChangeOf(Path repository, Collection<String> patterns) {
         List<String> arguments = new ArrayList<>(List.of("log", "--max-count=2", "--format=%h %ct", "HEAD", "--"));
-        paths.forEach(path -> arguments.add(":(literal)" + path));
+        patterns.forEach(pattern -> arguments.add(":(top)" + pattern));
         List<String> commits = linesOf(repository, arguments);
         return commits.stream()
                 .limit(1)
@@ -110,6 +110,11 @@ final class GitRepository {
                         Instant.ofEpochSecond(Long.parseLong(commit.group(2))).toString(),
                         commits.size() > 1))
                 .findFirst();
+    }
+
+    /** The pattern that matches only {@code path}. */
+    static String escaped(String path) {
+        return path.replaceAll("[*?\\[\\\\]", "\\\\$0");
     }
 
     /** The beginning of what a command of Git prints; nothing if it fails. */

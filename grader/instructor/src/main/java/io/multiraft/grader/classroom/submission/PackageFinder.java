@@ -9,6 +9,7 @@ import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -101,6 +102,11 @@ final class PackageFinder {
     /** The paths in the submission of all that {@link #filesOf} has returned. */
     Set<String> usedPaths() {
         return usedPaths;
+    }
+
+    /** The folders of the packages that {@link #filesOf} has returned. */
+    Collection<String> usedFolders() {
+        return chosenFolders.values();
     }
 
     static boolean isBackup(String folder) {

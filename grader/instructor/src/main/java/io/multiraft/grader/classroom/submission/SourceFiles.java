@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The source files and runs of one submission, by path. All other files are ignored. The number and size of the source
@@ -51,30 +54,46 @@ final class SourceFiles {
         workingTree = pathOfWorkingTree;
     }
 
-    /** The last commit that has changed the files at these {@code paths}; empty unless all of them are committed as they are. */
-    Optional<Commit> lastCommitOf(Set<String> paths) {
+    /**
+     * The last commit that has changed the files at these {@code paths}, or has deleted one in the {@code folders} of
+     * their packages. It is empty unless all of this is committed.
+     */
+    Optional<Commit> lastCommitOf(Set<String> paths, Collection<String> folders) {
         String prefix = Objects.requireNonNullElse(workingTree, "");
-        if (repository == null || paths.isEmpty() || !paths.stream().allMatch(path -> path.startsWith(prefix))) {
+        if (repository == null
+                || paths.isEmpty()
+                || !paths.stream().allMatch(path -> path.startsWith(prefix))
+                || (workingTree != null && !areCommitted(paths, folders))) {
             return Optional.empty();
         }
-        Map<String, byte[]> files = new TreeMap<>();
-        paths.forEach(path -> files.put(path.substring(prefix.length()), contents.get(path)));
-        return workingTree == null || areCommitted(files)
-                ? GitRepository.lastChangeOf(repository, files.keySet())
-                : Optional.empty();
+        List<String> patterns = Stream.concat(
+                        paths.stream()
+                                .filter(path -> path.endsWith(RunFile.EXTENSION))
+                                .map(path -> GitRepository.escaped(path.substring(prefix.length()))),
+                        folders.stream()
+                                .filter(folder -> folder.startsWith(prefix))
+                                .map(folder -> GitRepository.escaped(folder.substring(prefix.length())) + "*.java"))
+                .toList();
+        return GitRepository.lastChangeOf(repository, patterns);
     }
 
     /** Git may change the line ends of a working tree. */
-    private boolean areCommitted(Map<String, byte[]> files) {
-        SourceFiles committed = new SourceFiles();
+    private boolean areCommitted(Set<String> paths, Collection<String> folders) {
+        SourceFiles lastCommit = new SourceFiles();
         try {
-            GitRepository.readLastCommit(repository, committed, GitRepository.TIME_LIMIT);
+            GitRepository.readLastCommit(repository, lastCommit, GitRepository.TIME_LIMIT);
         } catch (RejectedSubmissionException e) {
             return false;
         }
-        return files.entrySet().stream()
-                .allMatch(file -> committed.contents.containsKey(file.getKey())
-                        && linesOf(file.getValue()).equals(linesOf(committed.contents.get(file.getKey()))));
+        Map<String, byte[]> committed = new HashMap<>();
+        lastCommit.contents.forEach((path, content) -> committed.put(workingTree + path, content));
+        boolean lacksFile = committed.keySet().stream()
+                .anyMatch(
+                        path -> !contents.containsKey(path) && folders.stream().anyMatch(path::startsWith));
+        return !lacksFile
+                && paths.stream()
+                        .allMatch(path -> committed.containsKey(path)
+                                && linesOf(contents.get(path)).equals(linesOf(committed.get(path))));
     }
 
     private static List<String> linesOf(byte[] content) {

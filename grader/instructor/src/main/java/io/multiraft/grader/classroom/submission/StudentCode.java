@@ -123,7 +123,7 @@ public record StudentCode(
                 remarks,
                 commonFolder(sources.contents().keySet()),
                 sources.contents().keySet().stream().anyMatch(GivenFiles::isGivenSourceInAnyFolder),
-                sources.lastCommitOf(used).orElse(null));
+                sources.lastCommitOf(used, finder.usedFolders()).orElse(null));
         if (!scope.accepts(found) && !sources.problems().isEmpty()) {
             throw new RejectedSubmissionException(sources.problems().get(0));
         }

@@ -127,7 +127,9 @@ public final class OpenGrades {
                     "repair it in the download and grade that again, or " + LEAVE_OUT + OR_SET));
         }
         if (hasRemark(choice.attempt().arrival(), "feedback.owner-uncertain")) {
-            doubts.add(new Doubt(Text.of("feedback.owner-open"), "grade the download again with --assign FILE=ID"));
+            doubts.add(new Doubt(
+                    Text.of("feedback.owner-open"),
+                    "grade the download again with the platform's own list as the roster, or with --assign FILE=ID"));
         }
         if (choice.isOrderGuessed()) {
             doubts.add(new Doubt(
