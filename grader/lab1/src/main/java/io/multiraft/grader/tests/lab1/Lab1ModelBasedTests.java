@@ -40,7 +40,7 @@ final class Lab1ModelBasedTests {
     @Graded(
             step = "1D",
             points = 3,
-            rules = "1D.1 1D.2 1D.3 1D.4 1D.5 1D.6 1D.7 1D.8 1D.9 1D.11 1D.12",
+            rules = "1D.1 1D.2 1D.3 1D.4 1D.5 1D.6 1D.7 1D.8 1D.9 1D.11 1D.12 1D.13",
             runs = 3_072,
             hasRandomRuns = true)
     void aServerFollowsFigure13WhenLogsAreCompacted(RaftTrial trial) {

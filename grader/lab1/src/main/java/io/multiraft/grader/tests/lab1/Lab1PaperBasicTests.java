@@ -77,7 +77,7 @@ final class Lab1PaperBasicTests {
         checkFollowerCompacts(nodeWithCompaction(trial));
     }
 
-    @Graded(step = "1D", points = 0, rules = "1D.8 1D.9")
+    @Graded(step = "1D", points = 0, rules = "1D.8 1D.9 1D.13")
     void aLeaderSendsTheFirstChunkUntilItGetsAReply(RaftTrial trial) {
         SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
         for (int attempt = 0; attempt < 2; attempt++) {

@@ -116,7 +116,7 @@ final class Lab1ScenarioSnapshotTests {
         LargeIndices.check(trial);
     }
 
-    @Graded(step = "1D", points = 1, rules = "1D.8 1D.9 1D.11", runs = 3)
+    @Graded(step = "1D", points = 1, rules = "1D.8 1D.9 1D.11 1D.13", runs = 3)
     void aLargeSnapshotIsSentInChunksWhileNewCommandsAreCommitted(RaftTrial trial) {
         RaftCluster cluster = trial.cluster(3, COMPACT_EVERY);
         cluster.commit(1).onServers(3);

@@ -194,13 +194,13 @@ final class Lab1TaskRuleTests {
     }
 
     @Order(123)
-    @Graded(step = "1D", points = 0, rules = "1D.8 1D.11 1D.12", runs = 64)
+    @Graded(step = "1D", points = 0, rules = "1D.8 1D.11 1D.12 1D.13", runs = 64)
     void aLeaderOpensAndClosesItsSnapshots(RaftTrial trial) {
         trial.runRandomEvents(RaftStage.FIRST_CHUNK);
     }
 
     @Order(124)
-    @Graded(step = "1D", points = 0, rules = "1D.8 1D.9")
+    @Graded(step = "1D", points = 0, rules = "1D.8 1D.9 1D.13")
     void aLargeRecordIsSentAgainAfterASilence(RaftTrial trial) {
         SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial, "x".repeat(MORE_THAN_PAYLOAD_BYTES));
         transfer.awaitFirstChunk();

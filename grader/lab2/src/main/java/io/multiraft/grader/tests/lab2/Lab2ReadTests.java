@@ -348,7 +348,7 @@ final class Lab2ReadTests {
 
     // ---- reads in the service -------------------------------------------------------------------------------------
 
-    @Graded(step = "2D", points = 1, rules = "2D.5")
+    @Graded(step = "2D", points = 1, rules = "2B.5 2D.5")
     void aReadWaitsUntilItsReadIndexIsApplied(KvTrial trial) {
         ServerUnderTest n1 = trial.serverOnScriptedRaft();
         PendingResult<KvReply> first = n1.doCommand(command(PUT, "k", "1"));
