@@ -98,19 +98,22 @@ class FollowedRunTest {
                 .filteredOn(row -> row.matches(".*applies entry \\d+: (put|delete) " + key + "\\b.*"))
                 .hasSize((int) writes);
 
-        JsonNode second = bug.timeline
+        JsonNode freeze = bug.timeline
                 .path("buckets")
                 .valueStream()
                 .filter(change -> change.path("bucket").asInt() == bucket
                         && change.path("status").asText().equals("frozen"))
                 .findFirst()
                 .orElseThrow();
-        browser.click("[data-event='" + second.path("event") + "'] circle");
-        assertThat(browser.texts(".owners tr > th:first-child"))
+        browser.click("[data-event='" + freeze.path("event") + "'] circle");
+        assertThat(browser.texts(".owners .chip"))
+                .startsWith("SERVING", "FROZEN")
+                .hasSizeLessThanOrEqualTo(3);
+        assertThat(browser.texts(".owners tr + tr > th"))
                 .as("no version of the future")
                 .last()
                 .asString()
-                .isEqualTo(second.path("version").asText());
+                .isEqualTo(freeze.path("version").asText());
 
         open(bug, new ReportBudget(400, ReportBudget.PRIMARY.shrinking()));
         assertThat(browser.text("#heading > dl")).contains("are left out");

@@ -61,19 +61,28 @@ export function valuesOfType(heading, type) {
 }
 
 /**
- * The last rows of a table, below one that says how many are folded. A click on that one shows them.
+ * One row in place of several, which says how many they are. A click shows them.
+ *
+ * @param {HTMLElement[]} rows
+ * @param {string} words the key of a message with the parameter `count`
+ */
+function foldedRows(rows, words) {
+  if (rows.length <= 1) return rows;
+  const button = html('button', { class: 'plain' }, say(words, { count: rows.length }));
+  const fold = html('tr', { class: 'earlier' }, html('td', { colspan: rows[0].childElementCount }, button));
+  fold.addEventListener('click', () => fold.replaceWith(...rows));
+  return [fold];
+}
+
+/**
+ * The rows of a table, of which all but the last `count` are folded.
  *
  * @param {HTMLElement[]} rows
  * @param {number} count
- * @param {string} words the key of a message with the parameter `count`
+ * @param {string} words
  */
 export function earlierRows(rows, count, words) {
-  if (rows.length <= count + 1) return rows;
-  const earlier = rows.slice(0, -count);
-  const button = html('button', { class: 'plain' }, say(words, { count: earlier.length }));
-  const fold = html('tr', { class: 'earlier' }, html('td', { colspan: rows[0].childElementCount }, button));
-  fold.addEventListener('click', () => fold.replaceWith(...earlier));
-  return [fold, ...rows.slice(-count)];
+  return [...foldedRows(rows.slice(0, -count), words), ...rows.slice(-count)];
 }
 
 /**
@@ -230,13 +239,15 @@ function ownerTable(run, bucket, index, named) {
     );
   });
   const head = [say('version'), say('owner'), ...groups.map((gid) => say('group', { gid }))];
+  // the groups may lag far behind the config servers: their statuses matter most, and then the next version
+  const reached = ranges.filter(({ first }) => first <= Math.max(0, ...changing)).length;
+  const shown = [
+    ...earlierRows(rows.slice(0, reached), SHOWN_VERSIONS, 'earlier-rows'),
+    ...rows.slice(reached, reached + 1),
+    ...foldedRows(rows.slice(reached + 1), 'later-rows'),
+  ];
   const headRow = html('tr', {}, ...head.map((name) => html('th', {}, name)));
-  return rows.length
-    ? [
-        html('h3', {}, say('owners', { bucket })),
-        html('table', {}, headRow, earlierRows(rows, SHOWN_VERSIONS, 'earlier-rows')),
-      ]
-    : [];
+  return rows.length ? [html('h3', {}, say('owners', { bucket })), html('table', {}, headRow, shown)] : [];
 }
 
 /**

@@ -90,7 +90,7 @@ export class Run {
   /** Who acts in an event: its node, the test, or the network. */
   actorOf(index) {
     const { lane, kind } = this.events[index];
-    return kind === 'step' || kind === 'end' ? say('test') : this.nameOf(lane);
+    return lane === undefined && kind !== 'fault' ? say('test') : this.nameOf(lane);
   }
 
   /** The messages that an event has sent, without those of Raft. */

@@ -119,7 +119,7 @@ export function showEvent(panel, run, index, select, { tables, subject, note }) 
     note && html('p', { class: 'note' }, note),
     html('h2', {}, say('event-of', { actor: run.actorOf(index), words: message ? say('message-from', { message: message.label ?? Run.kindOf(message), sender: run.nameOf(message.from) }) : run.trigger(index) || run.outcome(index) })),
     html('p', { class: 'when' }, say('when', { time: run.timeText(event.time), event: event.number })),
-    html('p', { class: 'steps' }, link(say('cause'), event.cause), link(say('before', node), run.neighbour(index, -1)), link(say('next', node), run.neighbour(index, 1))),
+    html('p', { class: 'steps' }, link(say('cause'), event.cause), event.lane === undefined ? [] : [link(say('before', node), run.neighbour(index, -1)), link(say('next', node), run.neighbour(index, 1))]),
     list(say('marks'), (event.marks ?? []).map((mark) => mark.text), 'marks'),
     isUnrecorded ? html('p', { class: 'note' }, run.omission) : undefined,
     list('System.out', event.prints, 'prints'),
