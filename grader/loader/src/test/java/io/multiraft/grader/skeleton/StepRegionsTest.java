@@ -72,16 +72,9 @@ class StepRegionsTest {
     }
 
     @Test
-    void theMarkersOfEarlierReleasesGiveTheSameSkeleton() {
-        String source = SOURCE.replace(": count", " | throw new TodoException(\"1A\", \"count\");")
-                .replace("(in the skeleton: return true;)", "| return true;");
-        assertThat(Skeleton.sourceWithout(step -> true, "A.java", source)).isEqualTo(upTo(""));
-    }
-
-    @Test
     void aLineOfALaterStepAppearsInThatStep() {
         String source = """
-                // region 1A |
+                // region 1A (empty in the skeleton)
                 // about 1C
                 if (isNew) { // 1C, 1D
                     save();

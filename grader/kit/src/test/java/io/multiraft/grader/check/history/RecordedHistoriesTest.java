@@ -86,7 +86,7 @@ class RecordedHistoriesTest {
                 .hasMessageContainingAll("verdicts.tsv:2: ", "verdict (Ok, Illegal or");
         Files.write(folder.resolve("verdicts.tsv"), new byte[] {(byte) 0x81, '\n'});
         assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts)
-                .hasMessageContaining("save the file as UTF-8");
+                .hasMessageContaining("is not in UTF-8");
     }
 
     @Test
