@@ -102,6 +102,9 @@ final class GradeCommand extends Subcommand {
                 && (!brief || layers.choice().defaultImplementation().equals("mine"))) {
             grading.findTasksIn(wholeSteps(work));
             grading.describeFailuresOf(namedTasks(work));
+            if (hasOnlyChecks(work)) {
+                grading.gradeOnlyChecks();
+            }
         }
         grading.findFirstMistake();
         ProgressFile savedProgress = new ProgressFile(LabHome.path());
@@ -174,6 +177,14 @@ final class GradeCommand extends Subcommand {
                 .map(TestCase::step)
                 .forEach(steps::remove);
         return steps;
+    }
+
+    private boolean hasOnlyChecks(GradedWork work) {
+        List<LabTask> tasks = namedTasks(work);
+        return !tasks.isEmpty()
+                && work.tests().stream()
+                        .allMatch(test ->
+                                tasks.stream().anyMatch(task -> task.tests().contains(test.name())));
     }
 
     private List<LabTask> namedTasks(GradedWork work) {

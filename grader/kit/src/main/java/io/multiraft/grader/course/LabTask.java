@@ -67,6 +67,13 @@ public record LabTask(
         return LabDescription.strings(task.path(key)).toList();
     }
 
+    /** The task that states all of these {@code rules}; empty if there are none, or if no single task does. */
+    public static Optional<LabTask> stating(List<String> rules) {
+        return ALL.stream()
+                .filter(task -> !rules.isEmpty() && task.rules.containsAll(rules))
+                .findFirst();
+    }
+
     /** The tasks of the step with this name, in their order; an optional step has none. */
     public static List<LabTask> of(String step) {
         return ALL.stream().filter(task -> task.step.name().equals(step)).toList();

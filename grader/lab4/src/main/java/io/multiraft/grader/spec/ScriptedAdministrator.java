@@ -108,12 +108,20 @@ record ScriptedAdministrator(
                 groups);
     }
 
-    /** A group that has left joins with other addresses, and gets no bucket yet. */
+    /** A group that is not a member joins with other addresses, and gets no bucket yet. */
     void rejoin(long gid, List<Address> addresses) {
         allGroups.put(gid, addresses);
         Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
         groups.put(gid, addresses);
-        add(owners(), groups, Text.of("shard-spec.group-rejoins", gid, Text.list(addresses)));
+        boolean wasMember =
+                history().stream().anyMatch(config -> config.groups().containsKey(gid));
+        add(
+                owners(),
+                groups,
+                Text.of(
+                        wasMember ? "shard-spec.group-rejoins" : "shard-spec.group-joins-at",
+                        gid,
+                        Text.list(addresses)));
     }
 
     /** Does nothing if the group has left already. */

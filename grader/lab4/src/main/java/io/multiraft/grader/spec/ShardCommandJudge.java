@@ -313,8 +313,11 @@ final class ShardCommandJudge {
 
     /** A read must see all writes that were acknowledged before it arrived. */
     private void checkRead(Server server, BucketCommand get, int bucket, KvReply reply, Arrival arrival) {
+        boolean wasServed = states.stream()
+                .skip(arrival.acknowledgedIndex())
+                .anyMatch(state -> state.servedBuckets().containsKey(bucket));
         require(
-                group.hasRead(get.key()),
+                !wasServed || group.hasRead(get.key()),
                 PROTOCOL,
                 () -> Text.of("shard-spec.read-bypasses-store", server, get.text(), bucket));
         Optional<String> found =

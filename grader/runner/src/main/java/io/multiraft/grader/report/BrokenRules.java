@@ -7,7 +7,9 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Chooses the rules that the report of a failure prints. The code has broken at least one of them. */
@@ -17,19 +19,33 @@ final class BrokenRules {
 
     private BrokenRules() {}
 
-    /** The rules of the first wrong action are added to those of the finding if there is room, and never replace them. */
-    static List<String> of(GradeReport.Failure failure, LabStep step) {
-        List<String> ofFinding = ifFew(ofFaultyLayer(failure.rules(), failure, step));
-        List<String> ofMistake = ifFew(ofFaultyLayer(
-                Stream.ofNullable(failure.mistake())
-                        .flatMap(mistake -> mistake.rules().stream())
-                        .filter(rule -> stepNameOf(rule).compareTo(step.name()) <= 0)
-                        .toList(),
-                failure,
-                step));
+    /**
+     * The rules of the first wrong action are added to those of the finding if there is room, and never replace them.
+     *
+     * @param layers the implementation of each layer in the run, by its label
+     */
+    static List<String> of(GradeReport.Failure failure, LabStep step, Map<String, String> layers) {
+        UnaryOperator<List<String>> cited = rules -> ifFew(ofFaultyLayer(
+                rules.stream().filter(rule -> isOfOwnCode(rule, step, layers)).toList(), failure, step));
+        List<String> ofFinding = cited.apply(failure.rules());
+        List<String> ofMistake = cited.apply(Stream.ofNullable(failure.mistake())
+                .flatMap(mistake -> mistake.rules().stream())
+                .filter(rule -> stepNameOf(rule).compareTo(step.name()) <= 0)
+                .toList());
         List<String> both = ifFew(
                 Stream.concat(ofMistake.stream(), ofFinding.stream()).distinct().toList());
         return both.isEmpty() ? ofFinding : both;
+    }
+
+    /** The run has no code of a later lab, and the reference breaks no rule where it stands in for an earlier one. */
+    private static boolean isOfOwnCode(String rule, LabStep step, Map<String, String> layers) {
+        return stepOf(rule)
+                .filter(ofRule -> !ofRule.lab().equals(step.lab()))
+                .map(ofRule -> LabDescription.named(step.lab()).layers().stream()
+                        .anyMatch(layer -> ofRule.changes(layer.lab())
+                                && (!"reference".equals(layers.get(layer.label()))
+                                        || layers.values().stream().allMatch("reference"::equals))))
+                .orElse(true);
     }
 
     /** Empty if there are too many {@code rules}, or if one is a general rule. */

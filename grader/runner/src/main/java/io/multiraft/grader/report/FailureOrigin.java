@@ -32,6 +32,11 @@ public record FailureOrigin(LabStep step, String test, Optional<LabTask> current
                 .filter(task -> current.map(task::equals).orElse(true));
     }
 
+    /** The section to read: that of the task which states all {@code rules}, or else that of the failed check. */
+    Optional<String> handout(List<String> rules) {
+        return LabTask.stating(rules).or(() -> task(rules)).map(LabTask::handout);
+    }
+
     /** Names that {@link #task}. */
     Optional<Text> describeTask(List<String> rules) {
         return task(rules)

@@ -270,8 +270,8 @@ public final class TextReport {
         List<UnwrittenMethod> open = report.allSteps()
                 .flatMap(step -> step.unwrittenMethods().stream())
                 .toList();
-        List<String> rules =
-                origin.map(each -> BrokenRules.of(failure, each.step())).orElse(List.of());
+        List<String> rules = origin.map(each -> BrokenRules.of(failure, each.step(), layersOf(report, each.step())))
+                .orElse(List.of());
 
         paragraphs.printAll(
                 Text.format("tasks.label"),
@@ -291,8 +291,8 @@ public final class TextReport {
         }
         paragraphs.print(
                 Text.format("report.label-handout"),
-                origin.flatMap(each -> each.task(rules))
-                        .map(task -> Text.page(task.handout()).shown())
+                origin.flatMap(each -> each.handout(rules))
+                        .map(section -> Text.page(section).shown())
                         .orElseGet(failure::shownHandout));
         paragraphs.printCommand(Text.format("report.label-replay"), failure.replay());
         paragraphs.print(Text.format("report.label-trace"), failure.trace());
@@ -300,6 +300,14 @@ public final class TextReport {
             String address = home.resolve(failure.picture()).toUri().toString();
             paragraphs.print(Text.format("report.label-picture"), address);
         }
+    }
+
+    private static Map<String, String> layersOf(GradeReport report, LabStep step) {
+        return report.labs().stream()
+                .filter(lab -> lab.lab().equals(step.lab()))
+                .findFirst()
+                .map(GradeReport.Lab::layers)
+                .orElse(Map.of());
     }
 
     /** What the grader has observed, and what it had expected. */
@@ -369,7 +377,7 @@ public final class TextReport {
                 number("%,d", events),
                 number("%,.0f", virtualSeconds),
                 number("%.1f", wallSeconds),
-                number("%,.0f", events / Math.max(0.001, wallSeconds)),
+                showsSums ? Text.of("report.rate", number("%,.0f", events / Math.max(0.001, wallSeconds))) : Text.EMPTY,
                 report.seed() == 0 ? Text.of("report.secret") : report.seed()));
         if (showsSums && report.max() + report.bonus() > 0) {
             printWithPoints(Text.format("report.total"), report.score(), report.max(), report.bonus());

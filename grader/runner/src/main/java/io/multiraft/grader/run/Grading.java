@@ -359,6 +359,11 @@ public final class Grading {
         namedTasks = tasks;
     }
 
+    /** Nothing but checks is graded. A check does not wait for the earlier lab that its step extends. */
+    public void gradeOnlyChecks() {
+        planner.planChecks();
+    }
+
     /** Lets each failure count, as in the folder of a bug hunt: no test is repeated on other lower layers. */
     public void disableFallback() {
         usesFallback = false;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +34,9 @@ final class TestPlanner {
     private final EarlierLabResults earlierLabs;
     private final HuntLayers huntLayers;
     private final Set<Text> notes = new LinkedHashSet<>();
+
+    private final Set<String> replacedLabs = new TreeSet<>();
+    private boolean isForChecks;
 
     private record Sources(ImplementationChoice choice, List<Layer> layers) {}
 
@@ -62,13 +66,25 @@ final class TestPlanner {
         this.huntLayers = huntLayers;
     }
 
+    /** Plans only the checks of tasks. They give no points, and a student runs them after each edit. */
+    void planChecks() {
+        isForChecks = true;
+    }
+
     void skipBrokenLabs(Consumer<ImplementationException> onProblem) {
         onBrokenLab = onProblem;
     }
 
     /** Decisions that users may not expect, one sentence each. */
     List<Text> notes() {
-        return List.copyOf(notes);
+        return isForChecks && !replacedLabs.isEmpty()
+                ? List.of(Text.of("run.checked-with-reference", Text.list(replacedLabs)))
+                : List.copyOf(notes);
+    }
+
+    private void noteReference(TestCase test, Layer layer, Text reason) {
+        replacedLabs.add(layer.lab());
+        notes.add(Text.of("run.graded-with-reference", test.lab(), layer.label(), reason));
     }
 
     /**
@@ -129,7 +145,7 @@ final class TestPlanner {
                 .all()
                 .firstProblem(
                         earlier -> step.map(each -> mustPass(earlier, each)).orElse(true));
-        problem.ifPresent(each -> notes.add(Text.of("run.graded-with-reference", test.lab(), layer.label(), each)));
+        problem.ifPresent(each -> noteReference(test, layer, each));
         return problem.isPresent() ? REFERENCE : implementation;
     }
 
@@ -189,11 +205,7 @@ final class TestPlanner {
                     && !isWritten(step, lower, choice)
                     && isWritten(step, Layer.firstOf(step.lab()), choice)) {
                 complete = complete.with(lower, REFERENCE);
-                notes.add(Text.of(
-                        "run.graded-with-reference",
-                        test.lab(),
-                        lower.label(),
-                        compiler.describeGap(choice, lower, step.name())));
+                noteReference(test, lower, compiler.describeGap(choice, lower, step.name()));
             }
         }
         return complete;
@@ -204,7 +216,7 @@ final class TestPlanner {
     }
 
     /**
-     * The outcome of a test that cannot be run; empty if it can. A step that extends a layer is tested only if this
+     * The outcome of a test that cannot be run; empty if it can. A step that extends a layer is graded only if this
      * layer passes all that counts in its own lab. A step that is not started does not pass, because any code can throw a
      * {@code TodoException}.
      */
@@ -218,7 +230,7 @@ final class TestPlanner {
             return Optional.of(new RunOutcome.NotStarted(RunTotals.NONE, task, /* run= */ null));
         }
         Layer layer = LabStep.find(test.step()).flatMap(LabStep::extendsLayer).orElse(null);
-        if (layer == null || choice.of(layer).equals(REFERENCE)) {
+        if (layer == null || isForChecks || choice.of(layer).equals(REFERENCE)) {
             return Optional.empty();
         }
         EarlierLabResults.LabResult result =
