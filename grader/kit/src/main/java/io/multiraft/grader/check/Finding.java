@@ -5,6 +5,7 @@ import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -69,6 +70,25 @@ public record Finding(Property property, Text facts) {
                 .filter(argument -> argument.type() == type)
                 .map(Argument::value)
                 .distinct();
+    }
+
+    /** For each server, client, key, bucket and command that the finding names: whether a sentence is about it. */
+    public List<Predicate<Text>> subjects() {
+        Stream<Predicate<Text>> values = Stream.of(
+                        Argument.Type.SERVER, Argument.Type.CLIENT, Argument.Type.KEY, Argument.Type.BUCKET)
+                .flatMap(type -> valuesOf(type).map(value -> sentence -> names(sentence, type, value)));
+        Stream<Predicate<Text>> commands = facts.parts()
+                .flatMap(part -> part.valueOf("command").stream())
+                .distinct()
+                .map(command -> sentence -> sentence.contains(command));
+        return Stream.concat(values, commands).toList();
+    }
+
+    /** Finding the types is slow, so the value comes first. An address is the same in every role. */
+    private static boolean names(Text sentence, Argument.Type type, Object value) {
+        return sentence.contains(value)
+                && (value instanceof String
+                        || new Finding(null, sentence).valuesOf(type).anyMatch(value::equals));
     }
 
     /** The innermost frame of the code under test that the finding names, such as that of an exception. */

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -51,24 +55,54 @@ public record Folding(
         return new Folding(results, introductions, repetitive, condition);
     }
 
-    /** The events that lead to a failure with these {@code facts}. The last event is never folded. */
+    /**
+     * The events that lead to a failure with these {@code facts}. A short story is complete. A long one keeps its last
+     * event, and the last sentence about each {@linkplain Finding#subjects subject} of the failure.
+     */
     List<Text> apply(List<Text> sentences, Text facts) {
-        List<Text> events = groups(sentences, (previous, next) -> isOneOf(results, next))
-                .map(event -> Text.sentences(withoutSeries(event)))
-                .toList();
+        List<List<Text>> withResults =
+                groups(sentences, (previous, next) -> isOneOf(results, next)).toList();
+        List<Text> complete =
+                introduced(withResults.stream().map(Text::sentences).toList());
+        if (isShort(complete)) {
+            return complete;
+        }
+        Set<Text> essential = lastAboutEachSubject(sentences, facts);
+        List<Text> events = new ArrayList<>();
+        for (List<Text> parts : withResults) {
+            events.add(Text.sentences(withoutSeries(parts, essential)));
+            if (parts.stream().anyMatch(essential::contains)) {
+                essential.add(events.get(events.size() - 1));
+            }
+        }
         List<Text> whole = introduced(events);
-        if (whole.size() <= MAX_EVENTS && Text.sentences(whole).toString().split(" ", -1).length <= MAX_WORDS) {
+        if (isShort(whole)) {
             return whole;
         }
         List<Text> told = IntStream.range(0, events.size())
-                .filter(i -> i == events.size() - 1 || !isRoutine.test(firstSentence(events.get(i)), facts))
+                .filter(i -> i == events.size() - 1
+                        || essential.contains(events.get(i))
+                        || !isRoutine.test(firstSentence(events.get(i)), facts))
                 .mapToObj(events::get)
                 .toList();
-        List<Text> story = new ArrayList<>(introduced(withoutSeries(told)));
+        List<Text> story = new ArrayList<>(introduced(withoutSeries(told, essential)));
         if (told.size() < events.size()) {
             story.add(Text.of(RandomSteps.REMARK, Text.of("spec.routine-left-out")));
         }
         return story;
+    }
+
+    private static boolean isShort(List<Text> events) {
+        return events.size() <= MAX_EVENTS && Text.sentences(events).toString().split(" ", -1).length <= MAX_WORDS;
+    }
+
+    /** The set compares by identity, because earlier sentences may be equal. */
+    private static Set<Text> lastAboutEachSubject(List<Text> sentences, Text facts) {
+        Set<Text> last = Sets.newIdentityHashSet();
+        for (Predicate<Text> isAboutIt : new Finding(null, facts).subjects()) {
+            Lists.reverse(sentences).stream().filter(isAboutIt).findFirst().ifPresent(last::add);
+        }
+        return last;
     }
 
     private List<Text> introduced(List<Text> events) {
@@ -77,11 +111,12 @@ public record Folding(
                 .toList();
     }
 
-    private List<Text> withoutSeries(List<Text> events) {
+    private List<Text> withoutSeries(List<Text> events, Set<Text> essential) {
         return groups(
                         events,
-                        (previous, next) ->
-                                isOneOf(repetitive, next) && subjectOf(previous).equals(subjectOf(next)))
+                        (previous, next) -> isOneOf(repetitive, next)
+                                && !essential.contains(previous)
+                                && subjectOf(previous).equals(subjectOf(next)))
                 .map(series -> series.size() == 1
                         ? series.get(0)
                         : Text.of("spec.after-similar", series.get(series.size() - 1)))

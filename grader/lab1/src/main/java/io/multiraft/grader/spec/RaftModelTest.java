@@ -204,7 +204,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             steps.forEach(this::execute);
             finalChecks().examine(extraChecks);
         } catch (Violation e) {
-            followers.correctTranscript();
+            followers.correctTranscript(e.finding().facts());
             throw e;
         }
     }

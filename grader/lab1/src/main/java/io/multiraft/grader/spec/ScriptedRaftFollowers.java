@@ -23,6 +23,7 @@ import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,13 +44,18 @@ final class ScriptedRaftFollowers implements Observer {
      */
     private record ReplyInFlight(Runnable onNeverHandled, Optional<Supplier<Text>> omittedSentence) {}
 
+    private record OmittedReply(Supplier<Text> sentence, int position) {}
+
     private final RaftModelTest test;
     private final JudgedServer n1;
     private final List<ScriptedRaftPeer> peers;
     private final List<LateReply> lateReplies = new ArrayList<>();
     private final Map<Message, ReplyInFlight> repliesInFlight = new HashMap<>();
-    private Optional<Supplier<Text>> lastOmittedReply = Optional.empty();
-    private int positionOfOmittedReply;
+
+    /** For each peer, its last message to the server if the transcript omits it; the latest one comes last. */
+    private final Map<Address, OmittedReply> lastOmittedReplies = new LinkedHashMap<>();
+
+    private Address lastSender;
 
     ScriptedRaftFollowers(RaftModelTest test, JudgedServer n1, List<ScriptedRaftPeer> peers) {
         this.test = test;
@@ -61,8 +67,14 @@ final class ScriptedRaftFollowers implements Observer {
     public void onDeliver(Message message) {
         if (message.to().equals(SERVER)) {
             ReplyInFlight reply = message.isReply() ? repliesInFlight.remove(message.request()) : null;
-            lastOmittedReply = reply == null ? Optional.empty() : reply.omittedSentence();
-            positionOfOmittedReply = test.sentences().size();
+            lastOmittedReplies.remove(message.from());
+            if (reply != null && reply.omittedSentence().isPresent()) {
+                lastOmittedReplies.put(
+                        message.from(),
+                        new OmittedReply(
+                                reply.omittedSentence().get(), test.sentences().size()));
+            }
+            lastSender = message.from();
         }
     }
 
@@ -81,11 +93,21 @@ final class ScriptedRaftFollowers implements Observer {
                 .orElseThrow(() -> new Violation(Property.PROTOCOL, Text.of("raft-spec.request-to-stranger", address)));
     }
 
-    /** After a violation, makes the transcript say which replies the server has handled. */
-    void correctTranscript() {
+    /**
+     * After a violation, makes the transcript say which replies the server has handled. Of the omitted ones, it gets the
+     * very last one, and the last one of each peer that the {@code finding} names.
+     */
+    void correctTranscript(Text finding) {
         repliesInFlight.values().forEach(reply -> reply.onNeverHandled().run());
-        lastOmittedReply.ifPresent(reply -> test.sentences()
-                .add(Math.min(positionOfOmittedReply, test.sentences().size()), reply.get()));
+        List<Text> sentences = test.sentences();
+        for (Address peer : Lists.reverse(List.copyOf(lastOmittedReplies.keySet()))) {
+            if (peer.equals(lastSender) || finding.contains(peer.text())) {
+                OmittedReply reply = lastOmittedReplies.get(peer);
+                sentences.add(
+                        Math.min(reply.position(), sentences.size()),
+                        reply.sentence().get());
+            }
+        }
     }
 
     void reply(Reply step) {

@@ -7,16 +7,20 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Lists what has happened to a server with scripted peers, for the report of a failure. */
 final class ScriptStory implements Observer {
@@ -27,10 +31,15 @@ final class ScriptStory implements Observer {
             List.of("raft.story.restarts", "raft.story.compacts", "raft.story.installs");
 
     private static final List<String> WITH_ENTRIES =
-            List.of("raft.story.campaigns", "raft.story.accepts", "raft.story.rejects");
+            List.of("raft.story.campaigns", "raft.story.sends", "raft.story.accepts", "raft.story.rejects");
 
     private final List<Text> sentences = new ArrayList<>();
     private final Set<Text> repeatable = new HashSet<>();
+    private final Set<String> peers = new HashSet<>();
+
+    /** For each peer, the sentence about the last entries that it was sent, until it replies. */
+    private final Map<Address, Text> unanswered = new HashMap<>();
+
     private boolean isShortened;
 
     /** A view that changes as the run goes on. */
@@ -57,18 +66,22 @@ final class ScriptStory implements Observer {
         sentences.add(sentence);
         if (sentences.size() > MAX_EVENTS) {
             isShortened = true;
-            int oldest = 0;
-            while (!isDispensable(oldest)) {
-                oldest++;
-            }
-            sentences.remove(oldest);
+            sentences.remove(IntStream.range(0, sentences.size())
+                    .filter(this::isDispensable)
+                    .findFirst()
+                    .orElse(0));
         }
     }
 
+    /** The story keeps the latest turning point of each kind, and the latest event of each peer. */
     private boolean isDispensable(int position) {
-        String key = sentences.get(position).key();
-        return !TURNING_POINTS.contains(key)
-                || sentences.stream().skip(position + 1L).anyMatch(later -> later.has(key));
+        Text sentence = sentences.get(position);
+        List<Text> later = sentences.subList(position + 1, sentences.size());
+        return TURNING_POINTS.contains(sentence.key())
+                ? later.stream().anyMatch(each -> each.has(sentence.key()))
+                : peers.stream()
+                        .filter(sentence::contains)
+                        .allMatch(peer -> later.stream().anyMatch(each -> each.contains(peer)));
     }
 
     /** Requests go to several peers, and are sent again. */
@@ -102,6 +115,7 @@ final class ScriptStory implements Observer {
 
     @Override
     public void onSend(Message message) {
+        peers.add(message.to().text());
         if (message.isReply()) {
             describeReply(message).ifPresent(this::add);
         } else if (message.methodName().equals("RequestVote")) {
@@ -112,16 +126,26 @@ final class ScriptStory implements Observer {
                     request.getTerm(),
                     entry(request.getLastLogIndex(), request.getLastLogTerm())));
         } else if (message.methodName().equals("AppendEntries")) {
-            addOnce(Text.of(
-                    "raft.story.leads",
-                    message.from(),
-                    message.parse(AppendEntriesRequest.parser()).getTerm()));
+            AppendEntriesRequest request = message.parse(AppendEntriesRequest.parser());
+            addOnce(Text.of("raft.story.leads", message.from(), request.getTerm()));
+            if (request.getEntriesCount() > 0) {
+                sentences.remove(unanswered.get(message.to()));
+                String previous = entry(request.getPrevLogIndex(), request.getPrevLogTerm());
+                Text sends =
+                        Text.of("raft.story.sends", message.from(), message.to(), describeEntries(request), previous);
+                unanswered.put(message.to(), sends);
+                add(sends);
+            }
         }
     }
 
     @Override
     public void onDeliver(Message message) {
         if (message.isReply()) {
+            if (message.methodName().equals("AppendEntries")
+                    && message.request().parse(AppendEntriesRequest.parser()).getEntriesCount() > 0) {
+                sentences.remove(unanswered.remove(message.from()));
+            }
             describeReply(message).ifPresent(this::addOnce);
         }
     }

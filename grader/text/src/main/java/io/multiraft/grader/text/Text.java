@@ -143,6 +143,18 @@ public final class Text {
         return parts().anyMatch(part -> part.key.equals(partKey));
     }
 
+    /** Whether {@code wanted} is one of the values, or of the values of a text among them. */
+    public boolean contains(Object wanted) {
+        return values.stream()
+                .anyMatch(value -> value.equals(wanted) || (value instanceof Text text && text.contains(wanted)));
+    }
+
+    /** The value of the parameter {@code name}; empty if this message has no such parameter. */
+    public Optional<Object> valueOf(String name) {
+        int position = Catalogue.entry(key).parameters().indexOf(name);
+        return position < 0 ? Optional.empty() : Optional.of(values.get(position));
+    }
+
     /** The rules of the handouts that the catalogue names for this message, for example {@code 1A.9}. */
     public List<String> rules() {
         return Catalogue.entry(key).rules();

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.spec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.multiraft.grader.text.Text;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class FoldingTest {
+    private static final String KEY = "sim.is-down";
+    private static final Folding SERIES = Folding.NONE.withRepetitive(KEY);
+
+    private static List<Text> events(int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(i -> Text.of(KEY, "n" + i))
+                .toList();
+    }
+
+    private static List<String> story(Folding folding, int count, String named) {
+        return folding.apply(events(count), Text.of("result.not-leader", named)).stream()
+                .map(Text::toString)
+                .toList();
+    }
+
+    @Test
+    void aShortStoryHidesNothingEvenWithinAnEvent() {
+        assertThat(story(SERIES.withResults(KEY), 3, "n9")).containsExactly("n1 is down. n2 is down. n3 is down.");
+    }
+
+    @Test
+    void mergingNeverHidesTheLastEventOfAServerThatTheFailureNames() {
+        assertThat(story(SERIES, 20, "n5"))
+                .containsExactly(
+                        "The last of several similar events: n5 is down.",
+                        "The last of several similar events: n20 is down.");
+    }
+
+    @Test
+    void theLastEventOfANamedServerIsNotRoutine() {
+        assertThat(story(Folding.NONE.withRoutine((sentence, facts) -> true), 20, "n5"))
+                .startsWith("n5 is down.", "n20 is down.")
+                .hasSize(3);
+    }
+}
