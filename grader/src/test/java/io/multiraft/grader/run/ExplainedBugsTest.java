@@ -95,7 +95,8 @@ class ExplainedBugsTest {
                                 event.at("/variables/ShardKv.isPolling").asBoolean()))
                 .orElseThrow();
 
-        assertThat(bug.report()).containsPattern("stuck +Group \\d has not received configuration 1. Its last query");
+        assertThat(bug.report())
+                .containsPattern("stuck +Group \\d has not received configuration 1. The last request for it");
         assertThat(labelsOf(bug.openCalls(bug.markedEvents()).get("ShardKv.pollConfig")))
                 .contains("isPolling = true since event " + setter.path("number"));
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("ShardKv.handleConfigResult");

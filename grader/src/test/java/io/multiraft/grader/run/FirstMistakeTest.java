@@ -201,7 +201,7 @@ class FirstMistakeTest {
                 home, DELETIONS, "DeletionRequester", "reply.getError\\(\\) == TransferError.OK", "true");
 
         assertThat(reportOf(bug))
-                .containsPattern("stuck Group \\d has sent 1 Delete request .* The last reply was NOT_");
+                .containsPattern("stuck The deletion of .* The last request for it was “Delete .* The reply was “not ");
         assertThat(bug.openCalls(bug.eventsInPanel()).keySet()).contains("DeletionRequester.handleReply");
     }
 

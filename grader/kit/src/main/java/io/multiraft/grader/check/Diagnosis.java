@@ -55,9 +55,9 @@ public record Diagnosis(
      *
      * @param group for example {@code g1}
      * @param rpc the name of the method, or {@link #QUERY}
-     * @param facts how far the exchange has got
+     * @param awaited all that groups wait for, including this exchange
      */
-    public record MissingAction(String group, String rpc, Action action, Text facts) {
+    public record MissingAction(String group, String rpc, Action action, List<Awaited> awaited) {
         /** Stands for a query to the config servers. */
         public static final String QUERY = "Query";
     }

@@ -11,9 +11,13 @@ import io.multiraft.node.Address;
 import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.group.Handover;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -80,6 +84,18 @@ final class ConfigHistory {
 
     long latestVersion() {
         return received.isEmpty() ? 0 : received.lastKey();
+    }
+
+    /** The addresses that a group had before it joined again with others. */
+    Set<Address> formerAddresses() {
+        Map<Long, List<Address>> latest = new HashMap<>();
+        Set<Address> former = new HashSet<>();
+        for (Config config : received.values()) {
+            latest.putAll(config.groups());
+            config.groups().values().forEach(former::addAll);
+        }
+        latest.values().forEach(former::removeAll);
+        return former;
     }
 
     /** The number of buckets; 0 before the first configuration. */

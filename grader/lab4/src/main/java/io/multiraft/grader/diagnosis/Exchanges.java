@@ -15,22 +15,14 @@ final class Exchanges {
     static final class Exchange {
         final Set<Address> repliers = new HashSet<>();
         int requests;
-        long lastMicros;
 
         /** Null before the first reply. */
-        Address replier;
-
         TransferError lastReply;
+
         int successes;
         int needlessRefusals;
 
-        void addRequest(long nowMicros) {
-            requests++;
-            lastMicros = nowMicros;
-        }
-
         void addReply(Address server, TransferError error) {
-            replier = server;
             repliers.add(server);
             lastReply = error;
             successes += error == TransferError.OK ? 1 : 0;

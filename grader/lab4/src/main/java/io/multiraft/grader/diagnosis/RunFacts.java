@@ -146,7 +146,7 @@ final class RunFacts {
         }
         Exchange exchange = exchanges.of(rpc.name(), handover);
         if (rpc.reply().isEmpty()) {
-            exchange.addRequest(simulation.nowMicros());
+            exchange.requests++;
         } else {
             exchange.addReply(rpc.callee(), rpc.error());
             rpc.chunk().filter(chunk -> rpc.error() == TransferError.OK).ifPresent(confirmedChunks::add);

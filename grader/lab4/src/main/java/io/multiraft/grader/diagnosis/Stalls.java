@@ -5,6 +5,7 @@ import static io.multiraft.shard.rpc.BucketStatus.FROZEN;
 import static io.multiraft.shard.rpc.BucketStatus.PULLING;
 import static io.multiraft.shard.rpc.BucketStatus.SERVING;
 
+import io.multiraft.grader.check.Awaited;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.Diagnosis.MissingAction;
 import io.multiraft.grader.check.Diagnosis.WrongAction;
@@ -19,12 +20,11 @@ import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds the exchange for which a run waits at its end, and says how far it has got. */
+/** Finds what the groups wait for at the end of a run, and the exchange at which the page opens. */
 record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer> namedBuckets) {
     private static final int MIN_REPETITIONS = 10;
     private static final long RECENT_MICROS = 1_000_000;
@@ -37,21 +37,58 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
 
     Optional<Stall> find() {
         if (Harm.GARBAGE.fits(finding)) {
-            return transfers().filter(this::lacksDeletion).findFirst().map(this::ofDeletion);
+            List<Transfer> undeleted = transfers().filter(this::lacksDeletion).toList();
+            List<Awaited> awaited = undeleted.stream().map(this::deletionOf).toList();
+            return undeleted.stream().findFirst().map(first -> ofExchange(first, rpcOfDeletion(first), awaited));
         } else if (!Harm.STALL.fits(finding)
                 || finding.property() == Property.RPC_BUDGET
                 || finding.facts().has("shard-spec.no-reply")) {
             return Optional.empty();
         }
+        List<ServerView> outdated = groups().filter(this::lacksConfig).toList();
+        List<Transfer> incomplete = transfers()
+                .filter(this::lacksChunks)
+                .sorted(Comparator.comparing(transfer -> !isNamed(transfer.fromGid())))
+                .toList();
         // a group that lacks a bucket may only wait for one that lacks a configuration
+        List<Awaited> awaited = Stream.concat(
+                        outdated.stream().map(this::configOf),
+                        incomplete.stream().map(this::dataOf))
+                .toList();
         return groups().filter(group -> lacksCommit())
                 .findFirst()
                 .map(Stalls::ofCommit)
-                .or(() -> groups().filter(this::lacksConfig).findFirst().map(this::ofConfig))
-                .or(() -> transfers()
-                        .filter(this::lacksChunks)
-                        .min(Comparator.comparing(transfer -> !isNamed(transfer.fromGid())))
-                        .map(transfer -> ofExchange(transfer, usesPush(transfer) ? "Push" : "Pull")));
+                .or(() -> outdated.stream().findFirst().map(first -> ofConfig(first, awaited)))
+                .or(() -> incomplete.stream().findFirst().map(first -> ofExchange(first, rpcOfData(first), awaited)));
+    }
+
+    private Awaited configOf(ServerView group) {
+        long next = group.version() + 1;
+        String key = hasReceived(group, next) ? "diagnosis.config-not-adopted" : "diagnosis.awaits-config";
+        return new Awaited(Text.of(key, group.gid(), next), new Awaited.Queries("g" + group.gid()));
+    }
+
+    private boolean hasReceived(ServerView group, long version) {
+        return run.receivedVersions.containsEntry(group.gid(), version);
+    }
+
+    private Awaited dataOf(Transfer transfer) {
+        return new Awaited(
+                Text.of(
+                        "diagnosis.awaits-bucket",
+                        transfer.toGid(),
+                        transfer.bucket(),
+                        transfer.version(),
+                        transfer.fromGid()),
+                new Awaited.Handover(rpcOfData(transfer), transfer.bucket(), transfer.version()),
+                run.configs.formerAddresses());
+    }
+
+    private Awaited deletionOf(Transfer transfer) {
+        return new Awaited(
+                Text.of("diagnosis.awaits-deletion", transfer.fromGid(), transfer.bucket(), transfer.version()),
+                new Awaited.Handover(rpcOfDeletion(transfer), transfer.bucket(), transfer.version()),
+                run.configs.formerAddresses());
     }
 
     /** The most advanced running server of each group, beginning with the group that has the oldest configuration. */
@@ -109,7 +146,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
     private static Stall ofCommit(ServerView group) {
         return new Stall(
                 new MissingAction(
-                        "g" + group.gid(), "AppendEntries", Action.calling("RaftStatus.lastApplied"), Text.EMPTY),
+                        "g" + group.gid(), "AppendEntries", Action.calling("RaftStatus.lastApplied"), List.of()),
                 Optional.empty());
     }
 
@@ -121,17 +158,13 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
         return isOutdated && group.bucketsThatAre(PULLING).isEmpty() && canReach(group.gid(), "cfg");
     }
 
-    private Stall ofConfig(ServerView group) {
+    private Stall ofConfig(ServerView group, List<Awaited> awaited) {
         long next = group.version() + 1;
         RunFacts.Query last = run.lastQueries.get(group.gid());
-        Text facts = Text.of("diagnosis.no-query", group.gid(), next);
-        if (run.receivedVersions.containsEntry(group.gid(), next)) {
+        if (hasReceived(group, next)) {
             Action adopts = Action.calling("State.put", "ReplicatedService.proposeInternal");
-            Text notAdopted = Text.of("diagnosis.config-not-adopted", group.gid(), next);
             return new Stall(
-                    new MissingAction("g" + group.gid(), MissingAction.QUERY, adopts, notAdopted), Optional.empty());
-        } else if (last != null) {
-            facts = Text.of("diagnosis.config-not-received", group.gid(), next, last.version(), seconds(last.micros()));
+                    new MissingAction("g" + group.gid(), MissingAction.QUERY, adopts, awaited), Optional.empty());
         }
         Action queries = Action.calling("ConfigClient.execute");
         // a group may query any version, but not only the wrong one
@@ -144,7 +177,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
                         queries,
                         Text.of("diagnosis.wrong-query", query.event().node(), query.version(), next)));
         return new Stall(
-                new MissingAction("g" + group.gid(), MissingAction.QUERY, queries, facts), Optional.empty(), cause);
+                new MissingAction("g" + group.gid(), MissingAction.QUERY, queries, awaited), Optional.empty(), cause);
     }
 
     private boolean lacksChunks(Transfer transfer) {
@@ -172,12 +205,15 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
                         .isPresent();
     }
 
-    private Stall ofDeletion(Transfer transfer) {
-        boolean isRequested = run.exchanges.of("Delete", transfer.handover()).requests > 0;
-        return ofExchange(transfer, usesPush(transfer) && !isRequested ? "Push" : "Delete");
+    private String rpcOfData(Transfer transfer) {
+        return usesPush(transfer) ? "Push" : "Pull";
     }
 
-    private Stall ofExchange(Transfer transfer, String rpc) {
+    private String rpcOfDeletion(Transfer transfer) {
+        return usesPush(transfer) && run.exchanges.of("Delete", transfer.handover()).requests == 0 ? "Push" : "Delete";
+    }
+
+    private Stall ofExchange(Transfer transfer, String rpc, List<Awaited> awaited) {
         Exchange exchange = run.exchanges.of(rpc, transfer.handover());
         long caller = rpc.equals("Push") ? transfer.fromGid() : transfer.toGid();
         long callee = rpc.equals("Push") ? transfer.toGid() : transfer.fromGid();
@@ -185,29 +221,8 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
         boolean isRefused =
                 exchange.successes == 0 && exchange.repliers.size() > 1 && exchange.requests >= MIN_REPETITIONS;
         long actor = group(caller).isEmpty() || (isRefused && group(callee).isPresent()) ? callee : caller;
-        Text facts = Text.of("diagnosis.no-request", caller, rpc, transfer.bucket(), transfer.version(), callee);
-        if (exchange.requests > 0) {
-            facts = Text.sentences(
-                    Text.of(
-                            "diagnosis.requests",
-                            caller,
-                            exchange.requests,
-                            rpc,
-                            transfer.bucket(),
-                            transfer.version(),
-                            seconds(exchange.lastMicros)),
-                    exchange.replier == null
-                            ? Text.of("diagnosis.no-reply")
-                            : Text.of("diagnosis.last-reply", exchange.lastReply, exchange.replier));
-        } else if (actor != caller) {
-            facts = Text.EMPTY;
-        }
         return new Stall(
-                new MissingAction("g" + actor, rpc, Action.calling("ShardKvServiceGrpc.get" + rpc + "Method"), facts),
+                new MissingAction("g" + actor, rpc, Action.calling("ShardKvServiceGrpc.get" + rpc + "Method"), awaited),
                 Optional.of(transfer.bucket()));
-    }
-
-    private static String seconds(long micros) {
-        return String.format(Locale.ROOT, "%.3f", micros / 1e6);
     }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
  *     but the one at which the page opens comes last
  * @param listing also has the methods of the page's other events
  * @param lastEvent the number of the last event that was recorded
- * @param question for a run that is stuck, how far the node has got; otherwise null
+ * @param question for a run that is stuck, a line for each wait; otherwise null
  * @param mistake the first wrong action, if the finding is only its consequence; otherwise null
  */
 public record CodeSummary(List<Event> events, Listing listing, long lastEvent, String question, Mistake mistake) {

@@ -50,8 +50,8 @@ record ExpectedAction(int lane, String rpc, Action action, Text sentence, boolea
             return Optional.empty();
         }
         Optional<ExpectedAction> ofGroup = missing.flatMap(action -> run.leaderOf(action.group())
-                .map(leader -> new ExpectedAction(
-                        leader, action.rpc(), action.action(), action.facts(), /* isMissing= */ true)));
+                .map(leader ->
+                        new ExpectedAction(leader, action.rpc(), action.action(), Text.EMPTY, /* isMissing= */ true)));
         boolean isStuck = finding.property() == Property.LIVENESS || finding.property() == Property.AVAILABILITY;
         return isStuck ? ofGroup.or(() -> ofCluster(run)).or(() -> ofSingleNode(run, finding)) : ofGroup;
     }
@@ -96,31 +96,6 @@ record ExpectedAction(int lane, String rpc, Action action, Text sentence, boolea
                         .boxed()
                         .findFirst()
                         .filter(client -> run.lanes().noneMatch(run::isServer)))
-                .map(lane -> new ExpectedAction(lane, sentenceFor(run, lane)));
-    }
-
-    private static Text sentenceFor(RecordedRun run, int lane) {
-
-        return run.timeline().operations().stream()
-                .filter(each -> each.lane() == lane && each.to() == null)
-                .findFirst()
-                .filter(pending -> run.timeline().omission() == null)
-                .map(pending -> describeAttempts(run, pending))
-                .orElse(Text.EMPTY);
-    }
-
-    private static Text describeAttempts(RecordedRun run, Timeline.Operation pending) {
-        long requests = run.requestsSince(pending.lane(), pending.from()).count();
-        Text lastReply = run.latestOf(pending.lane())
-                .takeWhile(index -> index > pending.from())
-                .boxed()
-                .flatMap(index -> run.messageOf(index).stream())
-                .filter(message -> message.reply && message.topic == Label.Topic.COMMAND)
-                .findFirst()
-                .map(reply ->
-                        Text.of("page.why.last-reply", run.lane(reply.from).name(), reply.label))
-                .orElse(Text.EMPTY);
-        return Text.sentences(
-                Text.of("page.why.complete", run.lane(pending.lane()).name(), pending.text(), requests), lastReply);
+                .map(lane -> new ExpectedAction(lane, Text.EMPTY));
     }
 }

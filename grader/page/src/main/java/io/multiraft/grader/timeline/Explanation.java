@@ -14,6 +14,7 @@ import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
 import io.multiraft.grader.probe.Recording.CallLine;
+import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,6 +73,28 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
                         ? Diagnosis.Action.WRITING
                         : run.lastSendingIn(index));
         return new Explanation(run.timeline().with(marked, story), lines, Set.of());
+    }
+
+    /** Adds the lines of a {@link StallAccount}. */
+    Explanation withWaits(List<Text> waits) {
+        if (waits.isEmpty() || timeline.events().isEmpty()) {
+            return this;
+        }
+        Timeline.Story old = Optional.ofNullable(timeline.story())
+                .orElseGet(() -> new Timeline.Story(
+                        timeline.keyEvents().isEmpty()
+                                ? timeline.events().size() - 1
+                                : LeadingEvents.violationIn(timeline),
+                        null,
+                        null,
+                        /* isComplete= */ false,
+                        null));
+        String lines = Stream.concat(
+                        Stream.ofNullable(old.question()), waits.stream().map(Text::shown))
+                .collect(Collectors.joining("\n"));
+        Timeline.Story story =
+                new Timeline.Story(old.focus(), old.bucket(), lines, old.isComplete(), old.mistake(), old.alsoShown());
+        return new Explanation(timeline.with(timeline.keyEvents(), story), mainLines, round);
     }
 
     static CodeSummary.Mistake shown(Mistake mistake) {

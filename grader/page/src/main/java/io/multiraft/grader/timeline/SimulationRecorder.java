@@ -689,4 +689,8 @@ final class SimulationRecorder implements RunRecorder {
                 .boxed();
         return Stream.concat(sendersByNumber.get(number).stream(), handled).toList();
     }
+
+    MessageLabels labels() {
+        return labels;
+    }
 }

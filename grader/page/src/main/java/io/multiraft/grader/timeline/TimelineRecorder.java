@@ -65,6 +65,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     private Optional<Finding> finding = Optional.empty();
 
     private final RunAnalysis analysis = new RunAnalysis();
+    private LastRequests lastRequests;
     private Optional<Diagnosis> diagnosis = Optional.empty();
     private Optional<CallAnalyzer.Cause> causeAmongCalls = Optional.empty();
     private Optional<Mistake> mistake = Optional.empty();
@@ -170,6 +171,8 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         omitsHandler = false;
         simulationCount++;
         analysis.onStart(simulation);
+        lastRequests = new LastRequests(simulation);
+        simulation.addObserver(lastRequests);
         traceChars = 0;
         discardCode();
         codeOfSimulation = new CodeRecorder(calls, codeEvent, given);
@@ -349,7 +352,8 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         RecordedRun run = code.join(timeline);
         Explanation general = causeAmongCalls
                 .map(call -> Explanation.ofCalls(run, call))
-                .orElseGet(() -> Explanation.of(run, finding.filter(any -> !isDirect), diagnosis, mistake));
+                .orElseGet(() -> Explanation.of(run, finding.filter(any -> !isDirect), diagnosis, mistake)
+                        .withWaits(waitsIn(run)));
         Optional<Integer> wrongEvent = diagnosis
                 .flatMap(Diagnosis::wrongAction)
                 .flatMap(wrong -> wrong.event().position());
@@ -362,6 +366,20 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
                                 ? general.followedBy(task, run, found)
                                 : general.focusedOn(task, run, found, wrongEvent, cause)))
                         .orElse(general));
+    }
+
+    /** A first mistake explains a stall better than its consequences do. */
+    private List<Text> waitsIn(RecordedRun run) {
+        if (isDirect || finding.isEmpty() || mistake.isPresent()) {
+            return List.of();
+        }
+        return new StallAccount(run, simulation, lastRequests, lastSimulation.labels())
+                .lines(
+                        finding.get(),
+                        diagnosis
+                                .flatMap(Diagnosis::missingAction)
+                                .map(Diagnosis.MissingAction::awaited)
+                                .orElse(List.of()));
     }
 
     /** The code of the events that were asked for, in the result of {@link #withCode}. */

@@ -169,7 +169,7 @@ function showHeading() {
   const short = (text) => (text?.length > SHOWN_CHARACTERS ? `${[...text].slice(0, SHOWN_CHARACTERS).join('')}…` : text);
   const isCut = [title, ...details.slice(0, SHOWN_DETAILS), facts[0]].some((text) => short(text) !== text);
   const sentences = (lines) => (lines.length ? lines.map((each) => html('div', {}, each)) : undefined);
-  const shown = [...line('details', sentences(details.slice(0, SHOWN_DETAILS).map(short))), ...line('later', mistake && short(facts[0])), ...line('stuck', run.story?.question), ...line('note', run.listing?.problem), ...line('note', run.omission)];
+  const shown = [...line('details', sentences(details.slice(0, SHOWN_DETAILS).map(short))), ...line('later', mistake && short(facts[0])), ...line('stuck', sentences(run.story?.question?.split('\n') ?? [])), ...line('note', run.listing?.problem), ...line('note', run.omission)];
   const hasMoreDetails = isCut || details.length > SHOWN_DETAILS || (mistake && facts.length > 1);
   const more = [...line('details', sentences(isCut ? [title, ...details] : details.slice(SHOWN_DETAILS))), ...line('later', mistake && sentences(facts.slice(isCut ? 0 : 1))), ...line('violated', heading.meaning), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', list), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)];
   byId('heading').replaceChildren(

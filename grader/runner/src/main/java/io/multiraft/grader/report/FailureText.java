@@ -61,7 +61,8 @@ public final class FailureText {
                 Text.format(mistake.isPresent() ? "page.ui.label-later" : "report.label-details"), lines(facts));
         recording
                 .map(CodeSummary::question)
-                .ifPresent(question ->
-                        paragraphs.print(Text.format("page.ui.label-stuck"), UntrustedText.printable(question)));
+                .ifPresent(question -> paragraphs.printAll(
+                        Text.format("page.ui.label-stuck"),
+                        question.lines().map(UntrustedText::printable).toList()));
     }
 }

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.google.common.collect.Streams;
+import io.multiraft.grader.check.Awaited;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.describe.MessageLabels;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Argument;
+import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.LastRequests.Exchange;
+import io.multiraft.grader.timeline.LastRequests.Follower;
+import io.multiraft.grader.timeline.LastRequests.Progress;
+import io.multiraft.node.Address;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Says who waits for what at the end of a run that has stalled. For each follower, command and handover, it gives the
+ * last request, the last reply or why there was none, and what has happened to the sender since.
+ */
+record StallAccount(RecordedRun run, Simulation simulation, LastRequests requests, MessageLabels labels) {
+    private static final int MAX_LINES = 3;
+
+    /** A younger request, or its reply, may still be on its way. */
+    private static final long TRAVEL_MICROS = 100_000;
+
+    private record Wait(Awaited awaited, Optional<Exchange> exchange) {}
+
+    /** A line for each wait, beginning with those for which a request was sent. The lab knows {@code ofGroups}. */
+    List<Text> lines(Finding finding, List<Awaited> ofGroups) {
+        boolean isStall = finding.property() == Property.LIVENESS || finding.property() == Property.AVAILABILITY;
+        List<Wait> waits = Streams.concat(
+                        ofGroups.stream().map(this::waitFor),
+                        isStall ? followers(finding).map(this::waitFor) : Stream.empty(),
+                        isStall ? commands() : Stream.empty())
+                .sorted(Comparator.comparing(wait -> wait.exchange.isEmpty()))
+                .toList();
+        List<Text> lines = new ArrayList<>(
+                waits.stream().limit(MAX_LINES).map(this::describe).toList());
+        if (waits.size() > MAX_LINES) {
+            lines.add(Text.of("stall.more", waits.size() - MAX_LINES));
+        }
+        return lines;
+    }
+
+    private Wait waitFor(Awaited awaited) {
+        return new Wait(awaited, requests.of(awaited.purpose()));
+    }
+
+    /** Those that lag or, if none does, those that the finding names. A fault explains a follower that it cuts off. */
+    private Stream<Awaited> followers(Finding finding) {
+        List<Object> named = finding.valuesOf(Argument.Type.SERVER).toList();
+        List<Follower> ofInterest = requests.followers().stream()
+                .filter(follower -> !simulation.isScripted(follower.leader()))
+                .filter(follower -> named.contains(follower.address().text())
+                        || (!run.isSharded() && requests.lags(follower) && isReachable(follower)))
+                .toList();
+        boolean someLag = ofInterest.stream().anyMatch(requests::lags);
+        return ofInterest.stream()
+                .filter(follower -> someLag ? requests.lags(follower) : run.lab() <= 1)
+                .map(follower -> new Awaited(
+                        Text.of(
+                                follower.confirmedIndex() == 0 ? "stall.nothing-confirmed" : "stall.confirmed",
+                                follower.address(),
+                                follower.confirmedIndex(),
+                                follower.term()),
+                        new Awaited.Replication(follower.address())));
+    }
+
+    private boolean isReachable(Follower follower) {
+        return !simulation.isCut(follower.leader(), follower.address())
+                && laneOf(follower.address()).filter(run::isUp).isPresent();
+    }
+
+    /** A client works on its oldest command without a result. Only requests since it could begin are for it. */
+    private Stream<Wait> commands() {
+        return run.lanes().filter(run::isClient).boxed().flatMap(lane -> {
+            List<Timeline.Operation> operations = run.timeline().operations().stream()
+                    .filter(operation -> operation.lane() == lane)
+                    .toList();
+            // the result of any but the last one may be among the omitted events
+            int known = run.timeline().omission() == null ? 0 : Math.max(0, operations.size() - 1);
+            return operations.stream()
+                    .skip(known)
+                    .filter(operation -> operation.to() == null)
+                    .limit(1)
+                    .map(pending -> waitFor(pending, operations));
+        });
+    }
+
+    private Wait waitFor(Timeline.Operation pending, List<Timeline.Operation> ofClient) {
+        long begin = run.event(ofClient.stream()
+                        .filter(operation -> operation.to() != null)
+                        .map(Timeline.Operation::to)
+                        .reduce(pending.from(), Math::max))
+                .time;
+        Address client = new Address(run.lane(pending.lane()).name());
+        Awaited awaited = new Awaited(Text.of("stall.command", client, pending.text()), new Awaited.Commands(client));
+        return new Wait(
+                awaited,
+                requests.of(awaited.purpose())
+                        .filter(last -> last.request().sentMicros() >= begin)
+                        .map(last -> new Exchange(
+                                last.request(),
+                                last.progress(),
+                                last.reply().filter(reply -> reply.request().sentMicros() >= begin))));
+    }
+
+    private Text describe(Wait wait) {
+        Optional<Exchange> heartbeat = wait.awaited.purpose() instanceof Awaited.Replication replication
+                ? requests.of(new Awaited.Heartbeats(replication.follower()))
+                        .filter(last -> wait.exchange.stream()
+                                .allMatch(other ->
+                                        other.request().id() < last.request().id()))
+                : Optional.empty();
+        Text none = heartbeat.isPresent() ? Text.EMPTY : Text.of("stall.no-request");
+        String heartbeats = wait.exchange.isPresent() ? "stall.later-heartbeats" : "stall.only-heartbeats";
+        return Text.sentences(
+                wait.awaited.description(),
+                wait.exchange
+                        .map(last -> Text.sentences(request(last.request()), reply(last, wait.awaited), sender(last)))
+                        .orElse(none),
+                heartbeat
+                        .map(last -> Text.sentences(
+                                Text.of(heartbeats, last.request().from(), seconds(last.request())),
+                                reply(last, wait.awaited)))
+                        .orElse(Text.EMPTY));
+    }
+
+    private Text request(Message request) {
+        return Text.of("stall.request", request.from(), labels.of(request).words(), request.to(), seconds(request));
+    }
+
+    private Text reply(Exchange last, Awaited awaited) {
+        Message request = last.request();
+        Text former = awaited.formerAddresses().contains(request.to())
+                ? Text.of("stall.former-address", request.to())
+                : Text.EMPTY;
+        if (last.progress() == Progress.REPLY_RECEIVED) {
+            return Text.sentences(
+                    Text.of("stall.reply", labels.of(last.reply().orElseThrow()).words()), former);
+        }
+        boolean isYoung = simulation.nowMicros() - request.sentMicros() < TRAVEL_MICROS;
+        Text reason = switch (last.progress()) {
+            case LINK_CUT -> Text.of("stall.cut");
+            case RECEIVER_DOWN -> Text.of("stall.down", request.to());
+            case RECEIVED -> Text.of("stall.unanswered", request.to());
+            case REPLY_IGNORED -> Text.of("stall.too-late");
+            case REPLY_SENT -> Text.of(isYoung ? "stall.no-reply-yet" : "stall.reply-lost");
+            default -> Text.of(isYoung ? "stall.no-reply-yet" : unseenFate(request));
+        };
+        return Text.sentences(
+                reason,
+                former,
+                last.reply()
+                        .map(earlier -> Text.of(
+                                "stall.earlier-reply", labels.of(earlier).words(), earlier.from(), seconds(earlier)))
+                        .orElse(Text.EMPTY));
+    }
+
+    private String unseenFate(Message request) {
+        return simulation.isScripted(request.to()) ? "stall.no-reply" : "stall.request-lost";
+    }
+
+    private Text sender(Exchange last) {
+        Message request = last.request();
+        if (simulation.isScripted(request.from())) {
+            return Text.EMPTY;
+        } else if (!simulation.node(request.from()).isUp()) {
+            return Text.of("stall.sender-down", request.from());
+        } else if (simulation.node(request.from()).incarnation() != request.senderIncarnation()) {
+            return Text.of("stall.sender-restarted", request.from());
+        }
+        return laneOf(request.from())
+                        .filter(lane -> hasLostLeadership(lane, request))
+                        .isPresent()
+                ? Text.of("stall.sender-deposed", request.from())
+                : Text.EMPTY;
+    }
+
+    /** An event has only those parts of the state that it has changed. */
+    private boolean hasLostLeadership(int lane, Message request) {
+        boolean hasChanged = false;
+        for (int index : run.latestOf(lane).toArray()) {
+            Timeline.Event event = run.event(index);
+            if (event.time > request.sentMicros()) {
+                hasChanged |= event.state.containsKey("role") || event.state.containsKey("currentTerm");
+            } else if (event.state.containsKey("role")) {
+                return hasChanged && event.state.get("role").equals("leader");
+            }
+        }
+        return false;
+    }
+
+    private Optional<Integer> laneOf(Address node) {
+        return run.lanes()
+                .filter(lane -> run.lane(lane).name().equals(node.text()))
+                .boxed()
+                .findFirst();
+    }
+
+    private static String seconds(Message message) {
+        return String.format(Locale.ROOT, "%.3f", message.sentMicros() / 1e6);
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The line {@code stuck} of a report says who waits for what. */
+@Tag("ci")
+class StallAccountTest {
+    @TempDir
+    private Path home;
+
+    private String reportOf(String test, String type, String correct, String wrong) {
+        return new PlantedBug(home, test, type, correct, wrong)
+                .analyse(ReportBudget.PRIMARY)
+                .report()
+                .replaceAll("\\s+", " ");
+    }
+
+    @Test
+    void aFollowerThatGetsNoEntriesIsShownWithItsHeartbeats() {
+        assertThat(reportOf(
+                        "aLeaderBringsEachFollowerUpToDate",
+                        "Progress",
+                        "boolean isPaused\\(.*\\{",
+                        "$0 if (true) return true;"))
+                .containsPattern("stuck n\\d has confirmed no entry in term \\d+. It has been sent only heartbeats");
+    }
+
+    @Test
+    void aLeaderThatStopsPollingHasLostItsLeadershipSinceItsLastQuery() {
+        assertThat(reportOf(
+                        "aLeaderKeepsPollingAfterEachFailure",
+                        "ShardKv",
+                        "(Outcome outcome\\) \\{\\s*)isPolling = false;",
+                        "$1"))
+                .containsPattern("stuck Group 1 has received .* “query”.* g1-1 has lost its leadership since");
+    }
+
+    @Test
+    void aRequestToAFormerAddressComesFirst() {
+        assertThat(reportOf(
+                        "anUnassignedBucketComesFromItsLastOwner",
+                        "GroupState",
+                        "addressesOf\\(PreviousOwner owner\\) \\{",
+                        "$0 if (true) return owner.addresses();"))
+                .containsPattern("stuck Group 1 waits for bucket \\d, [^.]*\\. The last request for it was “Pull")
+                .contains("is no longer an address of that group");
+    }
+}
