@@ -40,6 +40,11 @@ class ScriptsTest {
     }
 
     @Test
+    void theCommandThatTheSlurmExampleAdvisesPassesItsVariablesOnAtEverySite() throws Exception {
+        run(0, "grep -q '^#   LAB=.* sbatch --export=ALL ' \"$0/docs/examples/slurm/grade.sbatch\"");
+    }
+
+    @Test
     void mutantsAreGradedWithTheRunsOfAClassAndTheSeedOfTheVersion() throws Exception {
         run(0, ".ci/release mutants-lab2");
         assertThat(Files.readAllLines(folder.resolve("calls")))

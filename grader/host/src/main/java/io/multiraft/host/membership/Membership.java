@@ -22,6 +22,7 @@ import io.multiraft.raft.Members;
 import io.multiraft.raft.rpc.MemberList;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -100,7 +101,7 @@ public final class Membership implements ConnectionGuard {
 
     private static Path realPathOf(Path directory) {
         try {
-            return directory.toFile().getCanonicalFile().toPath();
+            return Files.exists(directory) ? directory.toRealPath() : directory; // a simulated storage has none
         } catch (IOException e) {
             throw new StorageException("cannot resolve the path of the data directory", e);
         }

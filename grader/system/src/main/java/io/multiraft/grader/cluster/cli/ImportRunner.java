@@ -33,21 +33,12 @@ final class ImportRunner extends CommandOutput {
     /** Checks {@code file}, and the values that it would replace, and then writes its keys. Returns the exit code. */
     int importFrom(Path file) {
         try (InputStream content = open(file);
-                CheckedImport puts = new CheckedImport();
-                ClusterConnection cluster =
-                        connection.open(layers, ClusterConnection.BULK_OPTIONS, CheckedImport.SESSIONS)) {
+                CheckedImport puts = new CheckedImport()) {
             puts.read(
                     file.toString(),
                     content,
                     new ProgressNotice(keys -> printNotice(Text.format("export.checking", keys))));
-            if (!overwrites) {
-                puts.requireNoOtherValues(
-                        cluster,
-                        new ProgressNotice(keys -> printNotice(Text.format("export.comparing", keys, puts.size()))));
-            }
-            puts.writeTo(
-                    cluster,
-                    new ProgressNotice(keys -> printNotice(Text.format("export.importing", keys, puts.size()))));
+            write(puts);
             printLine(Text.format("export.imported", puts.size()));
             return ExitCode.OK;
         } catch (IncompleteException e) {
@@ -56,6 +47,21 @@ final class ImportRunner extends CommandOutput {
         } catch (IOException | StorageException e) {
             throw new CannotRunException(
                     Text.format("export.cannot-import", file, System.getProperty("java.io.tmpdir"), e.getMessage()), e);
+        }
+    }
+
+    /** Connects only now, so that a damaged file is reported without a wait for the cluster. */
+    private void write(CheckedImport puts) {
+        try (ClusterConnection cluster =
+                connection.open(layers, ClusterConnection.BULK_OPTIONS, CheckedImport.SESSIONS)) {
+            if (!overwrites) {
+                puts.requireNoOtherValues(
+                        cluster,
+                        new ProgressNotice(keys -> printNotice(Text.format("export.comparing", keys, puts.size()))));
+            }
+            puts.writeTo(
+                    cluster,
+                    new ProgressNotice(keys -> printNotice(Text.format("export.importing", keys, puts.size()))));
         }
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Ordinary commands that could lose or hide a stored value. */
 @Tag("ci")
-class SafeDefaultsTest {
+class ServerDefaultsTest {
     private static final String UP = "cluster up --replicas 1 --no-page --election-timeout 200 --port ";
     private static final String SINGLE = " --groups 0";
 
@@ -99,6 +99,8 @@ class SafeDefaultsTest {
         outputOf("kv put k stored", in(first));
         cluster.terminate();
         assertRefused(lab("kv put k changed --timeout 1", in(first)), 1, "nothing was changed");
+        Path damaged = Files.writeString(folder.resolve("damaged"), "{");
+        assertRefused(lab("kv import", in(first, damaged.toString())), 2, "line 1");
 
         RealServers.copyTree(first, copy);
         up("0" + SINGLE, copy);
