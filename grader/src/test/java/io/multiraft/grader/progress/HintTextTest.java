@@ -27,11 +27,13 @@ class HintTextTest {
                 .containsExactly("3A.6");
     }
 
-    private static String lastLevel(Path home, String hint, String test) {
+    private static HintText text(Path home, String hint, String test) {
         return HintText.forFailure(
-                        home, Hints.withId(hint).orElseThrow(), Optional.empty(), test, Text.EMPTY, Property.PROTOCOL)
-                .levels()
-                .get(Hint.LEVELS - 1);
+                home, Hints.withId(hint).orElseThrow(), Optional.empty(), test, Text.EMPTY, Property.PROTOCOL);
+    }
+
+    private static String lastLevel(Path home, String hint, String test) {
+        return text(home, hint, test).levels().get(Hint.LEVELS - 1);
     }
 
     @Test
@@ -39,25 +41,42 @@ class HintTextTest {
         Path folder = home.resolve("lab2-kv/src/main/java/io/multiraft/lab2");
         Supplier<String> words = () -> lastLevel(home, "hints-lab2.request-completes", "aTest");
         FileAccess.write(folder.resolve("Replica.java"), "class Replica {}");
-        assertThat(words.get()).doesNotContain("PendingRequests", "Look at");
+        String check = Text.format("hints-lab2.request-completes.check");
+        assertThat(words.get()).isEqualTo(check);
 
         FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {}");
-        assertThat(words.get()).doesNotContain("PendingRequests", "Look at");
+        assertThat(words.get()).isEqualTo(check);
 
-        FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {\nvoid add() {\n}}");
-        assertThat(words.get()).contains("Look at PendingRequests.add (PendingRequests.java:2)");
+        FileAccess.write(folder.resolve("PendingRequests.java"), "class PendingRequests {\nvoid expire() {\n}}");
+        assertThat(words.get()).startsWith(check).contains("look at PendingRequests.expire (PendingRequests.java:2).");
+
+        FileAccess.write(folder.resolve("Replica.java"), "class Replica {\n\nvoid submit() {\n}}");
+        assertThat(words.get())
+                .contains("Replica.submit (Replica.java:3)", "PendingRequests.expire (PendingRequests.java:2)")
+                .doesNotContain("PendingRequests.add");
     }
 
     @Test
-    void aHintPointsToAMethodOnlyIfItBelongsToItsSingleRuleAndToTheCheckedTask() {
+    void aHintNamesNoMethodOfALaterTask() {
         Path home = GraderSources.HOME;
         String ofTask1 = LabTask.of("1A").get(0).check();
         String ofTask2 = LabTask.of("1A").get(1).check();
 
-        assertThat(lastLevel(home, "hints-lab1.voted-twice", ofTask2)).contains("Look at RaftNode.requestVote");
-        assertThat(lastLevel(home, "hints-lab1.voted-twice", ofTask1)).doesNotContain("Look at");
-        assertThat(lastLevel(home, "hints-lab1.vote-refused", ofTask2)).doesNotContain("Look at");
-        assertThat(lastLevel(home, "hints-lab1.warm-up-reply", "aTest")).contains("Look at WarmUpNode.replyTo");
+        assertThat(lastLevel(home, "hints-lab1.voted-twice", ofTask2)).contains("look at RaftNode.requestVote");
+        assertThat(lastLevel(home, "hints-lab1.voted-twice", ofTask1)).doesNotContain("RaftNode");
+        assertThat(lastLevel(home, "hints-lab1.warm-up-reply", "aTest")).contains("look at WarmUpNode.replyTo");
+    }
+
+    @Test
+    void aHintHasAPlaceOnlyIfItsMethodBelongsToItsSingleRule() {
+        Path home = GraderSources.HOME;
+        String ofTask2 = LabTask.of("1A").get(1).check();
+
+        assertThat(text(home, "hints-lab1.voted-twice", ofTask2).place())
+                .get()
+                .asString()
+                .contains("RaftNode.java:");
+        assertThat(text(home, "hints-lab1.vote-refused", ofTask2).place()).isEmpty();
     }
 
     @Test

@@ -194,7 +194,7 @@ class RecordedRunsTest {
         HintText text =
                 HintText.forFailure(home, hint, Optional.empty(), VOTE_TEST.name(), Text.EMPTY, failure.property());
 
-        assertThat(Iterables.getLast(text.levels())).doesNotContain("Look at", "onBallot", "requestVote");
+        assertThat(Iterables.getLast(text.levels())).doesNotContain("onBallot", "requestVote");
         assertThat(text.place()).isEmpty();
         CodeSummary summary =
                 CodeSummary.readBeside(home.resolve(failure.picture())).orElseThrow();

@@ -123,7 +123,7 @@ class WatchScreenTest {
         screen.showNextHint();
         assertThat(text()).contains("rule 9 of").doesNotContain("RaftNode.requestVote");
         screen.showNextHint();
-        assertThat(text()).containsIgnoringWhitespaces("Look at RaftNode.requestVote");
+        assertThat(text()).containsIgnoringWhitespaces("look at RaftNode.requestVote");
     }
 
     @Test

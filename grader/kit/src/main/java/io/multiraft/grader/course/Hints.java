@@ -9,9 +9,7 @@ import io.multiraft.grader.check.Finding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,15 +48,7 @@ public final class Hints {
         return upTo(LabDescription.ALL.get(LabDescription.ALL.size() - 1).name());
     }
 
-    /** The classes of the skeleton that hints name. Students are free to delete them. */
-    public static Set<String> namedClasses() {
-        return Stream.concat(
-                        Stream.of("CommandValidator", "Quorum", "RoleState"), // these are named only in sentences
-                        all().flatMap(hint -> hint.method().stream()).map(method -> method.split("\\.", 2)[0]))
-                .collect(Collectors.toSet());
-    }
-
-    /** The rules of {@code step} for which hints name each method, such as {@code RaftLog.append}. */
+    /** The rules of {@code step} for which each method is the main one of a hint, such as {@code RaftLog.append}. */
     public static SetMultimap<String, String> rulesByMethod(LabStep step) {
         SetMultimap<String, String> rules = HashMultimap.create();
         all().filter(hint -> step.rules().keySet().containsAll(hint.cites()))

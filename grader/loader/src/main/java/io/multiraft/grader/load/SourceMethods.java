@@ -35,7 +35,6 @@ public final class SourceMethods {
 
     private static final Pattern TODO_EXCEPTION = Pattern.compile(
             "new\\s+TodoException\\(\\s*\"(\\d[A-Z])\"\\s*,\\s*((?:\"(?:[^\"\\\\]|\\\\.)*+\"[\\s+]*+)++)\\)");
-    private static final Pattern TYPE = Pattern.compile("\\b(?:class|record|enum|interface)\\s+(\\w+)");
     private static final Pattern FRAME = Pattern.compile("\\((\\w+\\.java):(\\d+)\\)");
     private static final Pattern TODO_COMMENT = Pattern.compile("//\\s*TODO (\\d[A-Z])\\b(.*)");
 
@@ -222,15 +221,6 @@ public final class SourceMethods {
                                 .filter(declaration -> declaration.getValue().equals(classAndName[1]))
                                 .map(declaration -> home.relativize(file) + ":" + declaration.getKey()))
                 .findFirst();
-    }
-
-    /** The names of the types that the student's code in the repository {@code home} declares. */
-    public static Set<String> typeNames(Path home) {
-        return packagesOfStudent(home)
-                .flatMap(tree -> tree.files().stream())
-                .flatMap(file -> TYPE.matcher(new SourceMethods(file).text).results())
-                .map(type -> type.group(1))
-                .collect(Collectors.toSet());
     }
 
     /**

@@ -9,12 +9,7 @@ import io.multiraft.grader.load.UnusedClasses;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiPredicate;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,13 +17,10 @@ import java.util.stream.Stream;
  *
  * @param topic what the hint is about; its English words identify the hint
  * @param levels the levels in the reader's language, which students read one after the other
- * @param place the method that the last level names, in the form {@code FILE:LINE}; empty if it names none
+ * @param place the method that belongs to the broken rule or begins the step, in the form {@code FILE:LINE}; empty if
+ *     none is known
  */
 public record HintText(Text topic, List<String> levels, Optional<String> place) {
-    /** A class with a member, or a class whose name is neither an ordinary word nor that of an RPC. */
-    private static final Pattern NAME =
-            Pattern.compile("(?:[Tt]he )?(?<![\\w.])(?:([A-Z]\\w+)\\.(\\w+)|(?!PreVote)((?:[A-Z][a-z]+){2,}))");
-
     /**
      * The hint for a failed test.
      *
@@ -39,14 +31,16 @@ public record HintText(Text topic, List<String> levels, Optional<String> place) 
         Text rule = Text.sentences(
                 hint.ruleWithReferences(),
                 aboutBook.map(note -> Text.of("tasks.if-from-book", note)).orElse(Text.EMPTY));
-        return of(
-                home,
+        UnusedClasses unused = new UnusedClasses(home);
+        List<String> methods = hint.methodsFor(test).stream()
+                .filter(method -> !unused.contains(method.substring(0, method.indexOf('.'))))
+                .toList();
+        return new HintText(
                 Text.of("report.failure-topic", title, property),
-                hint,
-                rule,
-                hint.methodOfRule(test),
-                "report.look-at",
-                new UnusedClasses(home)::contains);
+                levels(hint, rule, pointer("report.look-at", home, methods)),
+                hint.methodOfRule(test)
+                        .filter(methods::contains)
+                        .flatMap(method -> SourceMethods.locate(home, method)));
     }
 
     /** The hint that explains how to begin a step. */
@@ -55,60 +49,25 @@ public record HintText(Text topic, List<String> levels, Optional<String> place) 
         Optional<String> unwritten = hint.method()
                 .filter(method -> SourceMethods.unwrittenMethods(home).stream()
                         .anyMatch(gap -> gap.name().equals(method) && gap.step().equals(step)));
-        // the step may begin to use a class
-        return of(
-                home,
-                Text.of("report.step-topic", step),
-                hint,
-                hint.ruleWithReferences(),
-                unwritten,
-                "report.begin-with",
-                type -> false);
-    }
-
-    /** {@code pointer} is the key of the sentence that names the {@code method}, if the student's code has it. */
-    private static HintText of(
-            Path home,
-            Text topic,
-            Hint hint,
-            Text rule,
-            Optional<String> method,
-            String pointer,
-            Predicate<String> isUnused) {
-        Optional<String> place = method.filter(name -> !isUnused.test(name.substring(0, name.indexOf('.'))))
-                .flatMap(name -> SourceMethods.locate(home, name));
-        Text lookAt = place.map(line -> Text.of(
-                        pointer, Text.of("code.method-at", method.orElseThrow(), line.replaceFirst(".*[/\\\\]", ""))))
-                .orElse(Text.EMPTY);
-        Set<String> declared = SourceMethods.typeNames(home);
-        Set<String> ofSkeleton = declared.isEmpty() ? Set.of() : Hints.namedClasses();
-        BiPredicate<String, String> isMissing = (type, member) ->
-                ofSkeleton.contains(type) && (!declares(home, declared, type, member) || isUnused.test(type));
+        Text beginWith = pointer("report.begin-with", home, unwritten.stream().toList());
         return new HintText(
-                topic,
-                Stream.of(hint.question(), rule, Text.sentences(hint.check(), lookAt))
-                        .map(level -> without(isMissing, level.shown()))
-                        .toList(),
-                place);
+                Text.of("report.step-topic", step),
+                levels(hint, hint.ruleWithReferences(), beginWith),
+                unwritten.flatMap(method -> SourceMethods.locate(home, method)));
     }
 
-    private static boolean declares(Path home, Set<String> types, String type, String member) {
-        boolean isMethod = member != null && !member.equals("java") && Character.isLowerCase(member.charAt(0));
-        return isMethod ? SourceMethods.locate(home, type + "." + member).isPresent() : types.contains(type);
+    private static List<String> levels(Hint hint, Text rule, Text pointer) {
+        return Stream.of(hint.question(), rule, Text.sentences(hint.check(), pointer))
+                .map(Text::shown)
+                .toList();
     }
 
-    /** Replaces each class or method that the student does not have by words about its job. */
-    private static String without(BiPredicate<String, String> isMissing, String words) {
-        return NAME.matcher(words).replaceAll(name -> {
-            boolean hasMember = name.group(1) != null;
-            if (!isMissing.test(name.group(hasMember ? 1 : 3), name.group(2))) {
-                return "$0";
-            }
-            String job = name.group(hasMember ? 2 : 3)
-                    .replaceAll("(?<=.)(?=[A-Z])", " ")
-                    .toLowerCase(Locale.ROOT);
-            Text own = Text.of("report.own-code", job);
-            return (name.start() == 0 || words.startsWith(". ", name.start() - 2) ? own.capitalized() : own).shown();
-        });
+    /** The sentence {@code key} about those of the {@code methods} that the student has; empty if there are none. */
+    private static Text pointer(String key, Path home, List<String> methods) {
+        List<Text> found = methods.stream()
+                .flatMap(method -> SourceMethods.locate(home, method).stream()
+                        .map(place -> Text.of("code.method-at", method, place.replaceFirst(".*[/\\\\]", ""))))
+                .toList();
+        return found.isEmpty() ? Text.EMPTY : Text.of(key, Text.list(found));
     }
 }
