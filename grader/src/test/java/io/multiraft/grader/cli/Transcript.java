@@ -52,6 +52,8 @@ final class Transcript {
         }
         Files.deleteIfExists(clone.resolve(Course.PATH));
         Files.deleteIfExists(clone.resolve(Points.PROPERTIES));
+        Files.deleteIfExists(clone.resolve(".lab/progress.json"));
+        FileAccess.deleteFolder(clone.resolve(".lab/failures"));
         FileAccess.deleteFolder(clone.resolve("grader/puzzles"));
         PackagedGrader.copy(SampleFiles.HOME.resolve("grader/puzzles"), clone.resolve("grader/puzzles"));
     }
