@@ -13,6 +13,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.testing.Polling;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,7 +167,7 @@ class ServerDefaultsTest {
         List<Socket> idle = new ArrayList<>();
         try {
             for (int i = 0; i < 600; i++) {
-                idle.add(new Socket("127.0.0.1", port));
+                idle.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
             outputOf("kv put k v --impl reference --servers " + address);
             assertThat(FileAccess.list(Path.of("/proc/" + server.pid() + "/fd")))

@@ -10,6 +10,7 @@ import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -66,11 +67,11 @@ class SkippedLabsTest {
             assertThat(String.join("\n", cluster.err()))
                     .contains("lab1", "lab2")
                     .doesNotContain("lab3", "lab4");
-            String last = "";
+            List<String> outputs = new ArrayList<>();
             for (String command : commands.subList(1, commands.size())) {
-                last = outputOf(command);
+                outputs.add(outputOf(command));
             }
-            assertThat(last).isEqualTo("goodbye");
+            assertThat(outputs).endsWith("Beijing", "hello");
             cluster.kill();
         }
     }

@@ -89,7 +89,9 @@ class FirstMistakeTest {
                 "service.proposeInternal\\([^;]*;",
                 "");
 
-        assertThat(reportOf(bug)).contains("The last reply was OK").doesNotContain(" mistake ");
+        assertThat(reportOf(bug))
+                .contains("The reply was “first chunk of bucket 1")
+                .doesNotContain(" mistake ");
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("BucketPuller.handleReply");
     }
 
@@ -140,7 +142,7 @@ class FirstMistakeTest {
                                 "return push != null ? true : isReceiving(push)"));
 
         assertThat(bug.analyseBriefly().failure.message())
-                .contains("has been pushing")
+                .contains("replies OK to a Push")
                 .doesNotContain("Pull");
     }
 

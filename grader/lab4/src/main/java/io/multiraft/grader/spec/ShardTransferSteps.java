@@ -45,7 +45,7 @@ record ShardTransferSteps(ShardModelTest test, GroupUnderTest group, ShardJudge 
 
     private static List<Handover> readyHandovers(GroupModel from, GroupModel to) {
         return to.awaitedHandovers().values().stream()
-                .filter(from.copies()::containsKey)
+                .filter(handover -> from.copies().containsKey(handover))
                 .toList();
     }
 

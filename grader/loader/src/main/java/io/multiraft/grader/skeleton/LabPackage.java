@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,7 +127,7 @@ public final class LabPackage {
         List<String> design = plain.files().keySet().stream()
                 .filter(name -> !Start.isInBoth(name))
                 .toList();
-        return design.stream().noneMatch(generated::containsKey)
+        return Collections.disjoint(design, generated.keySet())
                 && !edited.keySet().containsAll(design)
                 && presentFiles().stream()
                         .anyMatch(

@@ -169,8 +169,9 @@ class PageNavigationTest {
         assertThat(browser.text("#level :checked")).isNotEqualTo("everything");
 
         browser.open(URI.create(page + "#event=595.2"));
-        assertThat(browser.text("#panel h2")).startsWith("test");
+        browser.awaitTrue("document.querySelector('#panel h2').textContent.startsWith('test')");
         browser.open(URI.create(page + "#event=712"));
+        browser.await("#panel .note");
         assertThat(shownEvent()).isEqualTo(710);
         assertThat(browser.text("#panel .note")).contains("no row for event 712");
     }

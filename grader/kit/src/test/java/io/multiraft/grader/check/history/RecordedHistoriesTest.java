@@ -85,8 +85,7 @@ class RecordedHistoriesTest {
         assertThatThrownBy(historiesWithVerdictsFile(HEADER, "a.txt\tkv\tFine\t1\t1")::expectedVerdicts)
                 .hasMessageContainingAll("verdicts.tsv:2: ", "verdict (Ok, Illegal or");
         Files.write(folder.resolve("verdicts.tsv"), new byte[] {(byte) 0x81, '\n'});
-        assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts)
-                .hasMessageContaining("is not in UTF-8");
+        assertThatThrownBy(new RecordedHistories(folder)::expectedVerdicts).hasMessageContaining("is not in UTF-8");
     }
 
     @Test
