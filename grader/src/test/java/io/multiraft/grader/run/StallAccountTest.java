@@ -38,7 +38,8 @@ class StallAccountTest {
                         "ShardKv",
                         "(Outcome outcome\\) \\{\\s*)isPolling = false;",
                         "$1"))
-                .containsPattern("stuck Group 1 has received .* “query”.* g1-1 has lost its leadership since");
+                .containsPattern(
+                        "stuck Group 1 has received .* “query version 1”.* g1-1 has lost its leadership since");
     }
 
     @Test

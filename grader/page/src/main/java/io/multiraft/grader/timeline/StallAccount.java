@@ -54,13 +54,15 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
         return new Wait(awaited, requests.of(awaited.purpose()));
     }
 
-    /** Those that lag or, if none does, those that the finding names. A fault explains a follower that it cuts off. */
+    /**
+     * Those that lag. If none does in lab 1, the leader may not have sent what they lack, so all are listed. A fault
+     * explains a follower that it cuts off.
+     */
     private Stream<Awaited> followers(Finding finding) {
         List<Object> named = finding.valuesOf(Argument.Type.SERVER).toList();
         List<Follower> ofInterest = requests.followers().stream()
                 .filter(follower -> !simulation.isScripted(follower.leader()))
-                .filter(follower -> named.contains(follower.address().text())
-                        || (!run.isSharded() && requests.lags(follower) && isReachable(follower)))
+                .filter(follower -> named.contains(follower.address().text()) || isReachableByLeader(follower))
                 .toList();
         boolean someLag = ofInterest.stream().anyMatch(requests::lags);
         return ofInterest.stream()
@@ -74,8 +76,9 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
                         new Awaited.Replication(follower.address())));
     }
 
-    private boolean isReachable(Follower follower) {
-        return !simulation.isCut(follower.leader(), follower.address())
+    private boolean isReachableByLeader(Follower follower) {
+        return run.leaderOf("").equals(laneOf(follower.leader()))
+                && !simulation.isCut(follower.leader(), follower.address())
                 && laneOf(follower.address()).filter(run::isUp).isPresent();
     }
 
