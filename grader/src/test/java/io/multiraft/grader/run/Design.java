@@ -16,19 +16,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A solution of steps 4A to 4D from {@code grader/lab4/src/test/designs}, which shares no code with the reference. It is
- * graded in this process, on the reference of labs 1 to 3.
+ * A whole solution of a lab from {@code grader/LAB/src/test/designs}, which shares no code with the reference. It is
+ * graded in this process, on the reference of the earlier labs.
  *
  * @param sources the text of each file, by its name
  */
-public record Design(Map<String, String> sources) {
-    /** Reads the design {@code push} or {@code outbox}. */
+public record Design(String lab, Map<String, String> sources) {
+    /** Reads a design of lab 4, such as {@code push} or {@code outbox}. */
     public static Design named(String name) {
-        Path folder =
-                PatchFixture.home().resolve("grader/lab4/src/test/designs").resolve(name);
+        return of("lab4", name);
+    }
+
+    public static Design of(String lab, String name) {
+        Path folder = PatchFixture.home().resolve("grader/" + lab + "/src/test/designs/" + name);
         Map<String, String> sources = new TreeMap<>();
         FileAccess.list(folder).forEach(file -> sources.put(file.getFileName().toString(), FileAccess.read(file)));
-        return new Design(sources);
+        return new Design(lab, sources);
     }
 
     /** A copy in which {@code replacement} takes the place of {@code text}, which occurs once in the class {@code type}. */
@@ -37,19 +40,19 @@ public record Design(Map<String, String> sources) {
         assertThat(sources.get(file)).as(file).containsOnlyOnce(text);
         Map<String, String> edited = new TreeMap<>(sources);
         edited.put(file, sources.get(file).replace(text, replacement));
-        return new Design(edited);
+        return new Design(lab, edited);
     }
 
-    /** Writes the design as lab 4 of the student's repository {@code home}, which must have no other code of that lab. */
+    /** Writes the design into the student's repository {@code home}, which must have no other code of that lab. */
     public void writeTo(Path home) {
-        Path folder = SourceTree.ofStudent(home, Layer.SHARD).folder();
+        Path folder = SourceTree.ofStudent(home, Layer.firstOf(lab)).folder();
         sources.forEach((name, text) -> FileAccess.write(folder.resolve(name), text));
     }
 
     /** Compiles the design in the empty folder {@code home}. */
     public Compiled compileIn(Path home) {
         writeTo(home);
-        CompiledLayers classes = RunFixture.onReference(home, Layer.SHARD, Layer.usedBy("lab4"));
+        CompiledLayers classes = RunFixture.onReference(home, Layer.firstOf(lab), Layer.usedBy(lab));
         return new Compiled(classes);
     }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tests of lab 4 judge what the code does, whether it pulls or pushes. */
+/** The tests judge what the code does, whatever its structure is, and whether it pulls or pushes. */
 class OtherDesignsTest {
     private static final Design PUSH = Design.named("push");
 
@@ -31,9 +31,19 @@ class OtherDesignsTest {
 
     @Tag("release")
     @ParameterizedTest
-    @ValueSource(strings = {"push", "outbox"})
-    void aDesignGetsFullMarks(String name) {
-        assertThat(Design.named(name).compileIn(home).failures("lab4", seedOfRelease(), Integer.MAX_VALUE))
+    @CsvSource({
+        "lab1, hashicorp",
+        "lab1, microraft",
+        "lab1, openraft",
+        "lab2, dragonboat",
+        "lab3, dragonboat",
+        "lab4, push",
+        "lab4, outbox",
+        "lab4, eraft",
+        "lab4, tikv"
+    })
+    void aDesignGetsFullMarks(String lab, String name) {
+        assertThat(Design.of(lab, name).compileIn(home).failures(lab, seedOfRelease(), Integer.MAX_VALUE))
                 .isEmpty();
     }
 
@@ -191,7 +201,7 @@ class OtherDesignsTest {
         assertThat(Warning.in(outcome.totals().coverage())).containsExactly(Warning.TRANSFER_KEEPS_OLD_ADDRESSES);
     }
 
-    /** As in {@code .ci/release}, each version has its own seed, such as 10700 for 1.7.0. */
+    /** As in {@code .ci/release}, each version has its own seed, such as 20000 for 2.0.0. */
     private static long seedOfRelease() {
         String pom = FileAccess.read(PatchFixture.home().resolve("pom.xml"));
         String[] parts = pom.substring(pom.indexOf("\n  <version>")).split("[<>.-]", 6);

@@ -18,8 +18,10 @@ import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -39,8 +41,8 @@ final class RaftElectionRules {
     private final Set<String> votes = new HashSet<>();
     private final Set<String> refusals = new HashSet<>();
 
-    /** Terms whose leader the server has known. It may count this as its vote, also after a restart. */
-    private final Set<Long> termsWithLeader = new HashSet<>();
+    /** The leaders that the server has known, by term. It may count one as its vote, and remember it after a restart. */
+    private final Map<Long, String> knownLeaders = new HashMap<>();
 
     /** A server that counts ticks instead of setting a timer may be early or late by one tick. */
     private final long tick;
@@ -115,9 +117,7 @@ final class RaftElectionRules {
         checkTermAndRole(status);
         checkRoleListener(status);
         checkLeader(status);
-        if (n1.state().leader().isPresent()) {
-            termsWithLeader.add(n1.term());
-        }
+        n1.state().leader().ifPresent(leader -> knownLeaders.put(n1.term(), leader));
     }
 
     /** Tracks the role changes whose timing is up to the server: starting an election, winning it, stepping down. */
@@ -211,6 +211,11 @@ final class RaftElectionRules {
 
     private void checkLeader(RaftStatus status) {
         Optional<String> leader = status.leader().map(Object::toString);
+        if (n1.role() == Role.FOLLOWER
+                && leader.filter(name -> !name.equals("n1") && name.equals(knownLeaders.get(n1.term())))
+                        .isPresent()) {
+            n1.become(n1.state().as(Role.FOLLOWER, leader));
+        }
         Optional<String> known = n1.state().leader();
         Supplier<Text> facts = () ->
                 Text.of("raft-spec.wrong-leader-in-status", n1.term(), describeLeader(known), describeLeader(leader));
@@ -274,7 +279,7 @@ final class RaftElectionRules {
         boolean granted = RaftSpecification.grantsVote(before, request);
         boolean repeated =
                 request.getTerm() == n1.term() && before.votedFor().equals(Optional.of(request.getCandidate()));
-        boolean isOptional = repeated || (granted && termsWithLeader.contains(n1.term()));
+        boolean isOptional = repeated || (granted && knownLeaders.containsKey(n1.term()));
         if (isOptional) {
             allowTimerReset();
         } else if (granted) {
