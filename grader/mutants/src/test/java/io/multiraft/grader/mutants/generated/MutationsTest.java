@@ -23,7 +23,7 @@ class MutationsTest {
             class Log {
                 int given() { return 1 + 2; }
                 void scan(int[] terms) {
-                    // region 1B (in the skeleton: return;)
+                    // region 1B: scan the terms
                     for (int term : terms) {
                         if (term < last) { continue; } // 任期
                         last = term + 1;
@@ -40,7 +40,7 @@ class MutationsTest {
     private static List<Mutation> mutationsOf(String source) {
         List<String> lines = source.lines().map(String::strip).toList();
         BitSet region = new BitSet();
-        region.set(lines.indexOf("// region 1B (in the skeleton: return;)") + 2, lines.indexOf("// endregion") + 1);
+        region.set(lines.indexOf("// region 1B: scan the terms") + 2, lines.indexOf("// endregion") + 1);
         return Mutations.of(new ReferenceFile("lab1/Log.java", source, region));
     }
 
