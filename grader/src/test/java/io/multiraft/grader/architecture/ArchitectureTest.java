@@ -6,7 +6,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimap;
 import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
@@ -35,6 +38,19 @@ class ArchitectureTest {
                         "io.multiraft.raft",
                         "io.multiraft.solutions.lab1",
                         "io.multiraft.grader.sim");
+    }
+
+    @Test
+    void onlyThePackageOfTheFixturesSpansSeveralModules() {
+        Multimap<String, String> modules = HashMultimap.create();
+        for (JavaClass type : EVERYTHING) {
+            String location = type.getSource().orElseThrow().getUri().toString();
+            if (type.getPackageName().startsWith("io.multiraft.grader.")) {
+                modules.put(type.getPackageName(), location.substring(0, location.lastIndexOf("io/multiraft/")));
+            }
+        }
+        assertThat(modules.keySet().stream().filter(name -> modules.get(name).size() > 1))
+                .containsOnly("io.multiraft.grader.tests");
     }
 
     @Test

@@ -2,10 +2,10 @@
 package io.multiraft.grader.scale;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.history.TimeFormat;
 import io.multiraft.grader.check.history.Verdict;
-import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvCommands;

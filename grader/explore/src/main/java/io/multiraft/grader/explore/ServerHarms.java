@@ -4,7 +4,7 @@ package io.multiraft.grader.explore;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.txn.TxnText;
-import io.multiraft.grader.harness.ExecutedWrite;
+import io.multiraft.grader.lab4.harness.ExecutedWrite;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;

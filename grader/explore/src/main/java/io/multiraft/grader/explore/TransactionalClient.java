@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.ConfigClientOptions;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.grader.harness.ClientEvent;
-import io.multiraft.grader.harness.ClientNode;
+import io.multiraft.grader.lab2.harness.ClientNode;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;

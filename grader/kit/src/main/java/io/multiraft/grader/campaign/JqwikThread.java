@@ -11,7 +11,7 @@ import net.jqwik.api.sessions.JqwikSession;
  * The thread on which all jqwik generators run. Generators need a jqwik session, and must be created again for each
  * session. Only one thread of a process can have a session at a time. So this thread opens one session and keeps it.
  */
-final class JqwikThread {
+public final class JqwikThread {
     private static final ExecutorService EXECUTOR = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(
                 () -> {
@@ -26,7 +26,7 @@ final class JqwikThread {
     private JqwikThread() {}
 
     /** Runs {@code task} on the jqwik thread, waits for it, and returns its result. */
-    static <T> T call(Supplier<T> task) {
+    public static <T> T call(Supplier<T> task) {
         Future<T> result = EXECUTOR.submit(() -> {
             try {
                 return task.get();

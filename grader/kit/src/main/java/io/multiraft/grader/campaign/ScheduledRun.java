@@ -25,10 +25,10 @@ public abstract class ScheduledRun {
     /** So many bytes that no log is ever compacted. */
     public static final long NO_COMPACTION = 1L << 40;
 
-    final Schedule schedule;
-    final Simulation simulation;
+    public final Schedule schedule;
+    public final Simulation simulation;
 
-    ScheduledRun(Schedule schedule) {
+    protected ScheduledRun(Schedule schedule) {
         this.schedule = schedule;
         this.simulation = new Simulation(schedule.seed(), schedule.network(), schedule.disk());
     }
@@ -43,7 +43,7 @@ public abstract class ScheduledRun {
         runAndCheck();
     }
 
-    abstract void runAndCheck();
+    protected abstract void runAndCheck();
 
     /** How often the run has reached situations that the tests must cover, by name. */
     public Map<String, Long> coverage() {

@@ -28,7 +28,7 @@ public final class Cases {
      * The cases of one run. Any {@code runs} consecutive runs, a power of two, get each case exactly once. The test must
      * have that many runs even in the grading of a class, or the seed would decide which cases are left out.
      */
-    static <T> Stream<T> ofRun(List<T> cases, int runs, long seed) {
+    public static <T> Stream<T> ofRun(List<T> cases, int runs, long seed) {
         return positionsOfRun(cases.size(), runs, seed).stream().map(cases::get);
     }
 
@@ -47,7 +47,7 @@ public final class Cases {
 
     /** The steps of all {@code parts}, one after the other. */
     @SafeVarargs
-    static <S> List<S> concat(List<? extends S>... parts) {
+    public static <S> List<S> concat(List<? extends S>... parts) {
         List<S> steps = new ArrayList<>();
         for (List<? extends S> part : parts) {
             steps.addAll(part);
@@ -56,7 +56,7 @@ public final class Cases {
     }
 
     /** All sequences of {@code length} elements of {@code alphabet}. */
-    static <S> List<List<S>> sequences(List<S> alphabet, int length) {
+    public static <S> List<List<S>> sequences(List<S> alphabet, int length) {
         return Lists.cartesianProduct(Collections.nCopies(length, alphabet));
     }
 
@@ -66,7 +66,8 @@ public final class Cases {
      *
      * @param pause lets {@code millis} ms pass
      */
-    static void repeat(ModelBasedTest<?> test, Runnable traffic, long millis, Runnable pause, IntPredicate continues) {
+    public static void repeat(
+            ModelBasedTest<?> test, Runnable traffic, long millis, Runnable pause, IntPredicate continues) {
         List<Text> sentences = test.sentences();
         int start = sentences.size();
         traffic.run();

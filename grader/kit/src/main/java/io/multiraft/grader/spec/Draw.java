@@ -17,16 +17,16 @@ import java.util.function.BiFunction;
 public record Draw(int selector, int choice, int amount) {
     private static final int BOUND = 1_000;
 
-    static int number(SimRandom random) {
+    public static int number(SimRandom random) {
         return random.nextInt(BOUND);
     }
 
-    static Draw next(SimRandom random) {
+    public static Draw next(SimRandom random) {
         return new Draw(number(random), number(random), number(random));
     }
 
     /** The random stream from which the steps of the run with {@code seed} are drawn. */
-    static SimRandom streamOf(long seed) {
+    public static SimRandom streamOf(long seed) {
         return SimRandom.of(seed, 0x53544550);
     }
 

@@ -39,7 +39,7 @@ public abstract class ModelBasedTest<S> {
      * Runs a fixed part of the test, unless a failure is being shrunk and does not need it. Correct code must pass all
      * later checks without this part.
      */
-    protected final void optionally(String name, Runnable part) {
+    public final void optionally(String name, Runnable part) {
         String id = name + "#"
                 + parts.stream()
                         .filter(earlier -> earlier.startsWith(name + "#"))
@@ -58,7 +58,7 @@ public abstract class ModelBasedTest<S> {
         inputListener.accept(input, state);
     }
 
-    final void setInputListener(BiConsumer<Object, Object> listener) {
+    public final void setInputListener(BiConsumer<Object, Object> listener) {
         inputListener = listener;
     }
 
@@ -91,7 +91,7 @@ public abstract class ModelBasedTest<S> {
     }
 
     /** Adds a sentence to the transcript and to the trace. */
-    protected final void record(Text sentence) {
+    public final void record(Text sentence) {
         transcript.add(sentence);
         trace(sentence);
     }
@@ -106,7 +106,7 @@ public abstract class ModelBasedTest<S> {
     }
 
     /** Adds a sentence to the transcript, and returns a function that replaces it when more details are known. */
-    protected final Consumer<Text> recordPreliminary(Text sentence) {
+    public final Consumer<Text> recordPreliminary(Text sentence) {
         int position = transcript.size();
         record(sentence);
         return exact -> transcript.set(position, transcript.get(position).replace(sentence, exact));
@@ -129,7 +129,7 @@ public abstract class ModelBasedTest<S> {
     }
 
     /** Adds a sentence about the result of the step that was recorded last. */
-    protected final void recordResult(Text sentence) {
+    public final void recordResult(Text sentence) {
         int last = transcript.size() - 1;
         transcript.set(last, Text.sentences(transcript.get(last), sentence));
         trace(sentence);
@@ -143,7 +143,7 @@ public abstract class ModelBasedTest<S> {
     /**
      * Removes the last {@code count} sentences if they also occur earlier in the transcript. Returns whether it did.
      */
-    protected final boolean removeRepetition(int count) {
+    public final boolean removeRepetition(int count) {
         int start = transcript.size() - count;
         List<Text> last = transcript.subList(start, transcript.size());
         boolean isRepetition = Collections.indexOfSubList(transcript, last) < start;
@@ -160,7 +160,7 @@ public abstract class ModelBasedTest<S> {
      * Runs {@code part} of the check of a task, which may lead into a later task. Returns false if it has reached a gap of the
      * skeleton; the test must then end.
      */
-    static boolean runUpToGap(Runnable part) {
+    public static boolean runUpToGap(Runnable part) {
         try {
             part.run();
             return true;

@@ -35,7 +35,7 @@ public record Pick(int position) {
     }
 
     /** This pick if {@code condition} holds, and otherwise none. */
-    Optional<Pick> onlyIf(boolean condition) {
+    public Optional<Pick> onlyIf(boolean condition) {
         return condition ? Optional.of(this) : Optional.empty();
     }
 }

@@ -4,12 +4,12 @@ package io.multiraft.grader.spec;
 import java.util.List;
 
 /** Which of its unanswered requests a scripted server replies to. */
-enum QueuePosition {
+public enum QueuePosition {
     OLDEST,
     LATEST,
     MIDDLE;
 
-    <T> T removeFrom(List<T> queue) {
+    public <T> T removeFrom(List<T> queue) {
         return queue.remove(
                 switch (this) {
                     case OLDEST -> 0;

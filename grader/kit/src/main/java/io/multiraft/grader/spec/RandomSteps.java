@@ -51,7 +51,7 @@ public final class RandomSteps<S> {
      * Sets inputs whose last step shows what a well-known bug does to clients. They run only after the random steps have
      * failed, which often happens at the first symptom, before any harm is done.
      */
-    RandomSteps<S> withExamples(List<TestInput<S>> newExamples) {
+    public RandomSteps<S> withExamples(List<TestInput<S>> newExamples) {
         examples = newExamples;
         return this;
     }
@@ -114,7 +114,7 @@ public final class RandomSteps<S> {
         throwIfFailed(execute(reported, onStart), List.of());
     }
 
-    TestExecution<S> execute(TestInput<S> candidate) {
+    public TestExecution<S> execute(TestInput<S> candidate) {
         return execute(candidate, ignored -> {});
     }
 
@@ -146,7 +146,7 @@ public final class RandomSteps<S> {
         });
     }
 
-    TestInput<S> input() {
+    public TestInput<S> input() {
         return input;
     }
 

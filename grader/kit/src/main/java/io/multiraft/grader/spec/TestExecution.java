@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A finished execution of a {@link ModelBasedTest}. */
-record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optional<RuntimeException> failure) {
+public record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optional<RuntimeException> failure) {
     private static final Set<Property> VISIBLE_TO_CLIENTS = Set.of(Property.LINEARIZABILITY, Property.EXACTLY_ONCE);
 
     /** Executes {@code input} with a fresh {@code test}. */
-    static <S> TestExecution<S> of(TestInput<S> input, ModelBasedTest<S> test) {
+    public static <S> TestExecution<S> of(TestInput<S> input, ModelBasedTest<S> test) {
         test.skip(input.skippedParts());
         try {
             test.execute(input.steps());
@@ -24,7 +24,7 @@ record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optional<Run
         }
     }
 
-    boolean hasPassed() {
+    public boolean hasPassed() {
         return failure.isEmpty();
     }
 
@@ -35,7 +35,7 @@ record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optional<Run
                 .map(Throwable::getMessage);
     }
 
-    Optional<Violation> violation() {
+    public Optional<Violation> violation() {
         return failure.filter(Violation.class::isInstance).map(Violation.class::cast);
     }
 

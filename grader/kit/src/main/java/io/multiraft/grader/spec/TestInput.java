@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * @param skippedParts see {@link ModelBasedTest#optionally}
  */
-record TestInput<S>(Situation situation, List<S> steps, Set<String> skippedParts) {
+public record TestInput<S>(Situation situation, List<S> steps, Set<String> skippedParts) {
     TestInput<S> in(Situation other) {
         return new TestInput<>(other, steps, skippedParts);
     }

@@ -2,7 +2,7 @@
 package io.multiraft.grader.tests;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.harness.OptionalStepsHarness;
+import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;

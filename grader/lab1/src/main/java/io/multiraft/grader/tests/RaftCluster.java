@@ -2,10 +2,10 @@
 package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.campaign.RaftDimensions;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.lab1.campaign.RaftDimensions;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
-import static io.multiraft.grader.spec.Peer.peer;
+import static io.multiraft.grader.lab1.spec.Peer.peer;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
@@ -12,20 +12,20 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
-import io.multiraft.grader.campaign.ReplicaGroup;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.lab1.campaign.ReplicaGroup;
+import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;

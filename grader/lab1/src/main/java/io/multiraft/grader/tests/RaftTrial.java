@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
-import io.multiraft.grader.campaign.OptionalStepsRun;
-import io.multiraft.grader.campaign.OptionalStepsSchedules;
-import io.multiraft.grader.campaign.RaftProfile;
-import io.multiraft.grader.campaign.RaftRun;
-import io.multiraft.grader.campaign.RaftSchedules;
 import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.check.raft.RaftAnalyzer;
 import io.multiraft.grader.course.Warning;
+import io.multiraft.grader.lab1.campaign.OptionalStepsRun;
+import io.multiraft.grader.lab1.campaign.OptionalStepsSchedules;
+import io.multiraft.grader.lab1.campaign.RaftProfile;
+import io.multiraft.grader.lab1.campaign.RaftRun;
+import io.multiraft.grader.lab1.campaign.RaftSchedules;
+import io.multiraft.grader.lab1.spec.OptionalStepsCases;
+import io.multiraft.grader.lab1.spec.RaftModelTest;
+import io.multiraft.grader.lab1.spec.RaftStage;
+import io.multiraft.grader.lab1.spec.RaftTestProfile;
+import io.multiraft.grader.lab1.spec.RandomScripts;
+import io.multiraft.grader.lab1.spec.Script;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.spec.OptionalStepsCases;
-import io.multiraft.grader.spec.RaftModelTest;
-import io.multiraft.grader.spec.RaftStage;
-import io.multiraft.grader.spec.RaftTestProfile;
-import io.multiraft.grader.spec.RandomScripts;
-import io.multiraft.grader.spec.Script;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
-import io.multiraft.grader.campaign.ReplicaGroup;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.RaftMonitor;
+import io.multiraft.grader.lab1.campaign.ReplicaGroup;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.GroupObserver;
 import io.multiraft.grader.sim.Simulation;

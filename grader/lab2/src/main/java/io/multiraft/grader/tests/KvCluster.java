@@ -2,15 +2,15 @@
 package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.campaign.KvCaller;
+import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.kv.ChangeOracle;
-import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.check.kv.ReadChecker;
 import io.multiraft.grader.check.kv.StateOracle;
-import io.multiraft.grader.harness.ClientNode;
-import io.multiraft.grader.harness.KvHarness;
+import io.multiraft.grader.lab2.campaign.GraderClient;
+import io.multiraft.grader.lab2.campaign.KvCaller;
+import io.multiraft.grader.lab2.harness.ClientNode;
+import io.multiraft.grader.lab2.harness.KvHarness;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;

@@ -2,11 +2,11 @@
 package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.harness.ClientNode;
-import io.multiraft.grader.harness.MeteredStorage;
 import io.multiraft.grader.harness.RaftHarness;
-import io.multiraft.grader.harness.ScriptedRaft;
+import io.multiraft.grader.lab2.campaign.GraderClient;
+import io.multiraft.grader.lab2.harness.ClientNode;
+import io.multiraft.grader.lab2.harness.MeteredStorage;
+import io.multiraft.grader.lab2.harness.ScriptedRaft;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.kv.rpc.KvCommand;

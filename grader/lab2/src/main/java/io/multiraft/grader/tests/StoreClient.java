@@ -2,9 +2,9 @@
 package io.multiraft.grader.tests;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.campaign.KvCaller;
+import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.kv.KvHistoryChecker;
+import io.multiraft.grader.lab2.campaign.KvCaller;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;

@@ -3,10 +3,10 @@ package io.multiraft.grader.tests;
 
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
-import io.multiraft.grader.campaign.ConfigRun;
-import io.multiraft.grader.campaign.ConfigSchedules;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.check.config.ConfigAnalyzer;
+import io.multiraft.grader.lab3.campaign.ConfigRun;
+import io.multiraft.grader.lab3.campaign.ConfigSchedules;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.RandomSteps;

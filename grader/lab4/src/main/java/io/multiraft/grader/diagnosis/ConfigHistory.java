@@ -6,7 +6,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
-import io.multiraft.grader.spec.ShardSpecification;
+import io.multiraft.grader.lab4.spec.ShardSpecification;
 import io.multiraft.node.Address;
 import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.group.Handover;

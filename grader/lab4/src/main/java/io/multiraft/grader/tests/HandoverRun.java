@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
-import io.multiraft.grader.campaign.SimulatedShardSystem;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.lab4.campaign.SimulatedShardSystem;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Effect;

@@ -2,18 +2,18 @@
 package io.multiraft.grader.tests;
 
 import com.google.common.collect.Lists;
-import io.multiraft.grader.campaign.ShardProfile;
-import io.multiraft.grader.campaign.TxnRun;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.lab4.campaign.ShardProfile;
+import io.multiraft.grader.lab4.campaign.TxnRun;
+import io.multiraft.grader.lab4.spec.SmallTransactions;
+import io.multiraft.grader.lab4.spec.TxnModelTest;
+import io.multiraft.grader.lab4.spec.TxnProfile;
+import io.multiraft.grader.lab4.spec.TxnSearch;
+import io.multiraft.grader.lab4.spec.TxnStep;
+import io.multiraft.grader.lab4.spec.TxnStep.Fate;
+import io.multiraft.grader.lab4.spec.TxnStep.Mishap;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.spec.RandomSteps;
-import io.multiraft.grader.spec.SmallTransactions;
-import io.multiraft.grader.spec.TxnModelTest;
-import io.multiraft.grader.spec.TxnProfile;
-import io.multiraft.grader.spec.TxnSearch;
-import io.multiraft.grader.spec.TxnStep;
-import io.multiraft.grader.spec.TxnStep.Fate;
-import io.multiraft.grader.spec.TxnStep.Mishap;
 import io.multiraft.node.TodoException;
 import io.multiraft.txn.Transaction;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.multiraft.grader.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.spec.PairTable;
+import io.multiraft.grader.lab4.spec.PairTable;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;

@@ -3,12 +3,12 @@ package io.multiraft.grader.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.campaign.SimulatedShardSystem;
+import io.multiraft.grader.lab4.campaign.SimulatedShardSystem;
+import io.multiraft.grader.lab4.spec.PairTable;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.spec.PairTable;
 import io.multiraft.service.ServiceOptions;
 import io.multiraft.shard.ShardOptions;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import java.util.LinkedHashMap;

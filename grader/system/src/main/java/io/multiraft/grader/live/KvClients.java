@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.host.server.ClientHost;

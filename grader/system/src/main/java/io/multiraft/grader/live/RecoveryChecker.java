@@ -3,9 +3,9 @@ package io.multiraft.grader.live;
 
 import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
 
+import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.check.kv.KvHistoryChecker;
 import io.multiraft.grader.cluster.DataCheck;
 import io.multiraft.grader.cluster.DataComparison;
 import io.multiraft.grader.cluster.StatusQuery;

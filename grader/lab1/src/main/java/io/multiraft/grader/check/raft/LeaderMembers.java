@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
-import io.multiraft.grader.harness.OptionalStepsHarness;
+import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import io.multiraft.raft.Raft;

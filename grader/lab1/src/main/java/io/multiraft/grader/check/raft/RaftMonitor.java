@@ -2,7 +2,7 @@
 package io.multiraft.grader.check.raft;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.harness.OptionalStepsHarness;
+import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import io.multiraft.grader.campaign.RaftProfile;
+import io.multiraft.grader.lab1.campaign.RaftProfile;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftTrial;
 
-/** Random fault schedules, checked by all Raft oracles; see {@link io.multiraft.grader.campaign.RaftSchedules}. */
+/** Random fault schedules, checked by all Raft oracles; see {@link io.multiraft.grader.lab1.campaign.RaftSchedules}. */
 final class Lab1CampaignTests {
 
     @Graded(

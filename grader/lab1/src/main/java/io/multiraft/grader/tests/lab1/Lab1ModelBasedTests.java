@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import io.multiraft.grader.spec.RaftTestProfile;
+import io.multiraft.grader.lab1.spec.RaftTestProfile;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftTrial;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Peer.N2;
-import static io.multiraft.grader.spec.Peer.N3;
-import static io.multiraft.grader.spec.Peer.peer;
+import static io.multiraft.grader.lab1.spec.Peer.N2;
+import static io.multiraft.grader.lab1.spec.Peer.N3;
+import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.lab1.Lab1PaperLeaderTests.commit;
 import static io.multiraft.grader.tests.lab1.Lab1PaperLeaderTests.propose;
 import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.checkFollowerCompacts;

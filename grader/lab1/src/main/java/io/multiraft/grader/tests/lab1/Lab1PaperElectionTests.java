@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Peer.N2;
-import static io.multiraft.grader.spec.Peer.N3;
-import static io.multiraft.grader.spec.Peer.N4;
-import static io.multiraft.grader.spec.Peer.N5;
-import static io.multiraft.grader.spec.Peer.peer;
+import static io.multiraft.grader.lab1.spec.Peer.N2;
+import static io.multiraft.grader.lab1.spec.Peer.N3;
+import static io.multiraft.grader.lab1.spec.Peer.N4;
+import static io.multiraft.grader.lab1.spec.Peer.N5;
+import static io.multiraft.grader.lab1.spec.Peer.peer;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
-import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;

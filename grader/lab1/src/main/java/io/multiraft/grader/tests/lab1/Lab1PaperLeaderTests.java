@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Peer.N2;
-import static io.multiraft.grader.spec.Peer.N3;
-import static io.multiraft.grader.spec.Peer.N4;
-import static io.multiraft.grader.spec.Peer.N5;
-import static io.multiraft.grader.spec.Peer.N6;
-import static io.multiraft.grader.spec.Peer.peer;
+import static io.multiraft.grader.lab1.spec.Peer.N2;
+import static io.multiraft.grader.lab1.spec.Peer.N3;
+import static io.multiraft.grader.lab1.spec.Peer.N4;
+import static io.multiraft.grader.lab1.spec.Peer.N5;
+import static io.multiraft.grader.lab1.spec.Peer.N6;
+import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.lastEntryIndex;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Peer.N2;
-import static io.multiraft.grader.spec.Peer.N3;
-import static io.multiraft.grader.spec.Peer.peer;
+import static io.multiraft.grader.lab1.spec.Peer.N2;
+import static io.multiraft.grader.lab1.spec.Peer.N3;
+import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.spec.Peer;
+import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Peer.N2;
-import static io.multiraft.grader.spec.Peer.N3;
-import static io.multiraft.grader.spec.Peer.N4;
-import static io.multiraft.grader.spec.Peer.peer;
+import static io.multiraft.grader.lab1.spec.Peer.N2;
+import static io.multiraft.grader.lab1.spec.Peer.N3;
+import static io.multiraft.grader.lab1.spec.Peer.N4;
+import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
 import static io.multiraft.grader.tests.lab1.Lab1PaperReplicationTests.expectLastEntry;
@@ -12,11 +12,11 @@ import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.RECORDS_PER_CHUNK;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.afterEntry;
 import static io.multiraft.grader.tests.lab1.SnapshotTransfer.COMPACTED_INDEX;
 
-import io.multiraft.grader.campaign.RaftDimensions;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.lab1.campaign.RaftDimensions;
+import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.grader.spec.Peer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftNodeUnderTest;

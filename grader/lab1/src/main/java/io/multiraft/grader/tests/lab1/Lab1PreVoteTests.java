@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Peer.N1;
-import static io.multiraft.grader.spec.Peer.N2;
-import static io.multiraft.grader.spec.Peer.N3;
-import static io.multiraft.grader.spec.Peer.N4;
-import static io.multiraft.grader.spec.Peer.N5;
-import static io.multiraft.grader.spec.Peer.peer;
-import static io.multiraft.grader.spec.Script.Link.HEARTBEATS_ONLY;
-import static io.multiraft.grader.spec.Script.Link.SILENT;
-import static io.multiraft.grader.spec.Script.Reply.GRANT;
-import static io.multiraft.grader.spec.Script.Reply.REJECT;
-import static io.multiraft.grader.spec.Script.Reply.REJECT_WITH_HIGHER_TERM;
+import static io.multiraft.grader.lab1.spec.Peer.N1;
+import static io.multiraft.grader.lab1.spec.Peer.N2;
+import static io.multiraft.grader.lab1.spec.Peer.N3;
+import static io.multiraft.grader.lab1.spec.Peer.N4;
+import static io.multiraft.grader.lab1.spec.Peer.N5;
+import static io.multiraft.grader.lab1.spec.Peer.peer;
+import static io.multiraft.grader.lab1.spec.Script.Link.HEARTBEATS_ONLY;
+import static io.multiraft.grader.lab1.spec.Script.Link.SILENT;
+import static io.multiraft.grader.lab1.spec.Script.Reply.GRANT;
+import static io.multiraft.grader.lab1.spec.Script.Reply.REJECT;
+import static io.multiraft.grader.lab1.spec.Script.Reply.REJECT_WITH_HIGHER_TERM;
 
-import io.multiraft.grader.campaign.OptionalStepsSchedules;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.spec.Script;
+import io.multiraft.grader.lab1.campaign.OptionalStepsSchedules;
+import io.multiraft.grader.lab1.spec.Script;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.OptionalStepsCluster;
 import io.multiraft.grader.tests.RaftTrial;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import io.multiraft.grader.campaign.RaftDimensions;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.lab1.campaign.RaftDimensions;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftTrial;

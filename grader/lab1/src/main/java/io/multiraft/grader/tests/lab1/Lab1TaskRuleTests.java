@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Peer.N2;
-import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.lab1.spec.Peer.N2;
+import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.LARGE_ENTRY_BYTES;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.lab1.spec.RaftStage;
+import io.multiraft.grader.lab1.spec.RaftTestProfile;
 import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.grader.spec.RaftStage;
-import io.multiraft.grader.spec.RaftTestProfile;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;

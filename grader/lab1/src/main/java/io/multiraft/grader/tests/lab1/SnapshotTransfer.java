@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
-import static io.multiraft.grader.spec.Peer.N2;
-import static io.multiraft.grader.spec.Peer.N3;
+import static io.multiraft.grader.lab1.spec.Peer.N2;
+import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 
-import io.multiraft.grader.campaign.RaftDimensions;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.lab1.campaign.RaftDimensions;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;

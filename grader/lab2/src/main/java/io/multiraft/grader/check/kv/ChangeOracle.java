@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.kv;
 
-import static io.multiraft.grader.harness.EntryChanges.RECORDS;
+import static io.multiraft.grader.lab2.harness.EntryChanges.RECORDS;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.harness.EntryChanges;
+import io.multiraft.grader.lab2.harness.EntryChanges;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;

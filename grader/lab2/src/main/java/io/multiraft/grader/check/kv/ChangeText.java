@@ -2,8 +2,8 @@
 package io.multiraft.grader.check.kv;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.harness.EntryChanges;
 import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.lab2.harness.EntryChanges;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Text;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.multiraft.grader.check.kv;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.harness.KvHarness;
+import io.multiraft.grader.lab2.harness.KvHarness;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Text;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
-import io.multiraft.grader.campaign.KvProfile;
+import io.multiraft.grader.lab2.campaign.KvProfile;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvTrial;
 
 /**
- * Runs with random fault schedules. All oracles check the store; see {@link io.multiraft.grader.campaign.KvSchedules}.
+ * Runs with random fault schedules. All oracles check the store; see {@link io.multiraft.grader.lab2.campaign.KvSchedules}.
  */
 final class Lab2CampaignTests {
 

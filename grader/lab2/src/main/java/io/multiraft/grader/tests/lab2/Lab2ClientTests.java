@@ -6,7 +6,7 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.harness.RaftHarness.address;
-import static io.multiraft.grader.spec.ScriptedClients.describe;
+import static io.multiraft.grader.lab2.spec.ScriptedClients.describe;
 import static io.multiraft.kv.KvCommands.command;
 
 import com.google.protobuf.ByteString;

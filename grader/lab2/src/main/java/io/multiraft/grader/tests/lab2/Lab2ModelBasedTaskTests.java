@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
-import io.multiraft.grader.spec.ServiceTask;
+import io.multiraft.grader.lab2.spec.ServiceTask;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvTrial;
 import org.junit.jupiter.api.Order;

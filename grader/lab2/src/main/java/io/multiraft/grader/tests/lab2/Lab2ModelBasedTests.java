@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
-import io.multiraft.grader.spec.RaftTestProfile;
-import io.multiraft.grader.spec.ServiceTestProfile;
+import io.multiraft.grader.lab1.spec.RaftTestProfile;
+import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvTrial;
 import io.multiraft.grader.tests.RaftTrial;

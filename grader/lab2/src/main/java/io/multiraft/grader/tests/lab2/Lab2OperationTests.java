@@ -18,7 +18,7 @@ import static io.multiraft.kv.rpc.Operation.GET;
 import static io.multiraft.kv.rpc.Operation.PUT;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.campaign.GraderClient;
+import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;

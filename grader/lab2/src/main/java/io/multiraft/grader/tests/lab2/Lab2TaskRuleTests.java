@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
-import io.multiraft.grader.spec.ClientStage;
-import io.multiraft.grader.spec.RaftTestProfile;
-import io.multiraft.grader.spec.ServiceStage;
+import io.multiraft.grader.lab1.spec.RaftTestProfile;
+import io.multiraft.grader.lab2.spec.ClientStage;
+import io.multiraft.grader.lab2.spec.ServiceStage;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvTrial;
 import io.multiraft.grader.tests.RaftTrial;

@@ -4,8 +4,8 @@ package io.multiraft.grader.tests.lab2;
 import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 
-import io.multiraft.grader.campaign.GraderClient;
-import io.multiraft.grader.spec.ScriptedClients;
+import io.multiraft.grader.lab2.campaign.GraderClient;
+import io.multiraft.grader.lab2.spec.ScriptedClients;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.StoreClient;

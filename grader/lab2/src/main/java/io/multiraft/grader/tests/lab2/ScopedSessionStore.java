@@ -2,7 +2,7 @@
 package io.multiraft.grader.tests.lab2;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.harness.ClientNode;
+import io.multiraft.grader.lab2.harness.ClientNode;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;

@@ -10,7 +10,7 @@ import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Inspection;
-import io.multiraft.grader.harness.MeasuredState;
+import io.multiraft.grader.lab3.harness.MeasuredState;
 import io.multiraft.grader.text.Text;
 import io.multiraft.service.Application;
 import io.multiraft.service.StateReader;

@@ -15,7 +15,7 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigReplies;
 import io.multiraft.grader.harness.FieldText;
-import io.multiraft.grader.harness.MeasuredState;
+import io.multiraft.grader.lab3.harness.MeasuredState;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.grader.text.Text;
 import io.multiraft.service.Application;

@@ -13,8 +13,8 @@ import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.REPEAT;
 import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.RESTART;
 
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.grader.campaign.KvDimensions;
 import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Draw;
 import io.multiraft.grader.spec.Pick;

@@ -5,10 +5,10 @@ import static io.multiraft.grader.check.Violation.require;
 
 import io.multiraft.config.Config;
 import io.multiraft.config.Rebalancer;
-import io.multiraft.grader.campaign.ConfigDimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.BalanceChecker;
+import io.multiraft.grader.lab3.campaign.ConfigDimensions;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.tests.ConfigCallText;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab3;
 
-import static io.multiraft.grader.campaign.ConfigCommandGenerator.join;
+import static io.multiraft.grader.lab3.campaign.ConfigCommandGenerator.join;
 import static io.multiraft.grader.tests.ConfigCluster.groups;
 
 import com.google.protobuf.ByteString;

@@ -11,9 +11,9 @@ import static io.multiraft.grader.check.Violation.require;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.harness.ExecutedWrite;
-import io.multiraft.grader.harness.ExecutedWrite.StoredValue;
-import io.multiraft.grader.harness.TrackedKeys;
+import io.multiraft.grader.lab4.harness.ExecutedWrite;
+import io.multiraft.grader.lab4.harness.ExecutedWrite.StoredValue;
+import io.multiraft.grader.lab4.harness.TrackedKeys;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;

@@ -2,8 +2,8 @@
 package io.multiraft.grader.check.shard;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.harness.TrackedKeys;
-import io.multiraft.grader.harness.WrittenRecords;
+import io.multiraft.grader.lab4.harness.TrackedKeys;
+import io.multiraft.grader.lab4.harness.WrittenRecords;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;

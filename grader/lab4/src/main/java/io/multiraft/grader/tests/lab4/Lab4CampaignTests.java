@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
-import io.multiraft.grader.campaign.ShardProfile;
+import io.multiraft.grader.lab4.campaign.ShardProfile;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardTrial;
 import io.multiraft.grader.tests.TxnTrial;
 
 /**
  * Runs with random fault schedules. All oracles check the sharded store; see {@link
- * io.multiraft.grader.campaign.ShardSchedules}.
+ * io.multiraft.grader.lab4.campaign.ShardSchedules}.
  */
 final class Lab4CampaignTests {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
-import io.multiraft.grader.spec.RoutingTask;
+import io.multiraft.grader.lab4.spec.RoutingTask;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardTrial;
 import org.junit.jupiter.api.Order;

@@ -12,8 +12,8 @@ import static io.multiraft.grader.tests.lab4.Lab4Steps.crashOf;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
 import static io.multiraft.kv.KvCommands.command;
 
-import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
+import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
 import io.multiraft.grader.tests.Graded;

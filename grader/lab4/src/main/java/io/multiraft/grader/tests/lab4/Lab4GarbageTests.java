@@ -12,9 +12,9 @@ import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.grpc.MethodDescriptor;
-import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
+import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
 import io.multiraft.grader.spec.Cases;

@@ -16,8 +16,8 @@ import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
-import io.multiraft.grader.campaign.GraderClient;
 import io.multiraft.grader.check.shard.ChunkTraffic;
+import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.PendingResult;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
-import io.multiraft.grader.spec.ClientStage;
-import io.multiraft.grader.spec.RoutingTask;
-import io.multiraft.grader.spec.ShardStage;
+import io.multiraft.grader.lab2.spec.ClientStage;
+import io.multiraft.grader.lab4.spec.RoutingTask;
+import io.multiraft.grader.lab4.spec.ShardStage;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardTrial;
 import org.junit.jupiter.api.Order;

@@ -15,8 +15,8 @@ import static io.multiraft.grader.tests.lab4.TxnScripts.unusualKeys;
 import static io.multiraft.grader.tests.lab4.TxnScripts.widest;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.spec.TxnStep;
-import io.multiraft.grader.spec.TxnStep.Fate;
+import io.multiraft.grader.lab4.spec.TxnStep;
+import io.multiraft.grader.lab4.spec.TxnStep.Fate;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.TxnTrial;
 import io.multiraft.kv.rpc.Operation;

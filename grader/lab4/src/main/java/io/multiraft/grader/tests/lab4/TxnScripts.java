@@ -2,11 +2,11 @@
 package io.multiraft.grader.tests.lab4;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.lab4.spec.TxnProfile;
+import io.multiraft.grader.lab4.spec.TxnStep;
+import io.multiraft.grader.lab4.spec.TxnStep.Fate;
+import io.multiraft.grader.lab4.spec.TxnStep.Mishap;
 import io.multiraft.grader.spec.Pick;
-import io.multiraft.grader.spec.TxnProfile;
-import io.multiraft.grader.spec.TxnStep;
-import io.multiraft.grader.spec.TxnStep.Fate;
-import io.multiraft.grader.spec.TxnStep.Mishap;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.shard.Key2BucketID;

@@ -4,7 +4,7 @@ package io.multiraft.grader.tests.lab3;
 import io.multiraft.config.Config;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.config.CommandRules;
-import io.multiraft.grader.spec.PairTable;
+import io.multiraft.grader.lab4.spec.PairTable;
 import io.multiraft.grader.tests.ConfigTrial;
 import io.multiraft.grader.tests.RunMetrics;
 import io.multiraft.grader.tests.Trial;

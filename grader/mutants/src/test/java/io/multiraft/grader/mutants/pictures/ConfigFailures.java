@@ -8,7 +8,7 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
-import io.multiraft.grader.harness.ConfigHarness;
+import io.multiraft.grader.lab3.harness.ConfigHarness;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.node.Address;
 import io.multiraft.service.ServiceOptions;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants.pictures;
 
-import io.multiraft.grader.harness.KvHarness;
+import io.multiraft.grader.lab2.harness.KvHarness;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.KvReply;

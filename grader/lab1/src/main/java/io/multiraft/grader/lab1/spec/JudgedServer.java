@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab1.spec;
+
+import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.raft.RaftConfig;
+import io.multiraft.raft.RaftOptions;
+import io.multiraft.raft.Role;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** What all rules of the {@link RaftJudge} know about the server under test, {@code n1}. */
+public final class JudgedServer {
+    /** One millisecond. All times are in microseconds. */
+    static final long MILLI = 1_000;
+
+    /** Heartbeats and elections may be late by this much. */
+    static final long TOLERANCE = 25 * MILLI;
+
+    /**
+     * How the server's reply to a request will be checked.
+     *
+     * @param decidesState whether only the reply shows which of several permitted states is next
+     */
+    record ReplyCheck(boolean decidesState, Consumer<Message> check) {}
+
+    private final Simulation simulation;
+    private final Supplier<InspectedServer> server;
+    private final List<String> peers;
+    private final RaftOptions options;
+    private ServerState state = ServerState.INITIAL;
+
+    /** True from a crash until the server has started again and was checked. */
+    private boolean isRestarting;
+
+    /**
+     * Judges the first member of {@code config}.
+     *
+     * @param server returns the server, which is a new object after each boot
+     */
+    JudgedServer(Simulation simulation, Supplier<InspectedServer> server, RaftConfig config) {
+        this.simulation = simulation;
+        this.server = server;
+        this.peers = config.members().stream().skip(1).map(Address::text).toList();
+        this.options = config.options();
+    }
+
+    /** What the specification knows about the server. */
+    public ServerState state() {
+        return state;
+    }
+
+    void become(ServerState next) {
+        state = next;
+    }
+
+    InspectedServer server() {
+        return server.get();
+    }
+
+    List<String> peers() {
+        return peers;
+    }
+
+    RaftOptions options() {
+        return options;
+    }
+
+    long heartbeatInterval() {
+        return options.heartbeatInterval().toNanos() / 1_000;
+    }
+
+    long nowMicros() {
+        return simulation.nowMicros();
+    }
+
+    boolean isRestarting() {
+        return isRestarting;
+    }
+
+    void setRestarting(boolean restarting) {
+        isRestarting = restarting;
+    }
+
+    /** Index of the last entry that the server has removed from the beginning of its log; 0 if there is none. */
+    public long compactedIndex() {
+        return server.get().status().map(status -> status.firstIndex() - 1).orElse(0L);
+    }
+
+    int majority() {
+        return RaftSpecification.majority(peers.size() + 1);
+    }
+
+    static Text name(Role role) {
+        return switch (role) {
+            case FOLLOWER -> Text.of("raft-spec.a-follower");
+            case CANDIDATE -> Text.of("raft-spec.a-candidate");
+            case LEADER -> Text.of("raft-spec.the-leader");
+        };
+    }
+
+    static Text describeLeader(Optional<String> leader) {
+        return leader.map(address -> Text.of("raft-spec.leader-is", address))
+                .orElse(Text.of("raft-spec.leader-unknown"));
+    }
+
+    /** Like {@link Violation#require}; the finding has the server under test as an argument. */
+    static void require(boolean holds, Property property, Supplier<Text> facts) {
+        if (!holds) {
+            throw violation(property, facts.get());
+        }
+    }
+
+    /** The same for {@link Efficiency#require}. */
+    static void requireEfficiency(boolean holds, Property property, Supplier<Text> facts) {
+        Efficiency.require(holds, property, () -> aboutServer(facts.get()));
+    }
+
+    static Violation violation(Property property, Text facts) {
+        return new Violation(property, aboutServer(facts));
+    }
+
+    private static Text aboutServer(Text facts) {
+        return Text.concat(facts.asSentence(), Text.of("raft.about-server", "n1"));
+    }
+
+    public long term() {
+        return state.term();
+    }
+
+    public Role role() {
+        return state.role();
+    }
+
+    public long commitIndex() {
+        return state.commitIndex();
+    }
+
+    public LogModel log() {
+        return state.log();
+    }
+
+    /** Like the method above, for the property {@code PROTOCOL}. */
+    static void require(boolean holds, Supplier<Text> facts) {
+        require(holds, Property.PROTOCOL, facts);
+    }
+
+    static void checkReplyTerm(Message request, long actual, long expected) {
+        Supplier<Text> facts = () -> Text.of("raft-spec.wrong-reply-term", expected, request.methodName(), actual);
+        require(actual == expected, actual < expected ? Property.MONOTONICITY : Property.PROTOCOL, facts);
+    }
+}

@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab1.spec;
+
+import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
+import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.raft.RaftMonitor;
+import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
+import io.multiraft.grader.sim.DiskModel;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.Observer;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Cases;
+import io.multiraft.grader.spec.Folding;
+import io.multiraft.grader.spec.ModelBasedTest;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.raft.ChangeResult;
+import io.multiraft.raft.MemberChange;
+import io.multiraft.raft.Raft;
+import io.multiraft.raft.RaftConfig;
+import io.multiraft.raft.RaftFactory;
+import io.multiraft.raft.RaftOptions;
+import io.multiraft.raft.RaftStatus;
+import io.multiraft.raft.rpc.RequestVoteRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** One execution of a {@link Script}. After each event, the rules of the optional steps judge the server n1. */
+public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements Observer {
+    private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
+
+    /** Enough for a request and its reply, and for a sync of the disk. */
+    static final long MOMENT = 6_000;
+
+    /** {@code TRAFFIC_PAUSE + MOMENT < heartbeat interval}, so that a timer which traffic restarts never fires. */
+    private static final long TRAFFIC_PAUSE = 34_000;
+
+    private final Script script;
+    private final String step;
+    private final Simulation simulation;
+    private final RaftConfig config;
+    private final RaftMonitor monitor;
+    private final OptionalStepsHarness harness;
+    public final ScriptedServer n1;
+    private final PreVoteRules preVote;
+    public final TransferRules transfer;
+    private final MembershipRules membership;
+    private final ReadRules reads;
+    private ScriptedPeers peers;
+    private ScriptedReplies replies;
+    private ScriptedRequests requests;
+
+    /** The highest index that n1 has ever known to be committed. */
+    private long committedIndex;
+
+    private int commandCount;
+
+    OptionalStepsModelTest(Script script, String step, RaftFactory factory, long seed) {
+        this.script = script;
+        this.step = step;
+        simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
+        RaftOptions options = RaftOptions.DEFAULT.withHeartbeatInterval(Duration.ofMillis(script.heartbeatMillis));
+        config = new RaftConfig(script.voters, options.withPreVote());
+        monitor = new RaftMonitor(simulation, hasChanges() ? Script.SERVERS : script.voters.size(), false);
+        n1 = new ScriptedServer(simulation, config);
+        harness = hasChanges()
+                ? new OptionalStepsHarness(simulation, factory, n1, monitor.membersListener())
+                : new OptionalStepsHarness(simulation, factory, n1);
+        preVote = new PreVoteRules(n1);
+        transfer = new TransferRules(n1);
+        membership = new MembershipRules(n1);
+        reads = new ReadRules(n1);
+    }
+
+    private boolean hasChanges() {
+        return step.equals("1G");
+    }
+
+    @Override
+    protected Folding folding() {
+        return Folding.NONE.withResults("raft-optional.grants").withIntroductions("raft-optional.group-begins");
+    }
+
+    @Override
+    public Optional<Simulation> simulation() {
+        return Optional.of(simulation);
+    }
+
+    @Override
+    public void execute(List<ScriptStep> steps) {
+        List.of(n1, membership, reads, this, preVote, transfer, monitor).forEach(simulation::addObserver);
+        peers = new ScriptedPeers(simulation);
+        replies = new ScriptedReplies(this, n1, peers, preVote, membership);
+        requests = new ScriptedRequests(this, simulation, n1, peers, preVote, transfer);
+        simulation.addNode(SELF, harness.nodeFactory(config, script.entriesPerCompaction));
+        attach();
+        harness.requireWritten(step, SELF);
+        record(Text.of("raft-optional.group-begins", Text.list(script.voters)));
+        steps.forEach(this::executeAndCheck);
+    }
+
+    private void executeAndCheck(ScriptStep next) {
+        execute(next);
+        run(MOMENT);
+        preVote.checkTerm(transfer::hasRequested);
+        if (hasChanges()) {
+            membership.checkMembers(next instanceof ScriptStep.Restart);
+        }
+    }
+
+    private void execute(ScriptStep next) {
+        announce(next, n1);
+        if (next instanceof ScriptStep.Wait wait) {
+            long micros = wait.heartbeats() * n1.heartbeat;
+            checkProgress(micros, () -> recordWait(micros / 1_000, () -> run(micros)));
+        } else if (next instanceof ScriptStep.Repeat repeat) {
+            repeat(repeat.traffic(), repeat.heartbeats() * n1.heartbeat);
+        } else if (next instanceof ScriptStep.StaleHeartbeat) {
+            requests.staleHeartbeat();
+        } else if (next instanceof ScriptStep.StaleReplies) {
+            replies.replyToEarlierTerm();
+        } else if (next instanceof ScriptStep.RepliesToFormerLeader) {
+            replies.replyToFormerLeader();
+        } else if (next instanceof ScriptStep.LateTimeoutNowReply late) {
+            replies.replyToTimeoutNow(RaftHarness.address(late.peer()));
+        } else if (next instanceof ScriptStep.Lead lead) {
+            requests.lead(Optional.empty(), lead);
+        } else if (next instanceof ScriptStep.LeadAfterMissedChange lead) {
+            requests.lead(Optional.of(lead.missed()), lead.request());
+        } else if (next instanceof ScriptStep.Ask ask) {
+            requests.ask(ask);
+        } else if (next instanceof ScriptStep.AwaitPreVote) {
+            record(Text.of("raft-optional.awaits-pre-vote"));
+            replies.awaitCampaign();
+        } else if (next instanceof ScriptStep.Answer answer) {
+            Address peer = RaftHarness.address(answer.peer());
+            peers.takeVoteRequest(peer, answer.oldest()).ifPresent(request -> replies.answer(request, answer.reply()));
+        } else if (next instanceof ScriptStep.Elect) {
+            replies.elect();
+        } else if (next instanceof ScriptStep.Connect connect) {
+            replies.connect(connect);
+        } else if (next instanceof ScriptStep.LateReply late) {
+            if (n1.isLeader() && peers.replyLate(RaftHarness.address(late.peer()))) {
+                record(Text.of("raft-optional.replies-late", RaftHarness.address(late.peer())));
+            }
+        } else if (next instanceof ScriptStep.TimeoutNow timeoutNow) {
+            requests.timeoutNow(timeoutNow.stale());
+        } else if (next instanceof ScriptStep.Restart) {
+            record(Text.of("raft-optional.restarts"));
+            simulation.powerOff(simulation.node(SELF), 0);
+            simulation.powerOn(simulation.node(SELF));
+            attach();
+        } else {
+            serve(next);
+        }
+    }
+
+    long committedIndex() {
+        return committedIndex;
+    }
+
+    /** The peer with this number; before step 1G, another one if it is not a member. */
+    Address sender(int number) {
+        return RaftHarness.address(hasChanges() ? number : 2 + (number - 2) % (script.voters.size() - 1));
+    }
+
+    void silencePeers() {
+        peers.addresses().forEach(peer -> peers.connect(peer, Script.Link.SILENT));
+        run(MOMENT);
+    }
+
+    // ---- time -------------------------------------------------------------------------------------------------------
+
+    private void attach() {
+        List<Raft> booted = new ArrayList<>();
+        harness.call(SELF, "status()", raft -> {
+            n1.attach(raft);
+            booted.add(raft);
+        });
+        simulation.runUntil(n1.now() + n1.minTimeout, () -> !booted.isEmpty());
+    }
+
+    void run(long micros) {
+        run(micros, () -> false);
+    }
+
+    boolean run(long micros, BooleanSupplier isDone) {
+        return simulation.runUntil(n1.now() + micros, () -> {
+            RaftStatus status = n1.status();
+            n1.addNoOpsUpTo(status.lastIndex());
+            committedIndex = Math.max(committedIndex, Math.max(status.commitIndex(), monitor.committedIndex()));
+            peers.handleRequests();
+            n1.stepDown.ifPresent(this::checkStepDown);
+            membership.checkDeadlines();
+            reads.checkResults();
+            preVote.checkDeadlines(membership.mustCampaign());
+            transfer.checkDeadlines(peers::replies);
+            return isDone.getAsBoolean();
+        });
+    }
+
+    private void repeat(ScriptStep traffic, long micros) {
+        long end = n1.now() + micros;
+        checkProgress(
+                micros,
+                () -> Cases.repeat(
+                        this,
+                        () -> executeAndCheck(traffic),
+                        (TRAFFIC_PAUSE + MOMENT) / 1_000,
+                        () -> run(TRAFFIC_PAUSE),
+                        rounds -> n1.now() < end));
+    }
+
+    /** Checks what n1 achieves during {@code wait}, which takes at least {@code micros}. */
+    private void checkProgress(long micros, Runnable wait) {
+        Map<Address, Long> confirmed = Map.copyOf(n1.confirmed);
+        long lastIndex = n1.log.size();
+        wait.run();
+        if (n1.members().index() > lastIndex) {
+            return; // the new members have had less time
+        }
+        if (hasChanges()) {
+            membership.checkAfterWait(micros, confirmed, lastIndex, peers::replies);
+        }
+        reads.checkAfterWait(micros, peers::replies);
+    }
+
+    // ---- rules that concern several steps ---------------------------------------------------------------------------
+
+    private void checkStepDown(RaftStatus status) {
+        n1.stepDown = Optional.empty();
+        long removal = n1.members().index();
+        if (preVote.mayStepDown() || transfer.hasHandedOver() || (!n1.isVoter() && removal <= status.commitIndex())) {
+            return;
+        }
+        require(
+                false,
+                () -> n1.isVoter()
+                        ? Text.of("raft-optional.steps-down-with-quorum", status.term(), n1.minTimeout / 1_000)
+                        : Text.of("raft-optional.steps-down-before-commit", removal, status.commitIndex()));
+    }
+
+    @Override
+    public void onSend(Message message) {
+        if (message.isReply()
+                || !message.from().equals(SELF)
+                || !message.methodName().equals("RequestVote")) {
+            return;
+        }
+        RequestVoteRequest request = message.parse(RequestVoteRequest.parser());
+        long term = request.getTerm();
+        boolean isRequested = transfer.hasRequested(term);
+        require(
+                isRequested || preVote.isSupported(term),
+                () -> requests.isAfterStaleTimeoutNow()
+                        ? Text.of("raft-optional.stale-timeout-now-obeyed", term)
+                        : Text.of(
+                                "raft-optional.election-without-pre-votes",
+                                term,
+                                Text.list(n1.members().voters())));
+        boolean isMarked = request.getLeadershipTransfer();
+        require(
+                isMarked == isRequested,
+                () -> Text.of("raft-optional.wrong-transfer-mark", term, isMarked, isRequested));
+    }
+
+    // ---- the service ------------------------------------------------------------------------------------------------
+
+    private void serve(ScriptStep next) {
+        if (next instanceof ScriptStep.Transfer request) {
+            Address target = RaftHarness.address(request.target());
+            callServer(OptionalStepsHarness.nameOfTransfer(target), raft -> transfer.transfer(raft, target));
+        } else if (next instanceof ScriptStep.Change request) {
+            MemberChange change = request.change();
+            callServer(
+                    OptionalStepsHarness.nameOf(change),
+                    raft -> membership.change(change, transfer, () -> change(raft, change)));
+        } else if (next instanceof ScriptStep.Propose) {
+            callServer("propose(…)", raft -> transfer.propose(raft, newCommand()));
+        } else {
+            callServer("readIndex(…)", raft -> {
+                reads.read(raft);
+                return () -> {};
+            });
+        }
+    }
+
+    /** A server that joins has an empty disk, even if it has been a member before. */
+    private ChangeResult change(Raft raft, MemberChange change) {
+        ChangeResult result = harness.change(SELF, raft, change);
+        if (result == ChangeResult.ACCEPTED
+                && change.kind() == MemberChange.Kind.ADD_LEARNER
+                && !change.server().equals(SELF)) {
+            peers.wipe(change.server());
+            n1.forget(change.server());
+        }
+        return result;
+    }
+
+    /** Runs {@code action} in an event of n1, and afterwards the check that it returns. */
+    private void callServer(String name, Function<Raft, Runnable> action) {
+        record(Text.of("raft-optional.service-calls", name));
+        List<Runnable> checks = new ArrayList<>();
+        harness.call(SELF, name, raft -> checks.add(action.apply(raft)));
+        run(n1.minTimeout, () -> !checks.isEmpty());
+        checks.forEach(Runnable::run);
+    }
+
+    ByteString newCommand() {
+        return ByteString.copyFromUtf8("c" + ++commandCount);
+    }
+}

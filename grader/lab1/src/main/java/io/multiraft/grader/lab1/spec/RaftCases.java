@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab1.spec;
+
+import com.google.common.collect.Maps;
+import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.lab1.campaign.RaftDimensions;
+import io.multiraft.grader.lab1.spec.RaftStep.AllReply;
+import io.multiraft.grader.lab1.spec.RaftStep.CommandSize;
+import io.multiraft.grader.lab1.spec.RaftStep.Compact;
+import io.multiraft.grader.lab1.spec.RaftStep.CompactEarlier;
+import io.multiraft.grader.lab1.spec.RaftStep.FillLog;
+import io.multiraft.grader.lab1.spec.RaftStep.FinishWork;
+import io.multiraft.grader.lab1.spec.RaftStep.Propose;
+import io.multiraft.grader.lab1.spec.RaftStep.Read;
+import io.multiraft.grader.lab1.spec.RaftStep.RepeatRequest;
+import io.multiraft.grader.lab1.spec.RaftStep.Reply;
+import io.multiraft.grader.lab1.spec.RaftStep.RequestVoteAndLose;
+import io.multiraft.grader.lab1.spec.RaftStep.Restart;
+import io.multiraft.grader.lab1.spec.RaftStep.Wait;
+import io.multiraft.grader.spec.Cases;
+import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.QueuePosition;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The {@link Cases} of a {@link RaftModelTest}. */
+public final class RaftCases {
+    /** The first peer lacks more entries than a compacted log may keep. */
+    private static final RaftStep FILL_LOG = new FillLog(RaftDimensions.TRAILING_ENTRIES + 4, /* lags= */ true);
+
+    private static final RaftStep ALL_REPLY = new AllReply(0, /* silentPeers= */ 0, /* losesOlderRequests= */ false);
+    private static final RaftStep OTHERS_REPLY = new AllReply(0, /* silentPeers= */ 1, /* losesOlderRequests= */ false);
+    private static final RaftStep PROPOSE = new Propose(CommandSize.SHORT);
+    private static final RaftStep READ = new Read(/* hasFollowUp= */ false);
+    private static final Reply REPLY = new Reply(Pick.FIRST, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ false);
+    private static final Reply OLDEST_REPLY =
+            new Reply(Pick.FIRST, QueuePosition.OLDEST, RaftStep.ALL, /* isLate= */ false);
+    private static final Reply LATE_REPLY =
+            new Reply(Pick.FIRST, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ true);
+    private static final List<RaftStep> ELECTION = List.of(Wait.LONGEST, ALL_REPLY);
+
+    private static final Map<RaftTestProfile, List<Case>> CASES =
+            Maps.toMap(List.of(RaftTestProfile.values()), RaftCases::of);
+
+    /** {@code needs} has the values that differ from the usual {@link #situation}. */
+    record Case(List<RaftStep> steps, Situation needs) {}
+
+    private RaftCases() {}
+
+    public static Stream<Case> ofRun(RaftTestProfile profile, long seed) {
+        int runs = switch (profile) {
+            case READS -> 128;
+            case ELECTION -> 256;
+            case COMPACTION -> 1_024;
+            default -> 512;
+        };
+        return Cases.ofRun(CASES.get(profile), runs, seed);
+    }
+
+    /** Only the steps compact the log and propose commands. The peers reply slowly, so they send conflict hints. */
+    static Situation situation(RaftTestProfile profile, long seed) {
+        return profile.dimensions()
+                .draw(seed)
+                .with(RaftDimensions.SERVERS, 3)
+                .with(RaftDimensions.HEARTBEAT_MILLIS, 50)
+                .with(RaftDimensions.COMMAND_BYTES, 0)
+                .with(RaftDimensions.CALLBACKS, false)
+                .with(RaftDimensions.HINTS, true)
+                .with(RaftDimensions.ENTRIES_PER_COMPACTION, 0);
+    }
+
+    private static List<Case> of(RaftTestProfile profile) {
+        List<Case> cases = new ArrayList<>();
+        inUsualSituation(profile).forEach(steps -> cases.add(new Case(steps, Situation.EMPTY)));
+        if (profile == RaftTestProfile.ELECTION) {
+            cases.addAll(votesAfterDefeat());
+        } else if (profile == RaftTestProfile.REPLICATION) {
+            cases.addAll(lateHints());
+        } else if (profile == RaftTestProfile.COMPACTION) {
+            cases.addAll(chunkRepliesInEachRole());
+            cases.addAll(longLossOfChunks());
+            cases.addAll(repliesToOlderSnapshot());
+        } else if (profile == RaftTestProfile.READS) {
+            cases.addAll(readsFromCallbacks());
+        }
+        return cases;
+    }
+
+    private static List<List<RaftStep>> inUsualSituation(RaftTestProfile profile) {
+        List<List<RaftStep>> traffic = List.of(
+                List.of(),
+                List.of(PROPOSE),
+                List.of(new RepeatRequest(0)),
+                List.of(new RequestVoteAndLose(Pick.FIRST, /* termOffset= */ 0, 0, 0)));
+        return switch (profile) {
+            case ELECTION, PERSISTENCE -> List.of();
+            case REPLICATION -> underTraffic(List.of(FILL_LOG), List.of(PROPOSE), traffic);
+            case COMPACTION ->
+                Cases.concat(
+                        staleCompactions(),
+                        underTraffic(
+                                List.of(FILL_LOG, new Compact()),
+                                List.of(PROPOSE),
+                                List.of(List.of(), List.of(PROPOSE), List.of(PROPOSE, new Compact()))));
+            case READS ->
+                Cases.concat(
+                        underTraffic(
+                                List.of(FILL_LOG), List.of(READ), List.of(List.of(), List.of(PROPOSE), List.of(READ))),
+                        underTraffic(
+                                List.of(FILL_LOG),
+                                List.of(PROPOSE, OTHERS_REPLY, READ, PROPOSE),
+                                List.of(List.of(), List.of(PROPOSE), List.of(READ))),
+                        underTraffic(List.of(FILL_LOG, new Compact()), List.of(READ), List.of(List.of(READ))));
+        };
+    }
+
+    /** A new leader gets {@code work}. Its requests are lost in different phases of repairing the first peer's log. */
+    private static List<List<RaftStep>> underTraffic(
+            List<RaftStep> start, List<RaftStep> work, List<List<RaftStep>> kinds) {
+        List<List<RaftStep>> cases = new ArrayList<>();
+        for (List<RaftStep> traffic : kinds) {
+            for (int rounds : List.of(1, 3)) {
+                for (boolean hasBareMajority : List.of(false, true)) {
+                    cases.add(Cases.concat(
+                            start,
+                            ELECTION,
+                            Collections.nCopies(rounds, ALL_REPLY),
+                            work,
+                            List.of(new FinishWork(traffic, hasBareMajority))));
+                }
+            }
+        }
+        return cases;
+    }
+
+    /** A rejection arrives when the follower has acknowledged some entries, and its hint leads back to them. */
+    private static List<Case> lateHints() {
+        List<RaftStep> start = Cases.concat(List.of(FILL_LOG), ELECTION, List.of(new Wait(60), LATE_REPLY, ALL_REPLY));
+        List<RaftStep> end = List.of(OLDEST_REPLY, new RaftStep.DeliverLateReply(Pick.FIRST), new Wait(60));
+        Situation smallRequests = Situation.EMPTY.with(RaftDimensions.PAYLOAD_BYTES, 64);
+        return Stream.of(new Wait(2), new Wait(60), Wait.LONGEST)
+                .map(delay -> new Case(Cases.concat(start, List.of(delay), end), smallRequests))
+                .toList();
+    }
+
+    /** The callback of a read begins the next one. A single server confirms both without any message. */
+    private static List<Case> readsFromCallbacks() {
+        List<RaftStep> steps = Cases.concat(
+                ELECTION, List.of(PROPOSE, ALL_REPLY, new Read(/* hasFollowUp= */ true), ALL_REPLY, ALL_REPLY));
+        return Stream.of(1, 3)
+                .map(servers -> new Case(steps, Situation.EMPTY.with(RaftDimensions.SERVERS, servers)))
+                .toList();
+    }
+
+    /** A vote arrives when another server has won the same election. This needs five servers. */
+    private static List<Case> votesAfterDefeat() {
+        List<Case> cases = new ArrayList<>();
+        for (int winner = 1; winner <= 3; winner++) {
+            RaftStep heartbeat = new RaftStep.AppendEntries(
+                    new RaftStep.Leader(/* isNew= */ false, new Pick(winner), /* isOldest= */ false),
+                    /* newEntries= */ 0,
+                    /* commits= */ false,
+                    RaftStep.PrevEntry.NONE,
+                    RaftStep.Portion.NOTHING);
+            RaftStep rival =
+                    new RaftStep.RequestVote(new Pick(winner), /* termOffset= */ 0, 0, /* reachesPeers= */ true);
+            cases.add(new Case(
+                    List.of(Wait.LONGEST, LATE_REPLY, rival, heartbeat, new RaftStep.DeliverLateReply(Pick.FIRST)),
+                    Situation.EMPTY.with(RaftDimensions.SERVERS, 5)));
+        }
+        return cases;
+    }
+
+    /** The reply to a chunk, in the term of the chunk or in a higher one, finds a leader, a follower or a candidate. */
+    private static List<Case> chunkRepliesInEachRole() {
+        RaftStep deposition = new RequestVoteAndLose(new Pick(1), /* termOffset= */ 1, 0, 0);
+        RaftStep delivery = new RaftStep.DeliverLateReply(Pick.FIRST);
+        RaftStep higherTerm = new RaftStep.ReplyInHigherTerm(REPLY);
+        List<List<RaftStep>> endings = List.of(
+                List.of(higherTerm),
+                List.of(PROPOSE, higherTerm),
+                List.of(deposition, higherTerm),
+                List.of(LATE_REPLY, PROPOSE, deposition, delivery),
+                List.of(LATE_REPLY, deposition, Wait.LONGEST, delivery),
+                List.of(deposition, Wait.LONGEST, new RaftStep.ReplyInHigherTerm(OLDEST_REPLY)));
+        List<Case> cases = new ArrayList<>();
+        for (int rounds = 1; rounds <= 3; rounds++) {
+            for (List<RaftStep> ending : endings) {
+                List<RaftStep> steps = Cases.concat(
+                        List.of(FILL_LOG, new Compact()), ELECTION, Collections.nCopies(rounds, ALL_REPLY), ending);
+                for (int chunkBytes : List.of(64, 4_000)) { // many chunks, or a single one
+                    cases.add(new Case(steps, Situation.EMPTY.with(RaftDimensions.PAYLOAD_BYTES, chunkBytes)));
+                }
+            }
+        }
+        return cases;
+    }
+
+    /** Only heartbeats arrive for a long time. If its pauses grow without a limit, the leader then continues too late. */
+    private static List<Case> longLossOfChunks() {
+        return Stream.of(30, 40)
+                .map(seconds -> new Case(
+                        Cases.concat(
+                                List.of(FILL_LOG, new Compact()),
+                                ELECTION,
+                                List.of(ALL_REPLY, new RaftStep.LongWait(seconds, /* answersHeartbeats= */ true))),
+                        Situation.EMPTY))
+                .toList();
+    }
+
+    /** A chunk is lost, and the late done for the previous snapshot arrives, whose last chunk had the same offset. */
+    private static List<Case> repliesToOlderSnapshot() {
+        RaftStep lag = new RaftStep.LeaveBehind(Pick.FIRST);
+        RaftStep finish = new FinishWork(List.of(), /* hasBareMajority= */ false);
+        List<RaftStep> steps = Cases.concat(
+                ELECTION,
+                List.of(lag, new RaftStep.DelayChunkReply(Pick.FIRST, RaftStep.ALL), finish),
+                List.of(lag, new RaftStep.ReplaceChunkReply(Pick.FIRST, Pick.FIRST), finish));
+        return Stream.of(64, 4_000) // many chunks, or a single one
+                .map(chunkBytes -> new Case(steps, Situation.EMPTY.with(RaftDimensions.PAYLOAD_BYTES, chunkBytes)))
+                .toList();
+    }
+
+    /** The service compacts twice. The second index is higher than the first, the same, lower, or 0. */
+    private static List<List<RaftStep>> staleCompactions() {
+        List<RaftStep> sendsSnapshot =
+                Cases.concat(ELECTION, List.of(ALL_REPLY, PROPOSE, OTHERS_REPLY, PROPOSE, OTHERS_REPLY));
+        List<List<RaftStep>> changes = List.of(
+                List.of(),
+                List.of(new Restart(/* keepsRelaxedWrites= */ true)),
+                List.of(RaftStepGenerator.WHOLE_SNAPSHOT),
+                sendsSnapshot,
+                Cases.concat(sendsSnapshot, List.of(new Compact())));
+        List<List<RaftStep>> cases = new ArrayList<>();
+        for (List<RaftStep> change : changes) {
+            for (int back : List.of(1, 2, 5, RaftStep.ALL)) {
+                cases.add(Cases.concat(
+                        List.of(FILL_LOG, new CompactEarlier(2)), change, List.of(new CompactEarlier(back))));
+            }
+        }
+        return cases;
+    }
+}

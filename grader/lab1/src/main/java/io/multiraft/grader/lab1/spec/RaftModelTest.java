@@ -1,0 +1,462 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab1.spec;
+
+import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.lab1.campaign.RaftDimensions;
+import io.multiraft.grader.lab1.spec.RaftStep.CommandSize;
+import io.multiraft.grader.sim.DiskModel;
+import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Cases;
+import io.multiraft.grader.spec.Folding;
+import io.multiraft.grader.spec.ModelBasedTest;
+import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.PlainValues;
+import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.raft.RaftConfig;
+import io.multiraft.raft.RaftFactory;
+import io.multiraft.raft.RaftOptions;
+import io.multiraft.raft.Role;
+import io.multiraft.storage.Keys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A run of a model-based test of Raft: scripted peers test the server {@code n1} with a random sequence of requests,
+ * replies, timeouts and restarts. This class plays the service above the server. {@link ScriptedRaftLeaders} and
+ * {@link ScriptedRaftFollowers} play the peers, and {@link RaftFinalChecks} follow the last step.
+ */
+public final class RaftModelTest extends ModelBasedTest<RaftStep> {
+    static final Address SERVER = RaftHarness.address(1);
+    static final long REPLY_TIMEOUT = 500 * MILLI;
+
+    /** {@code PROPOSAL_INTERVAL <= heartbeat interval < REGULAR_PROPOSALS * PROPOSAL_INTERVAL}. */
+    private static final long PROPOSAL_INTERVAL = 20 * MILLI;
+
+    private static final int REGULAR_PROPOSALS = 6;
+    private static final int PROPOSALS_AT_ONCE = 3;
+
+    /** The heartbeat interval to which the times of the steps refer. */
+    private static final int USUAL_HEARTBEAT_MILLIS = 50;
+
+    /** With this interval, timeouts are 6 to 8 intervals instead of 4 to 8, so no limit follows from another option. */
+    private static final int NARROW_RANGE_HEARTBEAT_MILLIS = 100;
+
+    private static final int MAX_COMMAND_BYTES = 2_000;
+    private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
+
+    private static final List<PlainValues<?>> PLAIN_VALUES = List.of(
+            PlainValues.of(RaftDimensions.SERVERS, 3),
+            PlainValues.of(RaftDimensions.HEARTBEAT_MILLIS, USUAL_HEARTBEAT_MILLIS),
+            PlainValues.lowest(RaftDimensions.COMMAND_BYTES).called("spec.short-commands"),
+            PlainValues.of(RaftDimensions.BINARY, false).called("spec.text-commands"),
+            PlainValues.of(RaftDimensions.PAYLOAD_BYTES, 512 << 10).called("spec.large-messages"),
+            PlainValues.of(RaftDimensions.BATCHES, false).called("spec.no-batches"),
+            PlainValues.of(RaftDimensions.ENTRIES_PER_COMPACTION, 0).called("spec.no-compaction"),
+            PlainValues.of(RaftDimensions.CALLBACKS, false).called("spec.no-callbacks"));
+
+    private final RaftFactory factory;
+    private final Simulation simulation;
+    private final RaftConfig config;
+    private final Situation situation;
+    private final int commandBytes;
+    private final RaftFinalChecks.Extras extraChecks;
+    public final JudgedServer n1;
+    private final RaftJudge judge;
+    private final ReadJudge readJudge;
+    private final List<ScriptedRaftPeer> peers = new ArrayList<>();
+    private final ScriptedRaftLeaders leaders;
+    private final ScriptedRaftFollowers followers;
+    private final RaftTestProfile profile;
+    private Optional<RaftStage> stage = Optional.empty();
+    private InspectedServer server;
+    private int commandCount;
+
+    private RaftModelTest(RaftTestProfile profile, RaftFactory factory, long seed, Situation situation) {
+        this.profile = profile;
+        this.factory = factory;
+        this.situation = situation;
+        this.simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
+        this.commandBytes = situation.get(RaftDimensions.COMMAND_BYTES);
+        int heartbeatMillis = situation.get(RaftDimensions.HEARTBEAT_MILLIS);
+        RaftOptions times = RaftOptions.DEFAULT.withHeartbeatInterval(Duration.ofMillis(heartbeatMillis));
+        RaftOptions options = new RaftOptions(
+                times.heartbeatInterval(),
+                heartbeatMillis == NARROW_RANGE_HEARTBEAT_MILLIS
+                        ? times.heartbeatInterval().multipliedBy(6)
+                        : times.electionTimeoutMin(),
+                times.electionTimeoutMax(),
+                situation.get(RaftDimensions.PAYLOAD_BYTES),
+                MAX_COMMAND_BYTES,
+                situation.get(RaftDimensions.BATCHES));
+        this.config = new RaftConfig(
+                IntStream.rangeClosed(1, situation.get(RaftDimensions.SERVERS))
+                        .mapToObj(RaftHarness::address)
+                        .toList(),
+                options);
+        this.n1 = new JudgedServer(simulation, () -> server, config);
+        this.judge = new RaftJudge(n1, profile.hasRestarts());
+        this.readJudge = new ReadJudge(n1);
+        SimRandom random = SimRandom.of(seed, 0x434F4E56);
+        this.extraChecks = new RaftFinalChecks.Extras(
+                random.nextBoolean(),
+                random.chancePermille(300),
+                profile == RaftTestProfile.READS && random.chancePermille(250),
+                situation.get(RaftDimensions.SILENCE));
+        this.leaders = new ScriptedRaftLeaders(this, n1, judge, profile, peers);
+        this.followers = new ScriptedRaftFollowers(this, n1, peers);
+    }
+
+    /** The random steps that belong to {@code seed}. */
+    public static RandomSteps<?> random(RaftTestProfile profile, RaftFactory factory, long seed) {
+        Situation situation = profile.dimensions().draw(seed);
+        return new RandomSteps<>(
+                new RaftStepGenerator(profile, seed).drawSteps(situation),
+                situation,
+                PLAIN_VALUES,
+                plainer -> new RaftModelTest(profile, factory, seed, plainer));
+    }
+
+    /** The same, restricted to what a server can handle at {@code stage}. */
+    public static RandomSteps<?> random(RaftStage stage, RaftFactory factory, long seed) {
+        Situation situation = stage.restrict(stage.profile().dimensions().draw(seed));
+        return new RandomSteps<>(new RaftStageSteps(stage, seed).draw(situation), situation, PLAIN_VALUES, plainer -> {
+            RaftModelTest test = new RaftModelTest(stage.profile(), factory, seed, plainer);
+            test.stage = Optional.of(stage);
+            return test;
+        });
+    }
+
+    /** The {@link Cases} that belong to the run with this seed. */
+    public static Stream<RandomSteps<?>> cases(RaftTestProfile profile, RaftFactory factory, long seed) {
+        return RaftCases.ofRun(profile, seed).map(each -> ofCase(profile, factory, seed, each));
+    }
+
+    /**
+     * The random steps of a {@link RaftStage} of this profile, in some of the runs. They reach situations that other
+     * random steps rarely reach, so a bug could otherwise fail the check of a task and cost no point.
+     */
+    public static Stream<RandomSteps<?>> stages(RaftTestProfile profile, RaftFactory factory, long seed) {
+        List<RaftStage> stages = Stream.of(RaftStage.values())
+                .filter(stage -> stage.profile() == profile)
+                .toList();
+        // the low bits of the seed choose the stage, so they must not choose its situation, too
+        return Cases.ofRun(stages, profile.hasSnapshots() ? 32 : 8, seed)
+                .map(stage -> random(stage, factory, SimRandom.mix(seed, stage.name())));
+    }
+
+    static RandomSteps<RaftStep> ofCase(
+            RaftTestProfile profile, RaftFactory factory, long seed, RaftCases.Case script) {
+        return new RandomSteps<>(
+                script.steps(),
+                () -> new RaftModelTest(
+                        profile,
+                        factory,
+                        seed,
+                        RaftCases.situation(profile, seed).with(script.needs())));
+    }
+
+    @Override
+    protected Folding folding() {
+        return Folding.NONE
+                .withResults("raft-spec.new-role", "raft-spec.now-leader")
+                .withIntroductions(
+                        "spec.group-size", "raft-spec.all-reply", "raft-spec.requests-lost", "raft-spec.final-checks");
+    }
+
+    @Override
+    public Optional<Simulation> simulation() {
+        return Optional.of(simulation);
+    }
+
+    @Override
+    public void execute(List<RaftStep> steps) {
+        simulation.addObserver(judge);
+        simulation.addObserver(readJudge);
+        simulation.addObserver(followers);
+        for (String peer : n1.peers()) {
+            peers.add(new ScriptedRaftPeer(
+                    simulation.addScriptedPeer(new Address(peer)), situation.get(RaftDimensions.HINTS)));
+        }
+        simulation.addNode(SERVER, report -> {
+            server = new InspectedServer(
+                    factory,
+                    config,
+                    situation.get(RaftDimensions.CALLBACKS),
+                    situation.get(RaftDimensions.ENTRIES_PER_COMPACTION),
+                    report);
+            return server;
+        });
+        GroupSize.recordIfUnusual(this, config.members().size());
+        try {
+            if (stage.isPresent()) {
+                executeAt(stage.get(), steps);
+                return;
+            }
+            steps.forEach(this::execute);
+            finalChecks().examine(extraChecks);
+        } catch (Violation e) {
+            followers.correctTranscript(e.finding().facts());
+            throw e;
+        }
+    }
+
+    private RaftFinalChecks finalChecks() {
+        return new RaftFinalChecks(this, profile, n1, readJudge, peers, leaders, followers);
+    }
+
+    private void executeAt(RaftStage reached, List<RaftStep> steps) {
+        Runnable run = () -> {
+            for (RaftStep step : steps) {
+                if (reached.permits(step, n1.role())) {
+                    execute(step);
+                }
+            }
+            if (reached == RaftStage.TRANSFER) {
+                finalChecks().examine(extraChecks);
+            } else if (reached.receivesEntries()) {
+                finalChecks().examineAsFollower();
+            }
+        };
+        if (reached.canReachGap()) {
+            runUpToGap(run);
+        } else {
+            run.run();
+        }
+    }
+
+    // ==== Steps ======================================================================================================
+
+    void execute(RaftStep step) {
+        announce(step, n1);
+        boolean wasCandidate = n1.role() == Role.CANDIDATE;
+        if (step instanceof RaftStep.Wait wait) {
+            waitFor(wait);
+        } else if (step instanceof RaftStep.LongWait wait) {
+            waitLong(wait);
+        } else if (step instanceof RaftStep.FillLog fill && peers.size() < 2) {
+            fillOwnLog(fill);
+        } else if (step instanceof RaftStep.Propose proposal) {
+            propose(proposal.size());
+        } else if (step instanceof RaftStep.ProposeAtOnce proposals) {
+            proposeAtOnce(proposals.each().size());
+        } else if (step instanceof RaftStep.ProposeRegularly) {
+            proposeRegularly();
+        } else if (step instanceof RaftStep.ProposeBeforeElection proposal) {
+            proposeJustBeforeElection(proposal);
+        } else if (step instanceof RaftStep.Restart restart) {
+            restart(restart.keepsRelaxedWrites());
+        } else if (step instanceof RaftStep.Compact) {
+            compact();
+        } else if (step instanceof RaftStep.CompactEarlier earlier) {
+            compactUpTo(Math.max(0, server.appliedCommands().size() - earlier.back()));
+        } else if (step instanceof RaftStep.FinishWork work) {
+            new RaftProgressCheck(this, n1, judge.snapshotRules(), readJudge, peers, followers).execute(work);
+        } else if (step instanceof RaftStep.Read read) {
+            read(read.hasFollowUp());
+        } else if (!peers.isEmpty()) {
+            letPeersAct(step);
+        }
+        if (wasCandidate && n1.role() == Role.LEADER) {
+            record(Text.of("raft-spec.now-leader", n1.term()));
+        }
+    }
+
+    private void letPeersAct(RaftStep step) {
+        if (step instanceof RaftStep.RequestVote request) {
+            leaders.requestVote(request);
+        } else if (step instanceof RaftStep.RequestVoteAndLose request) {
+            leaders.requestVoteAndLose(request);
+        } else if (step instanceof RaftStep.AppendEntries request) {
+            leaders.appendEntries(request);
+        } else if (step instanceof RaftStep.RaiseTerms raise) {
+            leaders.raiseTerms(raise.term());
+        } else if (step instanceof RaftStep.FillLog fill) {
+            leaders.fillLog(fill);
+        } else if (step instanceof RaftStep.InstallSnapshot request) {
+            leaders.installSnapshot(request);
+        } else if (step instanceof RaftStep.RepeatRequest request) {
+            leaders.repeatRequest(request);
+        } else if (step instanceof RaftStep.Reply reply) {
+            followers.reply(reply);
+        } else if (step instanceof RaftStep.ReplyInHigherTerm higher) {
+            followers.replyInHigherTerm(higher.reply());
+        } else if (step instanceof RaftStep.AllReply replies) {
+            followers.replyFromAll(replies);
+        } else if (step instanceof RaftStep.LeaveBehind lag) {
+            lagging(lag.peer()).leaveBehind();
+        } else if (step instanceof RaftStep.DelayChunkReply delay) {
+            lagging(delay.peer()).delayReply(delay.answeredChunks());
+        } else if (step instanceof RaftStep.ReplaceChunkReply replacement) {
+            lagging(replacement.peer()).replaceReply(replacement.reply());
+        } else {
+            followers.deliverLateReply(((RaftStep.DeliverLateReply) step).reply());
+        }
+    }
+
+    private LaggingFollower lagging(Pick peer) {
+        return new LaggingFollower(this, n1, peers, followers, peer.from(peers));
+    }
+
+    void run(long micros) {
+        simulation.runUntil(simulation.nowMicros() + micros);
+        judge.observe();
+        readJudge.judgePendingReads();
+    }
+
+    boolean runUntil(long timeout, BooleanSupplier condition) {
+        boolean holds = simulation.runUntil(simulation.nowMicros() + timeout, condition);
+        judge.observe();
+        return holds;
+    }
+
+    void waitFor(RaftStep.Wait wait) {
+        long heartbeatMillis = config.options().heartbeatInterval().toMillis();
+        long millis = Math.max(1, wait.millis() * heartbeatMillis / USUAL_HEARTBEAT_MILLIS);
+        Role before = n1.role();
+        long term = n1.term();
+        recordWait(millis, () -> run(millis * MILLI));
+        if (n1.role() != before || n1.term() != term) {
+            Text role = n1.role() == Role.LEADER ? Text.of("raft-spec.a-leader") : JudgedServer.name(n1.role());
+            record(Text.of("raft-spec.new-role", role, n1.term()));
+        }
+    }
+
+    /** The requests of the server are lost for a long time, perhaps except for its heartbeats. */
+    private void waitLong(RaftStep.LongWait wait) {
+        record(
+                wait.answersHeartbeats()
+                        ? Text.of("raft-spec.only-heartbeats-arrive", wait.seconds())
+                        : Text.of("raft-spec.nothing-arrives", wait.seconds()));
+        long end = simulation.nowMicros() + wait.seconds() * MILLI * 1_000;
+        while (simulation.nowMicros() < end) {
+            run(n1.heartbeatInterval());
+            followers.loseRequests(wait.answersHeartbeats());
+        }
+        run(2 * MILLI);
+    }
+
+    /** Without a majority of peers, only the server itself can create a long log. */
+    private void fillOwnLog(RaftStep.FillLog fill) {
+        record(Text.of("raft-spec.proposes-many", fill.entries()));
+        for (int i = 0; i < fill.entries(); i++) {
+            submit(InspectedServer.PROPOSE, newCommand(CommandSize.SHORT));
+            run(MILLI / 10);
+        }
+        run(MILLI);
+    }
+
+    // ---- the service, and restarts ----------------------------------------------------------------------------------
+
+    void submit(String task, ByteString argument) {
+        simulation.submit(SERVER, task, argument, result -> {});
+    }
+
+    ByteString newCommand(CommandSize size) {
+        int bytes = switch (size) {
+            case SHORT -> 0;
+            case USUAL -> commandBytes;
+            case LARGEST -> MAX_COMMAND_BYTES;
+            case TOO_LARGE -> MAX_COMMAND_BYTES + 1;
+        };
+        return RaftDimensions.command("c" + ++commandCount, bytes, situation.get(RaftDimensions.BINARY));
+    }
+
+    void propose(CommandSize size) {
+        ByteString command = newCommand(size);
+        record(Text.of("raft-spec.proposes", command.size()));
+        submit(InspectedServer.PROPOSE, command);
+        run(MILLI);
+    }
+
+    private void proposeAtOnce(CommandSize size) {
+        if (!judge.mustRemainLeaderFor(MILLI)) {
+            propose(size);
+            return;
+        }
+        SimNode node = simulation.node(SERVER);
+        simulation.setPaused(node, true);
+        for (int i = 0; i < PROPOSALS_AT_ONCE; i++) {
+            ByteString command = newCommand(size);
+            record(Text.of("raft-spec.proposes", command.size()));
+            submit(InspectedServer.PROPOSE, command);
+        }
+        simulation.after(1, () -> simulation.setPaused(node, false));
+        run(MILLI);
+    }
+
+    /** Keeps the server busy with proposals. It must still meet its other deadlines, for example for heartbeats. */
+    private void proposeRegularly() {
+        record(Text.of("raft-spec.proposes-regularly", PROPOSAL_INTERVAL / MILLI, REGULAR_PROPOSALS));
+        for (int i = 0; i < REGULAR_PROPOSALS; i++) {
+            submit(InspectedServer.PROPOSE, newCommand(CommandSize.USUAL));
+            run(PROPOSAL_INTERVAL);
+        }
+    }
+
+    /**
+     * The server handles a proposal and a request with a higher term in a row, before any timer can fire. A leader that
+     * sends its proposals with a timer must notice that it has stepped down in between. No timer may change the
+     * server's role meanwhile, because the judge could not tell whether this happened before or after the proposal.
+     */
+    private void proposeJustBeforeElection(RaftStep.ProposeBeforeElection step) {
+        if (peers.isEmpty() || !judge.mustRemainLeaderFor(MILLI)) {
+            propose(step.otherwise().size());
+            return;
+        }
+        SimNode node = simulation.node(SERVER);
+        simulation.setPaused(node, true);
+        record(Text.of("raft-spec.proposes-with-next-event", commandBytes));
+        submit(InspectedServer.PROPOSE, newCommand(CommandSize.USUAL));
+        simulation.after(IN_ORDER.delayMaxMicros() + 1, () -> simulation.setPaused(node, false));
+        leaders.requestVoteAndLose(new RaftStep.RequestVoteAndLose(step.candidate(), 1, 0, 0));
+    }
+
+    private void read(boolean hasFollowUp) {
+        if (peers.isEmpty()) {
+            // a lone server may just have elected itself, which the judge learns only when its vote is on the disk
+            runUntil(REPLY_TIMEOUT, simulation.node(SERVER)::isReady);
+        }
+        record(hasFollowUp ? Text.of("raft-spec.two-reads-arrive") : Text.of("raft-spec.read-arrives"));
+        server.addRead(
+                readJudge.recordArrival(), hasFollowUp ? Optional.of(readJudge::recordArrival) : Optional.empty());
+        submit(InspectedServer.READ, ByteString.EMPTY);
+        run(MILLI);
+    }
+
+    private void compact() {
+        record(Text.of("raft-spec.compacts", server.appliedCommands().size()));
+        submit(InspectedServer.COMPACT, ByteString.EMPTY);
+        run(MILLI);
+    }
+
+    private void compactUpTo(long index) {
+        record(Text.of("raft-spec.compacts", index));
+        submit(InspectedServer.COMPACT_UP_TO, Keys.ofLong(index));
+        run(MILLI);
+    }
+
+    void restart(boolean keepsRelaxedWrites) {
+        record(Text.of("raft-spec.restarts"));
+        SimNode node = simulation.node(SERVER);
+        runUntil(REPLY_TIMEOUT, node::isReady); // so that it is certain what is on the disk
+        simulation.powerOff(node, keepsRelaxedWrites ? 1_000 : 0);
+        simulation.powerOn(node);
+        judge.afterBoot();
+        run(MILLI);
+    }
+}

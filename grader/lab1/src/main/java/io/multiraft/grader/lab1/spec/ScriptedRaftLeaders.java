@@ -1,0 +1,400 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab1.spec;
+
+import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
+import static io.multiraft.grader.lab1.spec.RaftModelTest.REPLY_TIMEOUT;
+import static io.multiraft.grader.lab1.spec.RaftModelTest.SERVER;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.grpc.MethodDescriptor;
+import io.multiraft.grader.lab1.spec.RaftStep.AppendEntries;
+import io.multiraft.grader.lab1.spec.RaftStep.CommandSize;
+import io.multiraft.grader.lab1.spec.RaftStep.InstallSnapshot;
+import io.multiraft.grader.lab1.spec.RaftStep.Leader;
+import io.multiraft.grader.lab1.spec.RaftStep.RepeatRequest;
+import io.multiraft.grader.lab1.spec.RaftStep.RequestVote;
+import io.multiraft.grader.lab1.spec.RaftStep.RequestVoteAndLose;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.text.Text;
+import io.multiraft.raft.Role;
+import io.multiraft.raft.rpc.AppendEntriesReply;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
+import io.multiraft.raft.rpc.RaftServiceGrpc;
+import io.multiraft.raft.rpc.RequestVoteReply;
+import io.multiraft.raft.rpc.RequestVoteRequest;
+import io.multiraft.raft.rpc.SnapshotRecord;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Plays the peers as candidates and leaders: they send requests to the server under test. */
+final class ScriptedRaftLeaders {
+    /** A request that a peer has sent to the server. */
+    private record Sent(MessageLite request, Text text, Supplier<ScriptedPeer.Call> resend) {}
+
+    private final RaftModelTest test;
+    private final JudgedServer n1;
+    private final RaftJudge judge;
+    private final RaftTestProfile profile;
+    private final List<ScriptedRaftPeer> peers;
+    private final List<Sent> sent = new ArrayList<>();
+
+    ScriptedRaftLeaders(
+            RaftModelTest test,
+            JudgedServer n1,
+            RaftJudge judge,
+            RaftTestProfile profile,
+            List<ScriptedRaftPeer> peers) {
+        this.test = test;
+        this.n1 = n1;
+        this.judge = judge;
+        this.profile = profile;
+        this.peers = peers;
+    }
+
+    private <Q extends MessageLite, R extends MessageLite> R send(
+            ScriptedRaftPeer peer, MethodDescriptor<Q, R> rpc, Q request, Parser<R> parser, Text text) {
+        test.record(text);
+        ScriptedPeer.Call call = peer.endpoint().send(SERVER, rpc, request);
+        Supplier<Text> facts = () -> Text.of("raft-spec.no-reply", rpc.getBareMethodName(), REPLY_TIMEOUT / MILLI);
+        require(test.runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request())), facts);
+        test.run(MILLI);
+        sent.add(new Sent(request, text, () -> peer.endpoint().send(SERVER, rpc, request)));
+        return call.reply(parser).orElseThrow();
+    }
+
+    // ==== Elections ==================================================================================================
+
+    private long termOf(ScriptedRaftPeer candidate, int termOffset) {
+        return Math.max(candidate.term() + 1, n1.term() + termOffset);
+    }
+
+    void requestVote(RequestVote step) {
+        ScriptedRaftPeer candidate = step.candidate().from(peers);
+        long term = termOf(candidate, step.termOffset());
+        catchUp(candidate, step.missingEntries());
+        RequestVoteRequest request = startElection(candidate, term);
+        int votes = step.reachesPeers() ? 1 + votesOfPeers(candidate, request) : 1;
+        RequestVoteReply reply = requestVote(candidate, request);
+        if (votes + (reply.getVoteGranted() ? 1 : 0) >= n1.majority()) {
+            candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
+            test.recordResult(Text.of("raft-spec.peer-elected", candidate.name(), term));
+        }
+        observeTerm(candidate, reply.getTerm());
+    }
+
+    void raiseTerms(long term) {
+        requestVoteAndLose(peers.get(0), term, 0, 0);
+        peers.forEach(peer -> observeTerm(peer, term));
+    }
+
+    void requestVoteAndLose(RequestVoteAndLose step) {
+        ScriptedRaftPeer candidate = step.candidate().from(peers);
+        requestVoteAndLose(
+                candidate, termOf(candidate, step.termOffset()), step.lastTermOffset(), step.lastIndexOffset());
+    }
+
+    /**
+     * A candidate asks for a vote. Its last entry is invented, and similar to the server's. The candidate does not win,
+     * because all replies to it are lost, so nobody will ever see its log.
+     */
+    void requestVoteAndLose(ScriptedRaftPeer candidate, long term, int lastTermOffset, int lastIndexOffset) {
+        LogModel log = n1.log();
+        long lastTerm = Math.max(0, Math.min(term - 1, log.lastTerm() + lastTermOffset));
+        long lastIndex = lastTerm == 0 ? 0 : Math.max(1, log.lastIndex() + lastIndexOffset);
+        RequestVoteRequest.Builder request = startElection(candidate, term).toBuilder();
+        requestVote(
+                candidate,
+                request.setLastLogIndex(lastIndex).setLastLogTerm(lastTerm).build());
+    }
+
+    /** Before its election, a peer may have received some entries of a leader. */
+    private void catchUp(ScriptedRaftPeer peer, int missingEntries) {
+        leaders().stream().filter(leader -> leader != peer).findFirst().ifPresent(leader -> {
+            long last = leader.log().lastIndex();
+            replicate(leader, peer, Math.max(0, last - missingEntries));
+        });
+    }
+
+    private RequestVoteReply requestVote(ScriptedRaftPeer candidate, RequestVoteRequest request) {
+        long lastIndex = request.getLastLogIndex();
+        Text text = Text.of(
+                "raft-spec.asks-for-vote", candidate.name(), request.getTerm(), lastIndex, request.getLastLogTerm());
+        RequestVoteReply reply =
+                send(candidate, RaftServiceGrpc.getRequestVoteMethod(), request, RequestVoteReply.parser(), text);
+        test.recordResult(reply.getVoteGranted() ? Text.of("raft-spec.grants-it") : Text.of("raft-spec.rejects-it"));
+        return reply;
+    }
+
+    /** Makes a peer a candidate in {@code term}; returns its request. */
+    private static RequestVoteRequest startElection(ScriptedRaftPeer candidate, long term) {
+        candidate.startElection(term);
+        return RequestVoteRequest.newBuilder()
+                .setTerm(candidate.term())
+                .setCandidate(candidate.name())
+                .setLastLogIndex(candidate.log().lastIndex())
+                .setLastLogTerm(candidate.log().lastTerm())
+                .build();
+    }
+
+    private int votesOfPeers(ScriptedRaftPeer candidate, RequestVoteRequest request) {
+        int votes = 0;
+        for (ScriptedRaftPeer peer : peers) {
+            if (peer != candidate
+                    && peer.adopt(RaftSpecification.requestVote(peer.state(), request))
+                            .getVoteGranted()) {
+                votes++;
+            }
+        }
+        return votes;
+    }
+
+    private static void observeTerm(ScriptedRaftPeer peer, long term) {
+        peer.become(RaftSpecification.adoptTerm(peer.state(), term));
+    }
+
+    /**
+     * The leaders among the peers, the one of the latest term first. A deposed leader may not know that it is deposed.
+     */
+    private List<ScriptedRaftPeer> leaders() {
+        return peers.stream()
+                .filter(ScriptedRaftPeer::isLeader)
+                .sorted(Comparator.comparing(ScriptedRaftPeer::term).reversed())
+                .toList();
+    }
+
+    /** The peer that acts as the leader in a step. If there is none, the peers first elect one without n1. */
+    private Optional<ScriptedRaftPeer> leader(Leader wanted) {
+        List<ScriptedRaftPeer> leaders = leaders();
+        if (leaders.isEmpty() || wanted.isNew()) {
+            for (int i = 0; i < peers.size(); i++) {
+                ScriptedRaftPeer peer = wanted.firstCandidate().plus(i).from(peers);
+                if (elect(peer)) {
+                    return Optional.of(peer);
+                }
+            }
+        }
+        return leaders.stream()
+                .skip(wanted.isOldest() ? Math.max(0, leaders.size() - 1) : 0)
+                .findFirst();
+    }
+
+    /** Lets the peers elect {@code candidate} in a new term, if its log allows it. */
+    private boolean elect(ScriptedRaftPeer candidate) {
+        long term = 1 + peers.stream().mapToLong(ScriptedRaftPeer::term).max().orElse(0);
+        if (1 + votesOfPeers(candidate, startElection(candidate, term)) < n1.majority()) {
+            return false;
+        }
+        candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
+        return true;
+    }
+
+    // ==== Entries ====================================================================================================
+
+    void fillLog(RaftStep.FillLog step) {
+        leader(new Leader(true, new Pick(1), false)).ifPresent(leader -> {
+            for (int i = 0; i < step.entries(); i++) {
+                leader.become(leader.state().withNewEntry(test.newCommand(CommandSize.SHORT)));
+            }
+            // if the first peer lags, the server completes the majority
+            peers.stream()
+                    .skip(step.lags() ? 1 : 0)
+                    .filter(peer -> peer != leader)
+                    .forEach(peer -> replicate(leader, peer, leader.log().lastIndex()));
+            long matching = leader.log().commonPrefix(n1.log());
+            appendEntries(leader, matching, leader.log().lastIndex() - matching);
+            leader.become(leader.state().withCommitIndex(leader.log().lastIndex()));
+            appendEntries(leader, leader.log().lastIndex(), 0);
+        });
+    }
+
+    void appendEntries(AppendEntries step) {
+        leader(step.leader()).ifPresent(leader -> appendEntries(leader, step));
+    }
+
+    private void appendEntries(ScriptedRaftPeer leader, AppendEntries step) {
+        if (profile.hasEntries()) {
+            appendNewEntries(leader, step.newEntries());
+            if (step.commits()) {
+                commit(leader);
+            }
+        }
+        LogModel log = leader.log();
+        long last = log.lastIndex();
+        long matching = log.commonPrefix(n1.log());
+        long wanted = switch (step.prev()) {
+            case LAST_MATCH -> matching;
+            case BEFORE_LAST_MATCH -> matching - 1;
+            case AFTER_LAST_MATCH -> matching + 1;
+            case HALFWAY_TO_LAST_MATCH -> matching / 2;
+            case LAST_OF_LOG -> last;
+            case NONE -> 0;
+        };
+        long prev = Math.max(0, Math.min(last, wanted));
+        long count = switch (step.portion()) {
+            case WHOLE -> last - prev;
+            case HALF -> (last - prev) / 2;
+            case ONE_ENTRY -> Math.min(last - prev, 1);
+            case NOTHING -> 0;
+        };
+        appendEntries(leader, prev, count);
+    }
+
+    private void appendEntries(ScriptedRaftPeer leader, long prev, long count) {
+        AppendEntriesRequest request = request(leader, prev, count);
+        Text entries = count == 0 ? Text.of("raft-tests.heartbeat") : LogModel.describeEntries(prev + 1, prev + count);
+        long prevTerm = request.getPrevLogTerm();
+        long commit = request.getLeaderCommit();
+        Text text = Text.of("raft-spec.sends-entries", leader.name(), leader.term(), entries, prev, prevTerm, commit);
+        AppendEntriesReply reply =
+                send(leader, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.parser(), text);
+        test.recordResult(reply.getSuccess() ? Text.of("raft-spec.accepts-this") : Text.of("raft-spec.rejects-this"));
+        observeTerm(leader, reply.getTerm());
+    }
+
+    /**
+     * A new leader looks for the last matching entry, sends everything after it, and commits it. So the server applies
+     * its whole log, and each command can be compared.
+     */
+    void completeLog() {
+        ScriptedRaftPeer leader = peers.stream()
+                .sorted(Comparator.comparing(
+                                (ScriptedRaftPeer peer) -> -peer.log().lastTerm())
+                        .thenComparing(peer -> -peer.log().lastIndex()))
+                .filter(this::elect)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("the peers cannot elect a leader"));
+        if (n1.term() > leader.term()) {
+            observeTerm(leader, n1.term());
+            elect(leader);
+        }
+        long matching = leader.log().commonPrefix(n1.log());
+        if (matching < leader.log().lastIndex()) {
+            appendEntries(leader, matching + 1, 0);
+        }
+        appendEntries(leader, matching, 0);
+        if (profile.hasEntries()) {
+            appendNewEntries(leader, 1);
+            commit(leader);
+            appendEntries(leader, matching, leader.log().lastIndex() - matching);
+        }
+    }
+
+    private static AppendEntriesRequest request(ScriptedRaftPeer leader, long prev, long count) {
+        LogModel log = leader.log();
+        return AppendEntriesRequest.newBuilder()
+                .setTerm(leader.term())
+                .setLeader(leader.name())
+                .setPrevLogIndex(prev)
+                .setPrevLogTerm(log.term(prev))
+                .addAllEntries(log.entries().subList((int) prev, (int) (prev + count)))
+                .setLeaderCommit(leader.state().commitIndex())
+                .build();
+    }
+
+    private void appendNewEntries(ScriptedRaftPeer leader, int count) {
+        for (int i = 0; i < count; i++) {
+            leader.become(leader.state().withNewEntry(test.newCommand(CommandSize.USUAL)));
+        }
+    }
+
+    /** A leader copies its log to the other peers, and commits it if a majority has it even without n1. */
+    private void commit(ScriptedRaftPeer leader) {
+        ServerState state = leader.state();
+        long last = state.log().lastIndex();
+        int copies = 1;
+        for (ScriptedRaftPeer peer : peers) {
+            if (peer != leader && replicate(leader, peer, last)) {
+                copies++;
+            }
+        }
+        if (peers.size() == 1 && n1.term() == state.term() && n1.log().matches(last, state.term())) {
+            copies++; // in a group of two, there is no majority without n1
+        }
+        if (copies >= n1.majority() && state.log().lastTerm() == state.term()) {
+            leader.become(state.withCommitIndex(last));
+        }
+    }
+
+    /** A leader copies the first {@code count} entries of its log to another peer; false if the peer rejects them. */
+    private static boolean replicate(ScriptedRaftPeer leader, ScriptedRaftPeer peer, long count) {
+        AppendEntriesRequest request = request(leader, 0, count);
+        return peer.adopt(RaftSpecification.appendEntries(peer.state(), request))
+                .getSuccess();
+    }
+
+    // ==== Snapshots and repeated requests ============================================================================
+
+    void installSnapshot(InstallSnapshot step) {
+        leader(step.leader()).ifPresent(leader -> installSnapshot(leader, step));
+    }
+
+    private void installSnapshot(ScriptedRaftPeer leader, InstallSnapshot step) {
+        appendNewEntries(leader, step.newEntries());
+        commit(leader);
+        long index = leader.state().commitIndex() - step.lag();
+        if (index <= 0) {
+            return;
+        }
+        LogModel log = leader.log().prefix(index);
+        List<SnapshotRecord> records = CommandList.ofLog(log).records();
+        long next = Math.min(judge.chunkRules().nextOffset(), records.size() - 1);
+        int offset = (int)
+                switch (step.offset()) {
+                    case EXPECTED -> next;
+                    case START -> 0;
+                    case TOO_HIGH -> Math.min(next + 2, records.size() - 1);
+                    case TOO_LOW -> next / 2;
+                };
+        int end = offset + Math.min(records.size() - offset, step.maxRecords());
+        InstallSnapshotRequest chunk = InstallSnapshotRequest.newBuilder()
+                .setTerm(leader.term())
+                .setLeader(leader.name())
+                .setLastIncludedIndex(index)
+                .setLastIncludedTerm(log.lastTerm())
+                .setOffset(offset)
+                .addAllRecords(records.subList(offset, end))
+                .setDone(end == records.size())
+                .build();
+        judge.chunkRules().learnCommittedLog(log);
+        Text sentRecords = chunk.getDone()
+                ? Text.of("raft-spec.last-records", offset, end - 1)
+                : Text.of("raft-spec.records", offset, end - 1);
+        Text text =
+                Text.of("raft-spec.sends-chunk", leader.name(), chunk.getTerm(), sentRecords, index, log.lastTerm());
+        InstallSnapshotReply reply =
+                send(leader, RaftServiceGrpc.getInstallSnapshotMethod(), chunk, InstallSnapshotReply.parser(), text);
+        test.recordResult(Text.of("raft-spec.replies-to-chunk", RaftChunkRules.describe(reply)));
+        observeTerm(leader, reply.getTerm());
+    }
+
+    void repeatRequest(RepeatRequest step) {
+        if (sent.isEmpty()) {
+            return;
+        }
+        int back = Math.min(sent.size() - 1, step.back());
+        Sent old = sent.get(sent.size() - 1 - back);
+        if (old.request() instanceof InstallSnapshotRequest chunk) {
+            judge.chunkRules().learnCommittedLog(committedLog(chunk.getLastIncludedIndex()));
+        }
+        test.record(Text.of("raft-spec.request-repeated", old.text()));
+        ScriptedPeer.Call call = old.resend().get();
+        test.runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request()));
+        test.run(MILLI);
+    }
+
+    private LogModel committedLog(long index) {
+        return peers.stream()
+                .filter(peer -> peer.state().commitIndex() >= index)
+                .findFirst()
+                .map(peer -> peer.log().prefix(index))
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab1.spec;
+
+import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
+import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
+import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.grpc.MethodDescriptor;
+import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.raft.MemberChange;
+import io.multiraft.raft.Members;
+import io.multiraft.raft.RaftStatus;
+import io.multiraft.raft.rpc.AppendEntriesReply;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
+import io.multiraft.raft.rpc.LogEntry;
+import io.multiraft.raft.rpc.RaftServiceGrpc;
+import io.multiraft.raft.rpc.RequestVoteReply;
+import io.multiraft.raft.rpc.RequestVoteRequest;
+import io.multiraft.raft.rpc.TimeoutNowReply;
+import io.multiraft.raft.rpc.TimeoutNowRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The steps of a {@link Script} in which a peer calls n1: as a candidate, or as a leader. */
+final class ScriptedRequests {
+    private final OptionalStepsModelTest test;
+    private final Simulation simulation;
+    private final ScriptedServer n1;
+    private final ScriptedPeers peers;
+    private final PreVoteRules preVote;
+    private final TransferRules transfer;
+
+    /** The latest scripted leader, and how many entries of n1's log it has. */
+    private Address leader = SELF;
+
+    private long leaderTerm;
+    private int leaderLastIndex;
+
+    private boolean isAfterStaleTimeoutNow;
+
+    /** A heartbeat of the first scripted leader; null until there is one. */
+    private AppendEntriesRequest firstHeartbeat;
+
+    ScriptedRequests(
+            OptionalStepsModelTest test,
+            Simulation simulation,
+            ScriptedServer n1,
+            ScriptedPeers peers,
+            PreVoteRules preVote,
+            TransferRules transfer) {
+        this.test = test;
+        this.simulation = simulation;
+        this.n1 = n1;
+        this.peers = peers;
+        this.preVote = preVote;
+        this.transfer = transfer;
+    }
+
+    /** Whether n1 has just received a TimeoutNow of an earlier term. */
+    boolean isAfterStaleTimeoutNow() {
+        return isAfterStaleTimeoutNow;
+    }
+
+    void ask(ScriptStep.Ask ask) {
+        RaftStatus before = n1.status();
+        long term = before.term() + ask.termAhead();
+        long lastIndex = Math.max(0, n1.log.size() + ask.entriesAhead());
+        long lastTerm = Math.max(Math.min(lastIndex, 1), n1.termAt(Math.min(lastIndex, n1.log.size())));
+        if (term < Math.max(1, lastTerm) || n1.isSoleVoter()) {
+            return;
+        }
+        Address peer = test.sender(ask.peer());
+        RequestVoteRequest request = RequestVoteRequest.newBuilder()
+                .setTerm(term)
+                .setCandidate(peer.text())
+                .setLastLogIndex(lastIndex)
+                .setLastLogTerm(lastTerm)
+                .setLeadershipTransfer(ask.ballot() == Script.Ballot.VOTE_FOR_TRANSFER)
+                .build();
+        MethodDescriptor<RequestVoteRequest, RequestVoteReply> rpc = ask.ballot() == Script.Ballot.PRE_VOTE
+                ? RaftServiceGrpc.getPreVoteMethod()
+                : RaftServiceGrpc.getRequestVoteMethod();
+        preVote.recordTerm(ask.ballot() == Script.Ballot.PRE_VOTE ? 0 : term);
+        long sentAt = n1.now();
+        RequestVoteReply reply = call(peer, rpc, request, RequestVoteReply.parser(), FieldText.of(request));
+        preVote.checkReply(ask.ballot(), request, reply, before, sentAt);
+    }
+
+    void lead(Optional<MemberChange> missed, ScriptStep.Lead lead) {
+        test.silencePeers();
+        if (n1.isSoleVoter()) {
+            return;
+        }
+        if (lead.lacking() > 0 || leaderTerm != n1.status().term() || leaderTerm == 0) {
+            leader = test.sender(lead.peer());
+            leaderTerm = n1.status().term() + 1;
+            leaderLastIndex =
+                    (int) Math.min(n1.log.size(), Math.max(test.committedIndex(), n1.log.size() - lead.lacking()));
+        }
+        if (firstHeartbeat == null) {
+            firstHeartbeat = AppendEntriesRequest.newBuilder()
+                    .setTerm(leaderTerm)
+                    .setLeader(leader.text())
+                    .build();
+        }
+        int prevIndex = leaderLastIndex;
+        List<LogEntry> entries = new ArrayList<>();
+        Members known = n1.membersAt(prevIndex);
+        Optional<Members> committed = missed.flatMap(change -> append(change, known, entries));
+        Members before = committed.orElse(known);
+        Optional<Members> after = lead.change().flatMap(change -> append(change, before, entries));
+        for (int i = 0; i < lead.commands(); i++) {
+            entries.add(LogEntry.newBuilder()
+                    .setTerm(leaderTerm)
+                    .setCommand(test.newCommand())
+                    .build());
+        }
+        leaderLastIndex += entries.size();
+        long commitIndex = lead.commits() ? leaderLastIndex : after.isPresent() ? before.index() : 0;
+        Text news = Text.concat(describe(missed, committed), describe(lead.change(), after));
+        long sentAt = n1.now();
+        boolean isAccepted = (lead.asSnapshot() && leaderLastIndex > test.committedIndex())
+                ? sendSnapshot(entries.isEmpty() ? n1.termAt(prevIndex) : leaderTerm, after.orElse(before), news)
+                : sendEntries(prevIndex, entries, commitIndex, news);
+        require(isAccepted, () -> Text.of("raft-optional.leader-rejected", leader, leaderTerm));
+        if (!entries.isEmpty()) {
+            n1.log.subList(prevIndex, n1.log.size()).clear();
+            n1.log.addAll(entries);
+        }
+        preVote.recordTerm(leaderTerm);
+        preVote.recordLeader(leaderTerm, sentAt);
+    }
+
+    /** Adds {@code change} to the new {@code entries} if the leader can make it, and returns the resulting members. */
+    private Optional<Members> append(MemberChange change, Members before, List<LogEntry> entries) {
+        Optional<Members> after = before.after(change, leaderLastIndex + 1L + entries.size());
+        if (after.isEmpty()) {
+            return after;
+        }
+        boolean hasOtherVoter = !after.get().votersExcept(SELF).isEmpty();
+        if (!hasOtherVoter && !before.voters().contains(leader)) {
+            return Optional.empty();
+        }
+        entries.add(LogEntry.newBuilder()
+                .setTerm(leaderTerm)
+                .setMembers(after.get().toMessage())
+                .build());
+        return after;
+    }
+
+    private static Text describe(Optional<MemberChange> change, Optional<Members> result) {
+        if (result.isEmpty()) {
+            return Text.EMPTY;
+        }
+        return Text.of(
+                "raft-optional.with-change", result.get().index(), OptionalStepsHarness.nameOf(change.orElseThrow()));
+    }
+
+    private boolean sendEntries(long prevIndex, List<LogEntry> entries, long commitIndex, Text news) {
+        AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
+                .setTerm(leaderTerm)
+                .setLeader(leader.text())
+                .setPrevLogIndex(prevIndex)
+                .setPrevLogTerm(n1.termAt(prevIndex))
+                .addAllEntries(entries)
+                .setLeaderCommit(commitIndex)
+                .build();
+        Text content =
+                Text.concat(Text.of("raft-optional.entries", leaderTerm, entries.size(), prevIndex, commitIndex), news);
+        return call(leader, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.parser(), content)
+                .getSuccess();
+    }
+
+    /** The state is invented. No oracle can object, because n1 never applies the entries that it replaces. */
+    private boolean sendSnapshot(long lastTerm, Members members, Text news) {
+        InstallSnapshotRequest.Builder request = InstallSnapshotRequest.newBuilder()
+                .setTerm(leaderTerm)
+                .setLeader(leader.text())
+                .setLastIncludedIndex(leaderLastIndex)
+                .setLastIncludedTerm(lastTerm)
+                .addRecords(RaftHarness.inventedState(leaderLastIndex))
+                .setDone(true);
+        if (members.index() > 0) {
+            request.setMembers(members.toMessage());
+        }
+        Text content = Text.concat(Text.of("raft-optional.snapshot", leaderTerm, leaderLastIndex), news);
+        return call(
+                        leader,
+                        RaftServiceGrpc.getInstallSnapshotMethod(),
+                        request.build(),
+                        InstallSnapshotReply.parser(),
+                        content)
+                .getDone();
+    }
+
+    /** The first scripted leader does not know that n1 is in a newer term. */
+    void staleHeartbeat() {
+        if (firstHeartbeat != null && firstHeartbeat.getTerm() < n1.status().term()) {
+            call(
+                    new Address(firstHeartbeat.getLeader()),
+                    RaftServiceGrpc.getAppendEntriesMethod(),
+                    firstHeartbeat,
+                    AppendEntriesReply.parser(),
+                    FieldText.of(firstHeartbeat));
+        }
+    }
+
+    void timeoutNow(boolean isStale) {
+        long term = n1.status().term() - (isStale ? 1 : 0);
+        if (term < 1 || (!isStale && (term != leaderTerm || leaderLastIndex < n1.log.size())) || n1.isSoleVoter()) {
+            return;
+        }
+        Address sender = isStale ? test.sender(2) : leader;
+        if (!isStale) {
+            transfer.recordTimeoutNow(term);
+        }
+        isAfterStaleTimeoutNow = isStale;
+        TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
+                .setTerm(term)
+                .setLeader(sender.text())
+                .build();
+        call(sender, RaftServiceGrpc.getTimeoutNowMethod(), request, TimeoutNowReply.parser(), FieldText.of(request));
+        boolean hasCampaigned = test.run(SLACK, () -> preVote.electionTerm() > term && !isStale);
+        isAfterStaleTimeoutNow = false;
+        require(
+                hasCampaigned || isStale || !n1.isVoter(),
+                () -> Text.of("raft-optional.timeout-now-ignored", sender, term));
+        if (!hasCampaigned && !isStale) {
+            transfer.forgetTimeoutNow();
+        }
+    }
+
+    private <Q extends MessageLite, R extends MessageLite> R call(
+            Address peer, MethodDescriptor<Q, R> rpc, Q request, Parser<R> parser, Object content) {
+        String method = rpc.getBareMethodName();
+        test.record(Text.of("raft-optional.sends", peer, method, content));
+        ScriptedPeer.Call call = peers.endpoint(peer).send(SELF, rpc, request);
+        // the rules about time pause, because they do not know about this request yet
+        simulation.runUntil(n1.now() + 2 * SLACK, () -> call.reply(parser).isPresent());
+        R reply = call.reply(parser).orElse(null);
+        require(reply != null, () -> Text.of("raft-optional.no-reply", method, peer));
+        test.recordResult(Text.of("raft-optional.replies", FieldText.of((com.google.protobuf.Message) reply)));
+        return reply;
+    }
+}

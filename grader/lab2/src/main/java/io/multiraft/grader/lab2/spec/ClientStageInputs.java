@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab2.spec;
+
+import static io.multiraft.grader.lab2.spec.ClientCases.FIRST_ATTEMPT;
+
+import io.multiraft.grader.lab2.campaign.KvDimensions;
+import io.multiraft.grader.lab2.spec.ClientStep.Execute;
+import io.multiraft.grader.lab2.spec.ClientStep.Traffic;
+import io.multiraft.grader.lab2.spec.ClientStep.Wait;
+import io.multiraft.grader.lab2.spec.ScriptedCluster.SingleGroup;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Cases;
+import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.kv.KvClientFactory;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.rpc.ErrorCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The inputs of the {@link ClientModelTest} with which a task is checked: cases first, and then random steps. */
+public final class ClientStageInputs {
+    private static final int RANDOM_INPUTS = 48;
+    private static final ClientStep EXECUTE = new Execute(0);
+    private static final ClientStep PAUSE = new Wait(10);
+    private static final ClientStep AWAIT_RESULT = new Traffic(List.of());
+
+    /** The choice after the three groups is "no group". */
+    private static final ClientStep UNASSIGN = new ClientStep.MoveBucket(Pick.FIRST, new Pick(3));
+
+    /** For lab 4: the only bucket has no owner for a while, so the client receives several configurations. */
+    public static final List<List<ClientStep>> WITHOUT_OWNER = List.of(
+            List.of(EXECUTE, PAUSE, UNASSIGN, AWAIT_RESULT),
+            List.of(UNASSIGN, EXECUTE, new Wait(200), EXECUTE, AWAIT_RESULT, AWAIT_RESULT),
+            List.of(UNASSIGN, EXECUTE, new Traffic(List.of(new ClientStep.ReplaceServers()))),
+            List.of(new ClientStep.OutdatedQueries(), UNASSIGN, EXECUTE, AWAIT_RESULT),
+            List.of(
+                    UNASSIGN,
+                    EXECUTE,
+                    new Wait(1_000),
+                    new ClientStep.MoveBucket(Pick.FIRST, Pick.FIRST),
+                    AWAIT_RESULT));
+
+    private ClientStageInputs() {}
+
+    /** For a client of lab 2. */
+    public static List<RandomSteps<?>> ofOneGroup(ClientStage stage, KvClientFactory factory, long seed) {
+        Function<Simulation, ScriptedCluster> oneToFive =
+                run -> new SingleGroup(factory, 1 + Math.floorMod(run.seed(), 5));
+        List<ClientPartitionTest.OldLeader> oldLeaders =
+                stage == ClientStage.RETRIES ? List.of(ClientPartitionTest.OldLeader.HAS_STEPPED_DOWN) : List.of();
+        Function<Simulation, ScriptedCluster> three = ignored -> new SingleGroup(factory, 3);
+        // two deadlines, because one might coincide with the end of a pause
+        List<RandomSteps<?>> endingInPause = stage == ClientStage.RETRIES
+                ? List.of(
+                        ClientModelTest.endingInPause(ErrorCode.TIMEOUT, Duration.ofMillis(75), seed, three),
+                        ClientModelTest.endingInPause(ErrorCode.NOT_LEADER, Duration.ofMillis(110), seed, three))
+                : List.of();
+        return Cases.concat(
+                cases(stage, ClientCases.OF_ONE_GROUP, seed, three),
+                endingInPause,
+                ClientPartitionTest.all(factory, oldLeaders, seed),
+                random(stage, ClientStepGenerator.KINDS, seed, oneToFive));
+    }
+
+    /** For lab 4 with several buckets: commands on one without an owner let the client learn of a group's new server. */
+    public static RandomSteps<?> withNewServer(
+            ClientStage stage, long seed, Function<Simulation, ScriptedCluster> newCluster) {
+        List<ClientStep> commands = Cases.concat(Collections.nCopies(8, EXECUTE), Collections.nCopies(8, AWAIT_RESULT));
+        List<ClientStep> steps =
+                Cases.concat(List.of(UNASSIGN), commands, List.of(new ClientStep.ReplaceServers()), commands);
+        return ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster);
+    }
+
+    /** The {@code given} cases, and those that suit every client. */
+    public static List<RandomSteps<?>> cases(
+            ClientStage stage,
+            List<List<ClientStep>> given,
+            long seed,
+            Function<Simulation, ScriptedCluster> newCluster) {
+        List<List<ClientStep>> cases = new ArrayList<>(List.of(
+                List.of(EXECUTE, AWAIT_RESULT),
+                List.of(new Execute(1), EXECUTE, AWAIT_RESULT, AWAIT_RESULT, AWAIT_RESULT),
+                List.of(EXECUTE, PAUSE, FIRST_ATTEMPT, new ClientStep.Restart(), EXECUTE, PAUSE, FIRST_ATTEMPT)));
+        for (ErrorCode error : List.of(ErrorCode.NOT_LEADER, ErrorCode.TIMEOUT, ErrorCode.WRONG_GROUP)) {
+            cases.add(List.of(EXECUTE, PAUSE, FIRST_ATTEMPT, new ClientStep.UnhandledError(error)));
+        }
+        // the first command is given up, and then its reply arrives
+        ClientStep lateResult =
+                new ClientStep.Reply(Optional.of(Pick.FIRST), ErrorCode.OK, ClientStep.Hint.NOBODY, Pick.FIRST, false);
+        cases.add(List.of(EXECUTE, EXECUTE, AWAIT_RESULT, lateResult, AWAIT_RESULT));
+        cases.add(ClientCases.errorAfterTimeout(ErrorCode.TIMEOUT));
+        cases.addAll(given);
+        List<RandomSteps<?>> inputs = new ArrayList<>();
+        cases.stream()
+                .map(steps -> steps.stream().filter(stage::permits).toList())
+                .distinct()
+                .forEach(steps -> inputs.add(
+                        ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster)));
+        KvClientOptions patient = ClientModelTest.USUAL_OPTIONS.withDeadline(Duration.ofSeconds(20));
+        inputs.add(ClientModelTest.ofStage(stage, List.of(EXECUTE, AWAIT_RESULT), patient, seed, newCluster));
+        return inputs;
+    }
+
+    public static List<RandomSteps<?>> random(
+            ClientStage stage,
+            List<ClientStepGenerator.Kind> kinds,
+            long seed,
+            Function<Simulation, ScriptedCluster> newCluster) {
+        List<RandomSteps<?>> inputs = new ArrayList<>();
+        for (int i = 0; i < RANDOM_INPUTS; i++) {
+            List<ClientStep> steps = Cases.concat(
+                    List.of(EXECUTE, PAUSE, FIRST_ATTEMPT),
+                    ClientStepGenerator.drawSteps(kinds, KvDimensions.PLAIN, seed + i));
+            KvClientOptions options =
+                    i % 4 == 3 ? ClientModelTest.SHORT_TIMEOUT_OPTIONS : ClientModelTest.USUAL_OPTIONS;
+            inputs.add(ClientModelTest.ofStage(stage, steps, options, seed + i, newCluster));
+        }
+        return inputs;
+    }
+}

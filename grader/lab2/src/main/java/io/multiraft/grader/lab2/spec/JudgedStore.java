@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab2.spec;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.lab2.harness.MemoryState;
+import io.multiraft.grader.lab2.spec.ServiceSpecification.Execution;
+import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.KvStoreFactory;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.service.Application;
+import io.multiraft.service.Outcome;
+import io.multiraft.service.State;
+import io.multiraft.storage.MemoryStorage;
+import java.util.List;
+
+/** A store under test that begins empty. Each of its replies is compared with {@link ServiceSpecification}. */
+final class JudgedStore {
+    private final ServiceSpecification specification;
+    private final KvStoreFactory factory;
+    private final State state = new MemoryState(new MemoryStorage(MemoryStorage.Image.EMPTY));
+    private Application<KvCommand> store;
+    private ServiceState expectedState = ServiceState.EMPTY;
+
+    JudgedStore(KvStoreFactory factory, KvLimits limits) {
+        specification = new ServiceSpecification(limits, /* scopes= */ List.of(0L));
+        this.factory = factory;
+        store = factory.create(limits);
+        store.stateReplaced(state);
+    }
+
+    Text describeLimits() {
+        KvLimits limits = specification.limits();
+        return Text.of("kv-spec.store-limits", limits.maxKeyBytes(), limits.maxValueBytes());
+    }
+
+    /** Executes a command and checks its reply. Returns a sentence about both. */
+    Text execute(KvCommand command) {
+        ByteString reply =
+                store.execute(store.decode(command.toByteString()), state).reply();
+        return check(command, reply, "kv-spec.wrong-store-reply");
+    }
+
+    /**
+     * Lets a new store execute the command on the same state. If the first store {@code continues} afterwards, this
+     * looks like a snapshot to it.
+     */
+    Text executeElsewhere(KvCommand command, boolean continues) {
+        Application<KvCommand> first = store;
+        store = factory.create(specification.limits());
+        store.stateReplaced(state);
+        Text result = execute(command);
+        if (continues) {
+            store = first;
+            store.stateReplaced(state);
+        }
+        return result;
+    }
+
+    /** Any reply is allowed, but no exception. */
+    void executeInvalid(ByteString bytes) {
+        store.execute(store.decode(bytes), state);
+    }
+
+    /** The same for a Get that does not go through the log. */
+    Text read(KvCommand get) {
+        return check(get, store.read(store.decode(get.toByteString()), state), "kv-spec.wrong-store-read");
+    }
+
+    private Text check(KvCommand command, ByteString encodedReply, String finding) {
+        Execution expected = specification.apply(expectedState, new LoggedCommand(0, 0, command));
+        expectedState = expected.next();
+        Outcome.Replied actual = new Outcome.Replied(encodedReply);
+        Operation operation = command.getOperation();
+        Text input = ScriptedClients.describe(command);
+        Text reply = ServiceJudge.describe(operation, actual);
+        Violation.require(
+                ServiceJudge.isSame(operation, expected.outcome(), actual),
+                Property.LINEARIZABILITY,
+                Property.SIZE_BUDGET,
+                () -> Text.of(finding, input, ServiceJudge.describe(operation, expected.outcome()), reply));
+        return Text.of("kv-spec.store-executes", input, reply);
+    }
+}

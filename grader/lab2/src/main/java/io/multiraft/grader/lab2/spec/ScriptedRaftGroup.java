@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab2.spec;
+
+import io.multiraft.grader.lab2.spec.ServiceSpecification.Execution;
+import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
+import io.multiraft.node.Address;
+import io.multiraft.service.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a Raft group has committed, and what this means for the service. The members exchange no messages: the test
+ * decides which member becomes the leader, which entries are committed, and when each member applies them. Everything
+ * that happens could happen with a correct Raft.
+ */
+final class ScriptedRaftGroup {
+    private final ServiceSpecification specification;
+
+    /** A member that does not run the service under test, but can become the leader. */
+    private final Address otherMember;
+
+    private final List<GroupEntry> committed = new ArrayList<>();
+    private final List<List<Outcome>> outcomes = new ArrayList<>();
+    private final List<ServiceState> states = new ArrayList<>(List.of(ServiceState.EMPTY));
+    private long term;
+    private Optional<Address> leader = Optional.empty();
+
+    ScriptedRaftGroup(ServiceSpecification specification, Address otherMember, long term) {
+        this.term = term;
+        this.specification = specification;
+        this.otherMember = otherMember;
+    }
+
+    /** The latest term that has begun. */
+    long term() {
+        return term;
+    }
+
+    /** The leader of the latest term. Earlier leaders may not know yet that they have been deposed. */
+    Optional<Address> leader() {
+        return leader;
+    }
+
+    /** Begins the next term. */
+    void beginTerm(Optional<Address> newLeader) {
+        term++;
+        leader = newLeader;
+    }
+
+    /** Lets the member without a service become the leader and commit a no-op. */
+    void electOtherMember() {
+        beginTerm(Optional.of(otherMember));
+        commit(List.of(GroupEntry.noOp(term)));
+    }
+
+    /** Commits the next entries. */
+    void commit(List<GroupEntry> entries) {
+        for (GroupEntry entry : entries) {
+            ServiceState state = state(committedIndex());
+            List<Outcome> results = new ArrayList<>();
+            for (LoggedCommand command : entry.commands()) {
+                Execution execution = specification.apply(state, command);
+                state = execution.next();
+                results.add(execution.outcome());
+            }
+            committed.add(entry);
+            outcomes.add(results);
+            states.add(state);
+        }
+    }
+
+    long committedIndex() {
+        return committed.size();
+    }
+
+    List<GroupEntry> committed() {
+        return committed;
+    }
+
+    GroupEntry entry(long index) {
+        return committed.get((int) index - 1);
+    }
+
+    /** The outcomes of the commands in the committed entry at {@code index}. */
+    List<Outcome> outcomes(long index) {
+        return outcomes.get((int) index - 1);
+    }
+
+    /** The state after the committed entry at {@code index}. */
+    ServiceState state(long index) {
+        return states.get((int) index);
+    }
+}

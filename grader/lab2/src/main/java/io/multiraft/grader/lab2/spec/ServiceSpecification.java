@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab2.spec;
+
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.lab2.spec.ServiceState.Session;
+import io.multiraft.grader.lab2.spec.ServiceState.SessionKey;
+import io.multiraft.kv.KvLimits;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.service.Outcome;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the commands of a replicated store do, as functions: the numbered rules of the handout of lab 2 that describe
+ * the effect of a committed command. A function takes the state before the command, and returns the state after it and
+ * the outcome. {@link ServiceJudge} checks when a request completes, and what may happen to it before. A comment such
+ * as {@code 2B 1} refers to rule 1 of step 2B.
+ *
+ * @param limits the longest key and the longest value
+ * @param scopes all scopes in which clients can have sessions; several if the application is a {@link ScopedStore}
+ */
+record ServiceSpecification(KvLimits limits, List<Long> scopes) {
+
+    /**
+     * A command in the log.
+     *
+     * @param sequence the client's number of the command; 0 for a command of the service itself
+     */
+    public record LoggedCommand(long clientId, long sequence, KvCommand command) {}
+
+    /**
+     * What a command in the log does.
+     *
+     * @param outcome the outcome of the request
+     * @param isRecorded whether the outcome is recorded in the client's session
+     */
+    record Execution(ServiceState next, Outcome outcome, boolean isRecorded) {}
+
+    boolean hasScopes() {
+        return scopes.size() > 1;
+    }
+
+    // ==== 2B: exactly once ===========================================================================================
+
+    /** 2B 1: executes a committed command, unless the client's session shows that it is a duplicate. */
+    Execution apply(ServiceState before, LoggedCommand logged) {
+        if (logged.sequence() == 0) {
+            return execute(before, logged.command()); // 2B 7
+        }
+        Optional<Outcome> known = duplicate(before, logged);
+        if (known.isPresent()) {
+            return new Execution(before, known.get(), false);
+        }
+        Execution execution = execute(before, logged.command());
+        if (!execution.isRecorded()) {
+            return execution; // 2B 11
+        }
+        Session session = new Session(logged.sequence(), execution.outcome()); // 2B 3: also if it is an error
+        return new Execution(execution.next().withSession(sessionKey(logged), session), execution.outcome(), true);
+    }
+
+    /** 2B 1: the outcome of a command that is not newer than the last one of the same client; empty if it is newer. */
+    Optional<Outcome> duplicate(ServiceState state, LoggedCommand logged) {
+        Session last = state.sessions().get(sessionKey(logged));
+        if (logged.sequence() == 0 || last == null || logged.sequence() > last.sequence()) {
+            return Optional.empty();
+        }
+        return Optional.of(logged.sequence() == last.sequence() ? last.outcome() : new Outcome.Superseded());
+    }
+
+    /** 2B 8: a client has a separate session in each scope. */
+    private SessionKey sessionKey(LoggedCommand logged) {
+        return new SessionKey(hasScopes() ? ScopedStore.scopeOf(logged.command(), scopes) : 0, logged.clientId());
+    }
+
+    // ==== 2A: the store ==============================================================================================
+
+    /** 2A 8: executes a command on the state after all earlier commands. */
+    private Execution execute(ServiceState before, KvCommand command) {
+        if (hasScopes() && ScopedStore.changesScope(command)) {
+            return recorded(changeScope(before, command), ErrorCode.OK);
+        }
+        if (hasScopes() && before.closedScopes().contains(ScopedStore.scopeOf(command, scopes))) {
+            return new Execution(before, replied(KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP)), false);
+        }
+        if (command.getKey().size() > limits.maxKeyBytes()) {
+            return tooLarge(before, limits.maxKeyBytes()); // 2A 10
+        }
+        Optional<ByteString> value = Optional.ofNullable(before.data().get(command.getKey()));
+        return switch (command.getOperation()) {
+            case GET ->
+                value.isPresent()
+                        ? new Execution(before, replied(KvReply.newBuilder().setValue(value.get())), true)
+                        : recorded(before, ErrorCode.NO_SUCH_KEY);
+            case PUT -> put(before, command.getKey(), command.getValue());
+            case APPEND ->
+                put(before, command.getKey(), value.orElse(ByteString.EMPTY).concat(command.getValue()));
+            case DELETE ->
+                recorded(
+                        before.withValue(command.getKey(), Optional.empty()),
+                        value.isPresent() ? ErrorCode.OK : ErrorCode.NO_SUCH_KEY);
+            case UNRECOGNIZED -> throw new IllegalArgumentException("the model-based tests contain no such command");
+        };
+    }
+
+    private Execution put(ServiceState before, ByteString key, ByteString value) {
+        return value.size() > limits.maxValueBytes()
+                ? tooLarge(before, limits.maxValueBytes()) // 2A 10
+                : recorded(before.withValue(key, Optional.of(value)), ErrorCode.OK);
+    }
+
+    private static Execution tooLarge(ServiceState before, int limit) {
+        KvReply.Builder reply =
+                KvReply.newBuilder().setError(ErrorCode.TOO_LARGE).setLimitBytes(limit);
+        return new Execution(before, replied(reply), true);
+    }
+
+    private static Execution recorded(ServiceState next, ErrorCode error) {
+        return new Execution(next, replied(KvReply.newBuilder().setError(error)), true);
+    }
+
+    private static Outcome replied(KvReply.Builder reply) {
+        return new Outcome.Replied(reply.build().toByteString());
+    }
+
+    /** 2B 9 and 10, for the commands of {@link ScopedStore}. */
+    private static ServiceState changeScope(ServiceState before, KvCommand command) {
+        long scope = ScopedStore.argument(command, 0);
+        return switch (ScopedStore.change(command)) {
+            case COPY_SESSIONS -> before.withMergedSessions(scope, ScopedStore.argument(command, 1));
+            case DROP_SESSIONS -> before.withoutSessions(scope);
+            case CLOSE -> before.withScopeClosed(scope, true);
+            case OPEN -> before.withScopeClosed(scope, false);
+        };
+    }
+
+    // ==== 2D: reads ==================================================================================================
+
+    /** What a Get returns in this state, whether or not it goes through the log. */
+    Outcome read(ServiceState state, KvCommand get) {
+        return execute(state, get).outcome();
+    }
+
+    /**
+     * The parts of a reply that the handout specifies: the error, the value of a Get, and the limit that was exceeded.
+     */
+    static KvReply relevantFields(Operation operation, KvReply reply) {
+        KvReply.Builder relevant = KvReply.newBuilder().setErrorValue(reply.getErrorValue());
+        if (operation == Operation.GET && reply.getError() == ErrorCode.OK) {
+            relevant.setValue(reply.getValue());
+        } else if (reply.getError() == ErrorCode.TOO_LARGE) {
+            relevant.setLimitBytes(reply.getLimitBytes());
+        }
+        return relevant.build();
+    }
+}

@@ -1,0 +1,619 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab4.campaign;
+
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Violation.require;
+
+import com.google.protobuf.ByteString;
+import io.grpc.MethodDescriptor;
+import io.multiraft.config.Config;
+import io.multiraft.config.ConfigClientOptions;
+import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.config.RetryingConfigClient;
+import io.multiraft.config.rpc.ConfigCommand;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.kv.ChangeOracle;
+import io.multiraft.grader.check.kv.StateOracle;
+import io.multiraft.grader.check.raft.RaftMonitor;
+import io.multiraft.grader.check.shard.BucketOracle;
+import io.multiraft.grader.check.shard.ChunkSizeOracle;
+import io.multiraft.grader.check.shard.GarbageChecker;
+import io.multiraft.grader.check.shard.HandoverOracle;
+import io.multiraft.grader.check.shard.KnownConfigs;
+import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
+import io.multiraft.grader.check.shard.LastConfigQueries;
+import io.multiraft.grader.check.shard.LastHandoverMessages;
+import io.multiraft.grader.check.shard.ShardTriggerEvents;
+import io.multiraft.grader.lab1.campaign.ReplicaGroup;
+import io.multiraft.grader.lab2.campaign.GraderClient;
+import io.multiraft.grader.lab2.campaign.KvCaller;
+import io.multiraft.grader.lab2.harness.ClientNode;
+import io.multiraft.grader.lab3.harness.ConfigHarness;
+import io.multiraft.grader.lab4.harness.ServiceData;
+import io.multiraft.grader.lab4.harness.ShardHarness;
+import io.multiraft.grader.lab4.harness.TrackedKeys;
+import io.multiraft.grader.lab4.harness.WrittenRecords;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.GroupObserver;
+import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvClientOptions;
+import io.multiraft.kv.rpc.KvCommand;
+import io.multiraft.kv.rpc.KvReply;
+import io.multiraft.node.Address;
+import io.multiraft.service.ServiceOptions;
+import io.multiraft.shard.ShardOptions;
+import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.shard.rpc.BucketStatus;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.ShardRequest;
+import io.multiraft.shard.rpc.StatusReply;
+import io.multiraft.shard.rpc.StatusRequest;
+import io.multiraft.shard.rpc.TransferError;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A complete sharded store in one simulation, observed by oracles. It has the config servers {@code cfg1}, {@code
+ * cfg2}, …; groups with the servers {@code g1-1}, {@code g1-2}, …; and the client {@code admin}, which sends commands
+ * to the config servers.
+ *
+ * <p>Faults can use these roles as selectors: {@code g1} for all servers of group 1, {@code g1-leader} and {@code
+ * g1-followers}; {@code config}, {@code config-leader} and {@code config-followers} for the config servers; {@code
+ * groups} for the servers of all groups; and {@code leader} for the leaders of all groups.
+ */
+public final class SimulatedShardSystem implements GraderClient.StoreServers<ShardRequest> {
+    /**
+     * The number of servers, groups and buckets.
+     *
+     * @param gids the ids of all groups; a group is not in the configuration until a Join adds it
+     * @param groupSize number of servers in each group
+     * @param nBuckets number of buckets
+     */
+    public record Topology(List<Long> gids, int groupSize, int nBuckets) {}
+
+    static final int CONFIG_SERVERS = 3;
+    private static final Address ADMIN = new Address("admin");
+
+    private final Simulation simulation;
+    private final Implementations implementations;
+    private final Topology topology;
+    private final ShardOptions options;
+    private final ReplicaGroup configServers;
+    private final Map<Long, ReplicaGroup> groups = new TreeMap<>();
+    private final Map<Address, Long> gidByServer = new HashMap<>();
+    private final KnownConfigs configs;
+    private final TrackedKeys trackedKeys;
+    private final ServiceData serviceData = new ServiceData();
+    private final BucketOracle bucketOracle;
+    private final HandoverOracle handoverOracle;
+    private final GarbageChecker garbageChecker;
+    private final ShardTriggerEvents triggerEvents;
+    private final LastHandoverMessages lastHandoverMessages;
+    private final LastConfigQueries lastConfigQueries;
+    private final HandoverLoops loops = new HandoverLoops(this);
+    private ClientNode<ConfigCommand, ConfigResult> admin;
+    private ScriptedPeer statusClient;
+    private final Map<Address, StatusReply> statuses = new HashMap<>();
+
+    /** Creates a system whose nodes are not booted yet. */
+    public SimulatedShardSystem(
+            Simulation simulation, Implementations implementations, Topology topology, ShardOptions options) {
+        this(simulation, implementations, topology, options, CONFIG_SERVERS);
+    }
+
+    /** Creates a system with another number of config servers. */
+    public SimulatedShardSystem(
+            Simulation simulation,
+            Implementations implementations,
+            Topology topology,
+            ShardOptions options,
+            int configServerCount) {
+        this(simulation, implementations, topology, options, configServerCount, /* checksWrites= */ true);
+    }
+
+    /** Transactions need a system without the {@link BucketOracle}, which expects one write for each command. */
+    SimulatedShardSystem(
+            Simulation simulation,
+            Implementations implementations,
+            Topology topology,
+            ShardOptions options,
+            int configServerCount,
+            boolean checksWrites) {
+        this.simulation = simulation;
+        this.implementations = implementations;
+        this.topology = topology;
+        this.options = options;
+        this.trackedKeys = new TrackedKeys(topology.nBuckets());
+        this.configServers = createGroup("config", "cfg", configServerCount);
+        this.configs = new KnownConfigs(configServers.servers(), ADMIN);
+        simulation.addObserver(configs);
+        for (long gid : topology.gids()) {
+            ReplicaGroup group = createGroup("g" + gid, "g" + gid + "-", topology.groupSize());
+            groups.put(gid, group);
+            group.servers().forEach(server -> gidByServer.put(server, gid));
+        }
+        bucketOracle = new BucketOracle(configs, trackedKeys, this::gidOf);
+        handoverOracle = new HandoverOracle(configs, this::gidOf);
+        triggerEvents = new ShardTriggerEvents(simulation, gidByServer::containsKey);
+        if (checksWrites) {
+            simulation.addObserver(bucketOracle);
+        }
+        simulation.addObserver(handoverOracle);
+        simulation.addObserver(new ChunkSizeOracle(options.chunkBytes()));
+        simulation.addObserver(triggerEvents);
+        lastHandoverMessages = new LastHandoverMessages(simulation);
+        simulation.addObserver(lastHandoverMessages);
+        lastConfigQueries = new LastConfigQueries(simulation, configServers.servers());
+        simulation.addObserver(lastConfigQueries);
+        simulation.addObserver(loops);
+        garbageChecker = new GarbageChecker(
+                simulation,
+                configs,
+                lastHandoverMessages,
+                trackedKeys,
+                addresses(groups.keySet()),
+                server -> serviceData.values(server, nBuckets(), simulation.nowMicros()));
+        simulation.faults().defineSelector("groups", gidByServer::keySet);
+        simulation.faults().defineSelector("leader", this::leaders);
+    }
+
+    private ReplicaGroup createGroup(String name, String prefix, int size) {
+        List<Address> servers = IntStream.rangeClosed(1, size)
+                .mapToObj(number -> new Address(prefix + number))
+                .toList();
+        RaftMonitor monitor = new RaftMonitor(simulation, size, /* checkDurability= */ false);
+        ReplicaGroup group = new ReplicaGroup(servers, monitor);
+        simulation.addObserver(new GroupObserver(servers, monitor));
+        simulation.addObserver(new GroupObserver(servers, new StateOracle()));
+        simulation.addObserver(new GroupObserver(servers, new ChangeOracle(simulation)));
+        simulation.faults().defineSelector(name, () -> servers);
+        simulation
+                .faults()
+                .defineSelector(name + "-leader", () -> group.leader().stream().toList());
+        simulation.faults().defineSelector(name + "-followers", group::followers);
+        return group;
+    }
+
+    private Collection<Address> leaders() {
+        return groups.values().stream()
+                .flatMap(group -> group.leader().stream())
+                .toList();
+    }
+
+    /** Boots the config servers and {@code admin}. */
+    public void bootConfigServers() {
+        List<Address> servers = configServers.servers();
+        for (Address server : servers) {
+            simulation.addNode(
+                    server, ConfigHarness.serverFactory(implementations, servers, ServiceOptions.DEFAULT, nBuckets()));
+        }
+        admin = ClientNode.ofConfigServers(simulation, ADMIN, servers);
+        statusClient = simulation.addScriptedPeer(new Address("status"));
+    }
+
+    /** Boots the servers of all groups. */
+    public void bootGroups() {
+        ShardHarness harness = new ShardHarness(
+                implementations,
+                configServers.servers(),
+                options,
+                trackedKeys,
+                new WrittenRecords(trackedKeys),
+                serviceData);
+        groups.forEach((gid, group) -> {
+            for (Address server : group.servers()) {
+                simulation.addNode(server, harness.serverFactory(gid, group.servers()));
+            }
+        });
+    }
+
+    /** Lets the oracles track the key of a command whose client was not added with {@link #addClient}. */
+    public void track(KvCommand command) {
+        trackedKeys.track(command);
+    }
+
+    /** Adds a client under test. */
+    public KvCaller addClient(Address address, KvClientOptions clientOptions) {
+        var client = ClientNode.ofStore(
+                simulation,
+                address,
+                () -> implementations
+                        .shardClient()
+                        .create(
+                                new RetryingConfigClient(configServers.servers(), ConfigClientOptions.DEFAULT),
+                                clientOptions));
+        return (command, onResult) -> {
+            trackedKeys.track(command);
+            client.execute(command, result -> {
+                bucketOracle.checkResult(address, command, result);
+                onResult.accept(result);
+            });
+        };
+    }
+
+    // ---- requests of the grader's clients -------------------------------------------------------------------------
+
+    @Override
+    public List<Address> servers() {
+        return groups.values().stream()
+                .flatMap(group -> group.servers().stream())
+                .toList();
+    }
+
+    @Override
+    public Optional<Address> leaderFor(KvCommand command) {
+        long gid = configs.ownerOf(bucketOf(command.getKey()));
+        return Optional.ofNullable(groups.get(gid)).flatMap(ReplicaGroup::leader);
+    }
+
+    @Override
+    public MethodDescriptor<ShardRequest, KvReply> method() {
+        return ShardKvServiceGrpc.getDoCommandMethod();
+    }
+
+    /** Also adds the command's key to the keys whose values the oracles track, as {@link #addClient} does. */
+    @Override
+    public ShardRequest request(long clientId, long sequenceNumber, KvCommand command) {
+        trackedKeys.track(command);
+        return ShardRequest.newBuilder()
+                .setClientId(clientId)
+                .setSequence(sequenceNumber)
+                .setCommand(command)
+                .setConfigVersion(configs.latestVersion())
+                .build();
+    }
+
+    // ---- components -----------------------------------------------------------------------------------------------
+
+    /** The simulation. */
+    public Simulation simulation() {
+        return simulation;
+    }
+
+    /** The config servers. */
+    public ReplicaGroup configServers() {
+        return configServers;
+    }
+
+    /** The groups by gid. */
+    public Map<Long, ReplicaGroup> groups() {
+        return groups;
+    }
+
+    /** The gid of the group that {@code server} belongs to; empty if it belongs to none. */
+    public Optional<Long> gidOf(Address server) {
+        return Optional.ofNullable(gidByServer.get(server));
+    }
+
+    /** Number of bytes that a server of a group stores, not counting what its Raft has written. */
+    public long dataBytes(Address server) {
+        return serviceData.sizeBytes(simulation.node(server), nBuckets(), simulation.nowMicros());
+    }
+
+    /** Number of buckets. */
+    public int nBuckets() {
+        return topology.nBuckets();
+    }
+
+    /** The bucket of {@code key}. */
+    public int bucketOf(ByteString key) {
+        return trackedKeys.bucketOf(key);
+    }
+
+    /** All configurations that the config servers have returned so far. */
+    public KnownConfigs configs() {
+        return configs;
+    }
+
+    /** The oracle that checks the content of buckets and their transfers. */
+    public BucketOracle bucketOracle() {
+        return bucketOracle;
+    }
+
+    /** The oracle that checks the messages of handovers. */
+    public HandoverOracle handoverOracle() {
+        return handoverOracle;
+    }
+
+    /** The checker for the data that the servers should have deleted. */
+    public GarbageChecker garbageChecker() {
+        return garbageChecker;
+    }
+
+    /** Ends the wait for a handover that only repeats itself. */
+    public HandoverLoops loops() {
+        return loops;
+    }
+
+    /** Number of bucket chunks that new owners have received. */
+    public long chunksReceived() {
+        return triggerEvents.chunksReceived();
+    }
+
+    /** The addresses of some groups, as a Join needs them. */
+    public Map<Long, List<Address>> addresses(Collection<Long> selectedGids) {
+        Map<Long, List<Address>> addresses = new TreeMap<>();
+        selectedGids.forEach(gid -> addresses.put(gid, groups.get(gid).servers()));
+        return addresses;
+    }
+
+    // ---- configuration changes --------------------------------------------------------------------------------------
+
+    /**
+     * Sends a command to the config servers. If it creates a version, this version is queried before {@code onResult}
+     * is called, so that {@link #configs} knows it even if no group asks for it.
+     */
+    public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
+        admin.execute(command, result -> {
+            if (result instanceof ConfigResult.Changed changed) {
+                admin.execute(ConfigCommands.query(changed.version()), found -> onResult.accept(result));
+            } else {
+                onResult.accept(result);
+            }
+        });
+    }
+
+    /** Sends a command to the config servers and waits for its result. */
+    public ConfigResult executeAndWait(ConfigCommand command) {
+        List<ConfigResult> results = new ArrayList<>();
+        execute(command, results::add);
+        simulation.runUntil(simulation.nowMicros() + 11_000_000, () -> !results.isEmpty());
+        require(!results.isEmpty(), LIVENESS, () -> Text.of("shard.config-timeout"));
+        ConfigResult result = results.get(0);
+        require(!(result instanceof ConfigResult.GaveUp), LIVENESS, () -> Text.of("shard.config-gave-up", result));
+        return result;
+    }
+
+    // ---- status of the groups -------------------------------------------------------------------------------------
+
+    /** Requests the status of all servers of all groups, and waits 30 ms for each page of the replies. */
+    public void queryStatus() {
+        statuses.clear();
+        for (List<Address> incomplete = servers(); !incomplete.isEmpty(); ) {
+            incomplete = queryNextPages(incomplete);
+        }
+        servers()
+                .forEach(server ->
+                        status(server).ifPresent(status -> handoverOracle.checkServedBuckets(server, status)));
+    }
+
+    /** Adds a page to the status of each of these servers. Returns those that have more pages. */
+    private List<Address> queryNextPages(List<Address> servers) {
+        Map<Address, ScriptedPeer.Call> calls = new LinkedHashMap<>();
+        for (Address server : servers) {
+            StatusRequest request = StatusRequest.newBuilder()
+                    .setFirstBucket(
+                            status(server).map(StatusReply::getNextBucket).orElse(0))
+                    .build();
+            calls.put(server, statusClient.send(server, ShardKvServiceGrpc.getStatusMethod(), request));
+        }
+        simulation.runUntil(simulation.nowMicros() + 30_000);
+        List<Address> incomplete = new ArrayList<>();
+        calls.forEach((server, call) -> call.reply(StatusReply.parser()).ifPresent(page -> {
+            StatusReply earlier = statuses.getOrDefault(
+                    server,
+                    StatusReply.newBuilder()
+                            .setConfigVersion(page.getConfigVersion())
+                            .build());
+            if (earlier.getConfigVersion() != page.getConfigVersion()) {
+                return; // pages of different versions do not describe one state
+            }
+            statuses.put(
+                    server,
+                    earlier.toBuilder().clearNextBucket().mergeFrom(page).build());
+            if (page.getNextBucket() > earlier.getNextBucket() && page.getNextBucket() < nBuckets()) {
+                incomplete.add(server);
+            }
+        }));
+        statusClient.clearReplies();
+        return incomplete;
+    }
+
+    /** The reply of {@code server} to the latest {@link #queryStatus}, if it has replied. */
+    public Optional<StatusReply> status(Address server) {
+        return Optional.ofNullable(statuses.get(server));
+    }
+
+    /**
+     * The status of a group, that is, of its most up-to-date server among those that replied to {@link #queryStatus}.
+     */
+    public Optional<StatusReply> status(long gid) {
+        return groups.get(gid).servers().stream()
+                .flatMap(server -> status(server).stream())
+                .max(Comparator.comparingLong(status -> status.getConfigVersion() * 100_000 + countServed(status)));
+    }
+
+    private static Stream<BucketState> bucketsIn(StatusReply status, BucketStatus wanted) {
+        return status.getBucketsList().stream().filter(bucket -> bucket.getStatus() == wanted);
+    }
+
+    private static long countServed(StatusReply status) {
+        return bucketsIn(status, BucketStatus.SERVING).count();
+    }
+
+    /** Whether each group of the latest configuration has adopted it, and serves all buckets that it owns in it. */
+    public boolean isMigrationComplete() {
+        return configs.latest()
+                .filter(latest -> groups.keySet().stream()
+                        .filter(gid -> latest.groups().containsKey(gid))
+                        .allMatch(gid -> isMigrationComplete(gid, latest)))
+                .isPresent();
+    }
+
+    /** Whether a group has adopted {@code config} or a newer one, and serves all buckets that it owns in it. */
+    private boolean isMigrationComplete(long gid, Config config) {
+        StatusReply status = status(gid).orElse(StatusReply.getDefaultInstance());
+        return status.getConfigVersion() >= config.version()
+                && IntStream.range(0, nBuckets())
+                        .filter(bucket -> config.buckets().get(bucket) == gid)
+                        .allMatch(bucket ->
+                                bucketsIn(status, BucketStatus.SERVING).anyMatch(each -> each.getBucket() == bucket));
+    }
+
+    /**
+     * A measure of progress. It rises when a group receives a chunk, adopts a configuration, or begins to serve a
+     * bucket. It falls when a group stops serving one.
+     */
+    public long progress() {
+        return chunksReceived()
+                + groupStatuses()
+                        .mapToLong(status -> status.getConfigVersion() + countServed(status))
+                        .sum();
+    }
+
+    private Stream<StatusReply> groupStatuses() {
+        return groups.keySet().stream().flatMap(gid -> status(gid).stream());
+    }
+
+    /**
+     * Creates a violation for a system that makes no progress, or not enough. If a group waits for a bucket and the
+     * previous owner has no frozen copy of it, the missing copy is reported as the cause. The violated property is then
+     * {@link Property#HANDOVER}.
+     *
+     * @param problem a sentence that says what has not happened
+     */
+    public Violation stallViolation(Text problem) {
+        Text facts = Text.sentences(problem, describeGroups());
+        return groups.keySet().stream()
+                .flatMap(this::awaitedTransfers)
+                .filter(this::isMissingAtPreviousOwner)
+                .map(transfer -> Text.of(
+                        "shard.copy-missing",
+                        transfer.toGid(),
+                        transfer.handover().bucket(),
+                        transfer.handover().version(),
+                        transfer.fromGid()))
+                .findFirst()
+                .map(cause -> new Violation(HANDOVER, LIVENESS, Text.sentences(cause, facts)))
+                .orElseGet(() -> new Violation(LIVENESS, facts));
+    }
+
+    /** The transfers of the buckets that a group reports as PULLING. The configurations tell where they come from. */
+    Stream<Transfer> awaitedTransfers(long gid) {
+        return status(gid).stream()
+                .flatMap(status -> bucketsIn(status, BucketStatus.PULLING)
+                        .flatMap(bucket ->
+                                configs.transferTo(gid, bucket.getBucket(), status.getConfigVersion()).stream()));
+    }
+
+    /** Whether all servers of the previous owner have reached the version of the handover, but none has a frozen copy. */
+    private boolean isMissingAtPreviousOwner(Transfer transfer) {
+        ReplicaGroup previousOwner = groups.get(transfer.fromGid());
+        return previousOwner != null
+                && previousOwner.servers().stream()
+                        .allMatch(server -> status(server)
+                                .filter(status -> lacksCopy(status, transfer))
+                                .isPresent());
+    }
+
+    /** A bucket that is PULLING again may have a frozen copy, too. Then only the reply GONE shows that it has none. */
+    private boolean lacksCopy(StatusReply status, Transfer transfer) {
+        boolean isGone = lastHandoverMessages.lastReply(transfer).equals(Optional.of(TransferError.GONE));
+        return status.getConfigVersion() >= transfer.handover().version()
+                && status.getNextBucket() == 0
+                && status.getBucketsList().stream()
+                        .filter(bucket ->
+                                bucket.getBucket() == transfer.handover().bucket())
+                        .map(BucketState::getStatus)
+                        .noneMatch(each -> each == BucketStatus.FROZEN || (each == BucketStatus.PULLING && !isGone));
+    }
+
+    /** Describes the {@link #status} of all groups, in sentences. */
+    public Text describeGroups() {
+        List<Text> states = groups.keySet().stream().map(this::describeGroup).toList();
+        return Text.sentences(Text.of("shard.latest-version", configs.latestVersion()), Text.sentences(states));
+    }
+
+    private Text describeGroup(long gid) {
+        ReplicaGroup group = groups.get(gid);
+        if (group.servers().stream().noneMatch(server -> simulation.node(server).isUp())) {
+            return Text.of("shard.group-stopped", gid);
+        }
+        Text leadership = group.leaderOfMajority()
+                .map(leader -> Text.of("shard.leader", leader))
+                .orElse(Text.of("shard.no-leader"));
+        Text state = status(gid).map(status -> describe(gid, status)).orElse(Text.of("shard.no-status"));
+        boolean lacksConfig = status(gid).filter(this::waitsOnlyForConfig).isPresent();
+        return Text.sentences(
+                Text.of("shard.group-state", gid, leadership, state, lacksConfig),
+                lacksConfig ? lastConfigQueries.explainDelay(group.servers()) : Text.EMPTY);
+    }
+
+    private boolean waitsOnlyForConfig(StatusReply status) {
+        return status.getConfigVersion() < configs.latestVersion()
+                && status.getBucketsList().stream().noneMatch(bucket -> bucket.getStatus() == BucketStatus.PULLING);
+    }
+
+    /**
+     * Describes a group's configuration version and the buckets for which it waits. Explains only one bucket for each
+     * previous owner, because the report cuts off long messages.
+     */
+    private Text describe(long gid, StatusReply status) {
+        Map<Long, List<Transfer>> byPreviousOwner = awaitedTransfers(gid)
+                .collect(Collectors.groupingBy(Transfer::fromGid, TreeMap::new, Collectors.toList()));
+        long version = status.getConfigVersion();
+        List<Text> clauses = new ArrayList<>();
+        clauses.add(version == 0 ? Text.of("shard.no-config") : Text.of("shard.at-version", version));
+        byPreviousOwner.values().forEach(transfers -> clauses.add(describeAwaited(transfers)));
+        bucketsIn(status, BucketStatus.PULLING)
+                .map(BucketState::getBucket)
+                .filter(bucket -> configs.transferTo(gid, bucket, version).isEmpty())
+                .findFirst()
+                .ifPresent(bucket -> clauses.add(Text.of("shard.waits-without-handover", bucket)));
+        forgottenBucket(gid, status).ifPresent(bucket -> clauses.add(Text.of("shard.owned-bucket-missing", bucket)));
+        return Text.join("text.join.semicolon", clauses);
+    }
+
+    /** A bucket that the group owns in its own configuration, but neither serves nor waits for. */
+    private OptionalInt forgottenBucket(long gid, StatusReply status) {
+        Set<Integer> known = Stream.concat(
+                        bucketsIn(status, BucketStatus.SERVING), bucketsIn(status, BucketStatus.PULLING))
+                .map(BucketState::getBucket)
+                .collect(Collectors.toSet());
+        List<Long> owners = configs.get(status.getConfigVersion())
+                .filter(config -> status.getNextBucket() == 0)
+                .map(Config::buckets)
+                .orElse(List.of());
+        return IntStream.range(0, owners.size())
+                .filter(bucket -> owners.get(bucket) == gid && !known.contains(bucket))
+                .findFirst();
+    }
+
+    private Text describeAwaited(List<Transfer> transfers) {
+        Transfer first = transfers.get(0);
+        List<Integer> notRequested = transfers.stream()
+                .filter(transfer -> !lastHandoverMessages.hasBegun(transfer))
+                .map(transfer -> transfer.handover().bucket())
+                .toList();
+        long from = first.fromGid();
+        Text delay = lastHandoverMessages.explainDelay(first);
+        Text waits = Text.of(
+                "shard.waits-for-bucket",
+                first.handover().bucket(),
+                first.handover().version(),
+                from,
+                delay);
+        if (!notRequested.isEmpty() && lastHandoverMessages.hasBegun(first)) {
+            return Text.of("shard.others-not-requested", waits, transfers.size(), from, Text.list(notRequested));
+        }
+        return transfers.size() == 1 ? waits : Text.of("shard.waits-for-several", waits, transfers.size());
+    }
+}

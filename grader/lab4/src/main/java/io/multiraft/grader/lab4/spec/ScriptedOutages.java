@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab4.spec;
+
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
+
+import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.lab4.spec.ShardStep.Outage;
+import io.multiraft.grader.lab4.spec.ShardStep.Unavailable;
+import io.multiraft.grader.text.Text;
+
+/** Executes the long outages of a {@link ShardModelTest}, and checks that the group wastes nothing while it waits. */
+record ScriptedOutages(
+        ShardModelTest test,
+        ShardTestProfile profile,
+        GroupUnderTest group,
+        ShardJudge judge,
+        ScriptedConfigServer configServer,
+        ScriptedNeighbours neighbours) {
+
+    // The rates of rule 4B.20, for each second.
+    private static final int REQUESTS = 4;
+    private static final int REQUESTS_PER_HANDOVER = 15;
+    private static final int QUERIES = 22;
+    private static final int ENTRIES = 2;
+
+    /** The rules state these rates for so many handovers, so they do not demand lower ones for fewer. */
+    private static final int MIN_TRANSFERS = 3;
+
+    private static final int MIN_DELETIONS = 20;
+
+    /** The rules state these rates for groups of this size. A design may send each request to every server. */
+    private static final int USUAL_SERVERS = 3;
+
+    private static final int STALL_SECONDS = 40;
+
+    /** What the group may need to complete the work that it began before the outage. */
+    private static final int ALLOWANCE = 100;
+
+    void execute(Outage outage) {
+        int seconds = outage.seconds();
+        test.record(
+                switch (outage.what()) {
+                    case NEIGHBOURS -> Text.of("shard-spec.neighbours-down", seconds);
+                    case CHUNKS -> Text.of("shard-spec.neighbours-not-ready", seconds);
+                    case CONFIG_SERVER -> Text.of("shard-spec.all-others-down", seconds);
+                    case GROUP -> Text.of("shard-spec.group-paused", seconds);
+                });
+        if (outage.what() == Unavailable.GROUP) {
+            group.setPaused(true);
+            test.run(seconds * SECOND);
+            group.setPaused(false);
+            return;
+        }
+        long requests = neighbours.requestCount();
+        long deletes = neighbours.deleteCount();
+        long queries = neighbours.queryCount();
+        long entries = group.log().lastIndex();
+        configServer.setDown(outage.what() == Unavailable.CONFIG_SERVER);
+        neighbours.setDown(outage.what() != Unavailable.CHUNKS);
+        for (int elapsed = 1; elapsed <= seconds; elapsed++) {
+            for (long end = test.nowMicros() + SECOND; test.nowMicros() < end; test.run(20 * MILLI)) {
+                neighbours.turnDownRequests(outage.what() == Unavailable.CHUNKS);
+            }
+            if (profile.hasMigration()) {
+                checkRequests(
+                        elapsed,
+                        neighbours.requestCount() - requests,
+                        neighbours.deleteCount() - deletes,
+                        neighbours.queryCount() - queries);
+            }
+        }
+        configServer.setDown(false);
+        neighbours.setDown(false);
+        // while commits are delayed, the group may repeat a proposal for each of its handovers
+        if (profile.hasMigration() && !group.areCommitsDelayed()) {
+            checkEntries(seconds, group.log().lastIndex() - entries);
+        }
+    }
+
+    /** A group that has received all of its buckets cannot commit the commands of {@code clients} for a while. */
+    void stallCommits(ScriptedShardClients clients) {
+        test.record(Text.of("shard-spec.commits-stop"));
+        group.delayCommits(true);
+        clients.useAllBuckets();
+        long entries = group.log().lastIndex();
+        test.waitFor(STALL_SECONDS * SECOND / MILLI);
+        checkEntries(STALL_SECONDS, group.log().lastIndex() - entries);
+        test.record(Text.of("shard-spec.commits-resume"));
+        group.delayCommits(false);
+        test.run(10 * MILLI);
+    }
+
+    private void checkRequests(long seconds, long requests, long deletes, long queries) {
+        // a deposed leader that does not know it yet sends requests, too
+        long leaders = group.servers().stream()
+                .filter(server -> server.replica().isLeader())
+                .count();
+        long factor = Math.max(1, leaders) * (group.servers().size() > USUAL_SERVERS ? 2 : 1);
+        GroupModel state = judge.state();
+        int transfers = state.awaitedHandovers().size() + state.copies().size();
+        int deletions = state.pendingDeletions().size();
+        int handovers = (transfers == 0 ? 0 : Math.max(transfers, MIN_TRANSFERS))
+                + (deletions == 0 ? 0 : Math.max(deletions, MIN_DELETIONS));
+        long maxRequests = ALLOWANCE + factor * seconds * (REQUESTS + (long) REQUESTS_PER_HANDOVER * handovers);
+        Efficiency.require(
+                requests <= maxRequests,
+                RPC_BUDGET,
+                () -> 2 * deletes > requests
+                        ? Text.of("shard-spec.too-many-deletes", requests, seconds, maxRequests)
+                        : Text.of("shard-spec.too-many-requests", requests, seconds, maxRequests));
+        long maxQueries = ALLOWANCE + factor * seconds * QUERIES;
+        Efficiency.require(
+                queries <= maxQueries,
+                RPC_BUDGET,
+                () -> Text.of("shard-spec.too-many-queries", queries, seconds, maxQueries));
+    }
+
+    private static void checkEntries(long seconds, long entries) {
+        long maxEntries = ALLOWANCE + seconds * ENTRIES;
+        Efficiency.require(
+                entries <= maxEntries,
+                RPC_BUDGET,
+                () -> Text.of("shard.log-grows-while-idle", GroupUnderTest.GID, entries, seconds, maxEntries));
+    }
+}

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab4.spec;
+
+import static io.multiraft.grader.check.Property.AVAILABILITY;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
+
+import com.google.common.collect.Iterables;
+import io.multiraft.config.Config;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.shard.LastConfigQueries;
+import io.multiraft.grader.lab4.spec.ShardStep.Answer;
+import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.text.Text;
+import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.TransferError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Checks after the last step that all groups receive their buckets, and that each request gets a reply. */
+record ShardHandoverChecks(
+        ShardModelTest test,
+        ShardTestProfile profile,
+        GroupUnderTest group,
+        ShardJudge judge,
+        List<Config> history,
+        LastConfigQueries lastConfigQueries,
+        ScriptedNeighbours neighbours) {
+    /** How soon all groups must serve all of their buckets after the last fault. */
+    static final long SETTLE_TIMEOUT = 15 * SECOND;
+
+    /** How soon a group must serve a bucket if the previous owner replies. */
+    private static final long MOVED_BUCKET_TIMEOUT = 4 * SECOND;
+
+    /** How soon a server must reply to each request. A command can take 2 s to fail. */
+    static final long REPLY_TIMEOUT = 3 * SECOND;
+
+    /** How long each chunk of a large bucket may take. */
+    static final long TIME_PER_CHUNK = 70 * MILLI;
+
+    /** How long each version may take if a group has missed many. */
+    static final long TIME_PER_VERSION = 430 * MILLI;
+
+    /** How soon a group adopts a new configuration. */
+    private static final long CONFIG_TIME = 220 * MILLI;
+
+    private static final int MAX_NAMED_BUCKETS = 2;
+    private static final int ROUNDS_PER_POLL = 50;
+
+    /** Each request must get a reply. Otherwise, its sender waits until the timeout. */
+    void awaitReplies() {
+        if (!judge.requestsWithoutReply().isEmpty()) {
+            test.run(REPLY_TIMEOUT);
+        }
+        judge.requestsWithoutReply().stream().findFirst().ifPresent(request -> {
+            throw new Violation(
+                    LIVENESS,
+                    Text.of(
+                            "shard-spec.no-reply",
+                            request.to(),
+                            ScriptedNeighbours.describe(request),
+                            request.from(),
+                            REPLY_TIMEOUT / SECOND,
+                            request.methodName(),
+                            request.sentEvent()));
+        });
+    }
+
+    /** Only one neighbour replies. The group must receive and serve all buckets that this neighbour has for it. */
+    void awaitBucketsFrom(NeighbourGroup neighbour, boolean followsOutage) {
+        awaitBucketsFrom(neighbour, followsOutage, Text.EMPTY);
+    }
+
+    /** The same, with a sentence about a further {@code fault} that must not matter. */
+    void awaitBucketsFrom(NeighbourGroup neighbour, boolean followsOutage, Text fault) {
+        long timeout = followsOutage ? SETTLE_TIMEOUT : MOVED_BUCKET_TIMEOUT; // its backoff may have grown
+        long start = test.nowMicros();
+        String key = profile.hasAvailability()
+                ? "shard-spec.available-buckets-not-served"
+                : "shard-spec.buckets-not-received";
+        while (test.nowMicros() < start + CONFIG_TIME
+                || !bucketsAwaitedFrom(neighbour).isEmpty()) {
+            require(
+                    test.nowMicros() < start + timeout,
+                    profile.hasAvailability() ? AVAILABILITY : LIVENESS,
+                    () -> Text.sentences(
+                            fault,
+                            Text.of(key, neighbour.gid(), timeout / SECOND, Text.list(bucketsAwaitedFrom(neighbour)))));
+            neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
+            neighbours.pushes().pushFrom(neighbour);
+            test.run(2 * MILLI);
+        }
+    }
+
+    private List<Integer> bucketsAwaitedFrom(NeighbourGroup neighbour) {
+        return judge.state().awaitedHandovers().values().stream()
+                .filter(handover -> ShardSpecification.replyToPull(neighbour.state(), handover) == TransferError.OK)
+                .map(Handover::bucket)
+                .toList();
+    }
+
+    private boolean isSettled() {
+        return isSettled(judge.state())
+                && neighbours.groups().stream().allMatch(neighbour -> isSettled(neighbour.state()))
+                && (!profile.hasMigration() || hasAppliedLog());
+    }
+
+    /**
+     * Whether all servers have applied the whole log. Step 4A does not require this: until a new leader gets a command,
+     * it need not commit the entries of earlier leaders.
+     */
+    private boolean hasAppliedLog() {
+        return group.servers().stream()
+                .filter(server -> !server.isLagging())
+                .allMatch(
+                        server -> server.replica().appliedIndex() == group.log().lastIndex());
+    }
+
+    private boolean isSettled(GroupModel state) {
+        return state.version() == history.size() - 1L
+                && state.awaitedHandovers().isEmpty();
+    }
+
+    void awaitSettled() {
+        awaitSettled(0);
+    }
+
+    /** Waits until all groups serve their buckets; with many versions or chunks, they have {@code extraTime}. */
+    void awaitSettled(long extraTime) {
+        awaitSettled(extraTime, () -> {});
+    }
+
+    /** Also runs {@code beforeReplies} whenever a neighbour is about to reply to requests of the group. */
+    void awaitSettled(long extraTime, Runnable beforeReplies) {
+        long timeout = SETTLE_TIMEOUT + extraTime;
+        long start = test.nowMicros();
+        neighbours.repeatedChunks().clear();
+        for (int round = 0; !isSettled(); round++) {
+            long waited = test.nowMicros() - start;
+            require(waited < timeout, LIVENESS, () -> describeStall(timeout));
+            Optional<Text> loop = neighbours.repeatedChunks().loop();
+            require(
+                    loop.isEmpty() || waited < SECOND,
+                    LIVENESS,
+                    () -> Text.sentences(describeStall(waited), loop.orElseThrow()));
+            for (NeighbourGroup neighbour : neighbours.groups()) {
+                neighbour.advance(history, Integer.MAX_VALUE, neighbours.groups());
+                if (!neighbour.requests().isEmpty()) {
+                    beforeReplies.run();
+                }
+                neighbours.replyToRequests(neighbour, Answer.chunksOf(1 + new Pick(round).below(3)));
+                neighbours.pushes().pushFrom(neighbour);
+                neighbours.pull(neighbour, new Pick(round).from(group.servers()));
+            }
+            if (waited > SECOND && round % ROUNDS_PER_POLL == 0) {
+                finishOutgoingHandovers();
+            }
+            test.run(2 * MILLI);
+        }
+    }
+
+    /**
+     * A group that waits for the handovers of its lost buckets breaks rule 4B.2, but does no harm. The tests of the later
+     * steps let it continue, so that they can check their own rules.
+     */
+    private void finishOutgoingHandovers() {
+        if (profile.hasAvailability() && judge.state().awaitedHandovers().isEmpty()) {
+            for (NeighbourGroup neighbour : neighbours.groups()) {
+                neighbour.advance(history, Integer.MAX_VALUE, neighbours.groups());
+                neighbours.replyToRequests(neighbour, "Push");
+                neighbours.pull(neighbour, group.leader());
+                if (profile.hasDeletion() || neighbours.deleteCount() > 0) {
+                    neighbours.delete(neighbour, group.leader());
+                }
+            }
+        }
+    }
+
+    /** The same for a group that waits for its pending deletions, which only the tests of step 4D forbid. */
+    private void confirmDeletions() {
+        if (!profile.hasDeletion()) {
+            neighbours.groups().forEach(neighbour -> neighbours.replyToRequests(neighbour, "Delete"));
+        }
+    }
+
+    /** Waits until the group has adopted {@code version}. The neighbours do nothing, unless this takes unusually long. */
+    void awaitVersion(long version) {
+        long end = test.nowMicros() + SETTLE_TIMEOUT;
+        BooleanSupplier isAdopted = () -> judge.state().version() >= version;
+        test.await(REPLY_TIMEOUT, isAdopted);
+        while (!isAdopted.getAsBoolean() && test.nowMicros() < end) {
+            finishOutgoingHandovers();
+            confirmDeletions();
+            test.await(20 * MILLI, isAdopted);
+        }
+        require(
+                isAdopted.getAsBoolean(),
+                LIVENESS,
+                () -> Text.sentences(
+                        Text.of(
+                                "shard-spec.version-missing",
+                                version,
+                                SETTLE_TIMEOUT / SECOND,
+                                judge.state().version(),
+                                true),
+                        describeOutgoingHandover(),
+                        lastConfigQueries.explainDelay(group.addresses())));
+    }
+
+    private Text describeOutgoingHandover() {
+        return judge.state().copies().keySet().stream()
+                .filter(handover -> handover.version() == judge.state().version()
+                        && judge.transfers().keepsCopy(group.leader(), handover))
+                .findFirst()
+                .map(handover -> Text.of("shard-spec.stops-after-loss", handover.bucket()))
+                .orElse(Text.EMPTY);
+    }
+
+    private Text describeStall(long timeout) {
+        GroupModel state = judge.state();
+        long latest = history.size() - 1L;
+        boolean lacksConfig =
+                state.version() < latest && state.awaitedHandovers().isEmpty();
+        List<Text> facts = new ArrayList<>();
+        facts.add(Text.of("shard-spec.not-settled", timeout / SECOND, latest, state.version(), lacksConfig));
+        if (lacksConfig) {
+            facts.add(describeOutgoingHandover());
+            facts.add(lastConfigQueries.explainDelay(group.addresses()));
+        }
+        for (Handover handover : Iterables.limit(state.awaitedHandovers().values(), MAX_NAMED_BUCKETS)) {
+            facts.add(Text.of("shard-spec.group-waits", handover.bucket(), handover.version()));
+        }
+        if (profile.hasMigration()
+                && !hasAppliedLog()
+                && neighbours.repeatedChunks().loop().isEmpty()) {
+            long last = group.log().lastIndex();
+            group.servers().stream()
+                    .filter(server -> !server.isLagging() && server.replica().appliedIndex() < last)
+                    .findFirst()
+                    .ifPresent(server -> facts.add(Text.of(
+                            "shard-spec.log-not-applied",
+                            server,
+                            server.replica().appliedIndex(),
+                            last)));
+            if (group.log().commitIndex() < last
+                    && group.log().entry(last).term() < group.log().term()) {
+                facts.add(Text.of("shard-spec.needs-own-entry"));
+            }
+        }
+        for (NeighbourGroup neighbour : neighbours.groups()) {
+            for (Handover handover :
+                    Iterables.limit(neighbour.state().awaitedHandovers().values(), MAX_NAMED_BUCKETS)) {
+                facts.add(
+                        Text.of("shard-spec.neighbour-waits", neighbour.gid(), handover.bucket(), handover.version()));
+            }
+            if (!neighbour.state().awaitedHandovers().isEmpty()) {
+                facts.add(neighbour.complaint());
+            }
+        }
+        return Text.sentences(facts);
+    }
+}

@@ -1,0 +1,561 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab4.spec;
+
+import static io.multiraft.grader.lab4.spec.ShardCases.APPEND;
+import static io.multiraft.grader.lab4.spec.ShardCases.DELETE;
+import static io.multiraft.grader.lab4.spec.ShardCases.ELECT_OTHER;
+import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_2;
+import static io.multiraft.grader.lab4.spec.ShardCases.SEND_CHUNKS_ONLY;
+import static io.multiraft.grader.lab4.spec.ShardCases.command;
+import static io.multiraft.grader.lab4.spec.ShardCases.move;
+import static io.multiraft.grader.lab4.spec.ShardStep.Event.ADOPT;
+import static io.multiraft.grader.lab4.spec.ShardStep.Event.ALL_JOIN;
+import static io.multiraft.grader.lab4.spec.ShardStep.Event.KEEP_CLIENT_CONFIG;
+import static io.multiraft.grader.lab4.spec.ShardStep.Event.LOSE_REQUESTS;
+import static io.multiraft.grader.lab4.spec.ShardStep.Event.SETTLE;
+import static io.multiraft.grader.lab4.spec.ShardStep.Event.USE_BUCKETS;
+
+import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.lab2.spec.ClientCases;
+import io.multiraft.grader.lab2.spec.ClientStage;
+import io.multiraft.grader.lab2.spec.ClientStageInputs;
+import io.multiraft.grader.lab2.spec.ClientStep;
+import io.multiraft.grader.lab2.spec.ClientStepGenerator;
+import io.multiraft.grader.lab2.spec.ScriptedCluster;
+import io.multiraft.grader.lab4.campaign.ShardDimensions;
+import io.multiraft.grader.lab4.campaign.ShardDimensions.KeyShape;
+import io.multiraft.grader.lab4.spec.ShardStep.Answer;
+import io.multiraft.grader.lab4.spec.ShardStep.AskAgain;
+import io.multiraft.grader.lab4.spec.ShardStep.ChangeLeader;
+import io.multiraft.grader.lab4.spec.ShardStep.Configure;
+import io.multiraft.grader.lab4.spec.ShardStep.Fill;
+import io.multiraft.grader.lab4.spec.ShardStep.KeepOnly;
+import io.multiraft.grader.lab4.spec.ShardStep.Outage;
+import io.multiraft.grader.lab4.spec.ShardStep.Pull;
+import io.multiraft.grader.lab4.spec.ShardStep.ToggleLag;
+import io.multiraft.grader.lab4.spec.ShardStep.Unavailable;
+import io.multiraft.grader.lab4.spec.ShardStep.Wait;
+import io.multiraft.grader.lab4.spec.ShardTaskSteps.Kind;
+import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.SimRandom;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Cases;
+import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.QueuePosition;
+import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.kv.rpc.Operation;
+import io.multiraft.shard.ShardClientFactory;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The inputs of the {@link ShardModelTest} with which the rules of a task are checked, simplest first. None needs a later
+ * task. As in the {@link ShardCases}, version 1 usually gives the buckets to the groups 1, 2 and 3 in turn.
+ *
+ * <p>The graded tests of a step also execute the fixed inputs of its checks, so that code with all points passes them.
+ */
+public final class ShardStageInputs {
+    private static final Situation USUAL = ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 5);
+
+    private static final ShardStep ELECT_FIRST = new ChangeLeader(Pick.FIRST, Pick.FIRST, true);
+    private static final ShardStep TOGGLE_COMMITS = new ShardStep.ToggleCommitDelay();
+    private static final ShardStep RESTART = new ShardStep.Restart(Optional.empty(), 0);
+
+    /** The second server begins to lag, or catches up with a snapshot. */
+    private static final ShardStep TOGGLE_LAG = new ToggleLag(new Pick(1), true);
+
+    private static final ShardStep ALL_LEAVE = new Configure(ShardStep.Change.ALL_LEAVE, Pick.FIRST, Pick.FIRST, 0);
+    private static final ShardStep NEIGHBOUR_ADOPTS = neighbourAppends(0);
+    private static final ShardStep PULL = new Pull(GROUP_2, Pick.FIRST, 1);
+    private static final ShardStep ONE_CHUNK = new ShardStep.ReplyToAll(Optional.empty(), 1, Answer.chunksOf(1));
+    private static final ShardStep LATE_REPLY =
+            new ShardStep.Reply(GROUP_2, QueuePosition.OLDEST, Answer.chunksOf(100), /* isLate= */ true);
+    private static final ShardStep DELIVER_LATE_REPLY = new ShardStep.DeliverLateReply(Pick.FIRST);
+    private static final ShardStep CHECK_STATUS = Kind.CHECK_STATUS.step();
+    private static final ShardStep GETS_ONE_BUCKET = Kind.GETS_ONE_BUCKET.step();
+
+    private final ShardStage stage;
+    private final Implementations implementations;
+    private final long seed;
+    private final List<RandomSteps<?>> inputs = new ArrayList<>();
+
+    /** A graded test omits the random inputs and those with one server, because it has such inputs of its own. */
+    private final boolean isGraded;
+
+    private ShardStageInputs(ShardStage stage, Implementations implementations, long seed, boolean isGraded) {
+        this.stage = stage;
+        this.implementations = implementations;
+        this.seed = seed;
+        this.isGraded = isGraded;
+        switch (stage) {
+            case POLLING -> addPolling();
+            case FIRST_CONFIG -> addFirstConfig();
+            case OWNERSHIP -> addOwnership();
+            case KEYS -> addKeys();
+            case VERSIONS -> addVersions();
+            case SENDING -> addSending();
+            case REQUESTING -> addRequesting();
+            case INSTALLING -> addInstalling();
+            case STORING -> addStoring();
+            case UNASSIGNED -> addUnassigned();
+            case NO_OP -> addNoOp();
+            case SERVING -> addServing();
+            case INDEPENDENT_HANDOVERS -> addIndependentHandovers();
+            case DELETING -> addDeleting();
+            case ASKING_TO_DELETE -> addAskingToDelete();
+        }
+    }
+
+    /** The inputs for a group. */
+    public static List<RandomSteps<?>> of(ShardStage stage, Implementations implementations, long seed) {
+        return new ShardStageInputs(stage, implementations, seed, /* isGraded= */ false).inputs;
+    }
+
+    /** The inputs for a group that belong to the run of a graded test with this seed. */
+    public static Stream<RandomSteps<?>> ofRun(ShardTestProfile profile, Implementations implementations, long seed) {
+        List<RandomSteps<?>> all = Stream.of(ShardStage.values())
+                .filter(stage -> stage.profile() == profile)
+                .flatMap(stage ->
+                        new ShardStageInputs(stage, implementations, seed, /* isGraded= */ true).inputs.stream())
+                .toList();
+        return Cases.ofRun(all, ShardCases.runsForAllCases(profile), seed);
+    }
+
+    /** The inputs for a client. */
+    public static List<RandomSteps<?>> of(ClientStage stage, ShardClientFactory factory, long seed) {
+        return Cases.concat(
+                casesOf(stage, factory, seed),
+                ClientStageInputs.random(
+                        stage, ClientStepGenerator.SHARD_CLIENT_KINDS, seed, cluster(3, factory, seed)));
+    }
+
+    /** The inputs for a client that belong to the run of a graded test with this seed. */
+    public static Stream<RandomSteps<?>> ofRun(ShardClientFactory factory, long seed) {
+        List<RandomSteps<?>> all = EnumSet.range(ClientStage.ROUTING_QUEUE, ClientStage.COMPLETE).stream()
+                .flatMap(stage -> casesOf(stage, factory, seed).stream())
+                .toList();
+        return Cases.ofRun(all, ClientCases.RUNS, seed);
+    }
+
+    private static List<RandomSteps<?>> casesOf(ClientStage stage, ShardClientFactory factory, long seed) {
+        List<List<ClientStep>> cases = Cases.concat(ClientStageInputs.WITHOUT_OWNER, ClientCases.OF_SHARDS);
+        // group 2 joins again with fewer servers, whichever of them the client has tried last
+        for (long millis : List.of(10, 400, 700)) {
+            cases.add(List.of(
+                    new ClientStep.MoveBucket(Pick.FIRST, new Pick(1)),
+                    new ClientStep.Execute(0),
+                    new ClientStep.Wait(millis),
+                    new ClientStep.ReplaceServers(),
+                    new ClientStep.Traffic(List.of())));
+        }
+        return Cases.concat(
+                ClientStageInputs.cases(stage, cases, seed, cluster(1, factory, seed)),
+                List.of(ClientStageInputs.withNewServer(stage, seed, cluster(3, factory, seed))));
+    }
+
+    private static Function<Simulation, ScriptedCluster> cluster(int buckets, ShardClientFactory factory, long seed) {
+        return simulation -> {
+            ScriptedCluster cluster = new ScriptedShardedCluster(
+                    factory, simulation, USUAL.with(ShardDimensions.BUCKETS, buckets), SimRandom.of(seed));
+            cluster.recover();
+            return cluster;
+        };
+    }
+
+    private void add(Situation situation, List<ShardStep> steps) {
+        if (!isGraded || situation.get(ShardDimensions.SERVERS) > 1) {
+            inputs.add(ShardModelTest.of(stage.profile(), situation, steps, implementations, seed + inputs.size()));
+        }
+    }
+
+    private void add(ShardStep... steps) {
+        add(USUAL, List.of(steps));
+    }
+
+    /** Adds steps that begin when the group has adopted version 1. */
+    private void addAfterStart(ShardStep... steps) {
+        add(USUAL, Cases.concat(ShardCases.START, List.of(steps)));
+    }
+
+    /** Adds inputs with the permitted random steps of the model-based test, and then with the steps {@code end}. */
+    private void addRandom(int count, ShardStep... end) {
+        for (int i = 0; i < count && !isGraded; i++) {
+            Situation situation = USUAL.with(ShardDimensions.BUCKETS, 2 + i % 2)
+                    .with(ShardDimensions.KEYS, KeyShape.SHORT)
+                    .with(ShardDimensions.CHUNK_BYTES, new Pick(i).from(List.of(40, 1, 500)))
+                    .with(ShardDimensions.LENGTH, ShardDimensions.Length.SHORT)
+                    .with(ShardDimensions.SILENCE, false);
+            List<ShardStep> steps = new ShardStepGenerator(stage.profile(), situation, seed + i).drawSteps();
+            add(
+                    situation,
+                    Cases.concat(steps.stream().filter(stage::permits).toList(), List.of(ELECT_FIRST), List.of(end)));
+        }
+    }
+
+    /** Group 2 adopts all versions that it can, and executes so many Appends in its first bucket. */
+    private static ShardStep neighbourAppends(int count) {
+        return new ShardStep.AdvanceNeighbour(GROUP_2, 10, count, Pick.FIRST, Pick.FIRST, Pick.FIRST);
+    }
+
+    // ==== 4A =========================================================================================================
+
+    private void addPolling() {
+        ShardStep proposal = Kind.AWAIT_PROPOSAL.step();
+        add(TOGGLE_COMMITS, Wait.FOR_RETRY, ALL_JOIN, proposal, Wait.FOR_RETRY);
+        add(TOGGLE_COMMITS, ALL_JOIN, proposal, ELECT_OTHER, ELECT_FIRST, proposal);
+        add(TOGGLE_COMMITS, ALL_JOIN, proposal, Wait.FOR_TIMEOUT, ELECT_FIRST, proposal);
+        add(TOGGLE_COMMITS, new Outage(Unavailable.CONFIG_SERVER, 20), ALL_JOIN, proposal);
+        add(TOGGLE_COMMITS, Kind.LIMIT_QUERIES.step());
+    }
+
+    private void addFirstConfig() {
+        for (int buckets : List.of(1, 4, 258)) {
+            add(
+                    USUAL.with(ShardDimensions.BUCKETS, buckets),
+                    List.of(
+                            RESTART,
+                            TOGGLE_LAG,
+                            GETS_ONE_BUCKET,
+                            ADOPT,
+                            CHECK_STATUS,
+                            TOGGLE_LAG,
+                            RESTART,
+                            CHECK_STATUS));
+        }
+        // the configuration is in the log twice
+        add(TOGGLE_COMMITS, GETS_ONE_BUCKET, Wait.FOR_TIMEOUT, Wait.FOR_RETRY, ADOPT, CHECK_STATUS);
+    }
+
+    private void addOwnership() {
+        ShardStep otherKey =
+                new ShardStep.Command(Pick.FIRST, Operation.PUT, new Pick(1), new Pick(1), true, Optional.empty(), 3);
+        add(APPEND, command(Operation.GET, 0));
+        add(
+                GETS_ONE_BUCKET,
+                ADOPT,
+                command(Operation.PUT, 1),
+                otherKey,
+                command(Operation.APPEND, 2),
+                command(Operation.DELETE, 4),
+                command(Operation.GET, 2));
+        add(ShardStep.Traffic.READS, Kind.NEIGHBOUR_JOINS.step(), ADOPT);
+        for (Kind last : List.of(Kind.READ_OWN_BUCKET, Kind.DELETE_IN_OWN_BUCKET, Kind.READ_UNCONFIRMED)) {
+            add(GETS_ONE_BUCKET, ADOPT, last.step());
+            add(KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
+            add(new ShardStep.AddVersions(2), KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
+        }
+        add(GETS_ONE_BUCKET, ADOPT, Kind.PUT_IN_OWN_BUCKET.step());
+        add(GETS_ONE_BUCKET, ADOPT, Kind.APPEND_IN_OWN_BUCKET.step());
+    }
+
+    private void addKeys() {
+        for (int buckets : List.of(4, 1_001, 258)) {
+            for (KeyShape shape : List.of(KeyShape.SHORT, KeyShape.NESTED)) {
+                add(
+                        USUAL.with(ShardDimensions.BUCKETS, buckets).with(ShardDimensions.KEYS, shape),
+                        List.of(Kind.GROUP_JOINS.step(), ADOPT, Kind.WRITE_ALL_KEYS.step(), RESTART, USE_BUCKETS));
+            }
+        }
+        addRandom(6, Configure.NEXT_JOIN, ADOPT, USE_BUCKETS);
+    }
+
+    // ==== 4B =========================================================================================================
+
+    private void addVersions() {
+        addAfterStart(
+                APPEND,
+                move(0, 2),
+                ADOPT,
+                CHECK_STATUS,
+                APPEND,
+                command(Operation.GET, 0),
+                move(0, 3),
+                move(1, 3),
+                ADOPT,
+                CHECK_STATUS,
+                move(0, 1),
+                ADOPT,
+                CHECK_STATUS,
+                APPEND,
+                command(Operation.GET, 0),
+                RESTART);
+        addAfterStart(ALL_LEAVE, ADOPT, CHECK_STATUS);
+        // a new leader proposes a version that the group has adopted
+        addAfterStart(TOGGLE_LAG, move(0, 2), move(3, 2), ADOPT, new ShardStep.ElectLaggingServer(true), CHECK_STATUS);
+        addAfterStart(TOGGLE_COMMITS, move(0, 2), Wait.FOR_TIMEOUT, Wait.FOR_RETRY, ADOPT, CHECK_STATUS);
+        addAfterStart(move(1, 1), move(1, 2), ADOPT, Wait.FOR_RETRY, CHECK_STATUS);
+        add(
+                USUAL.with(ShardDimensions.GID_BASE, (1L << 32) - 1),
+                List.of(ALL_JOIN, move(0, 2), move(1, 1), ADOPT, CHECK_STATUS));
+        addAfterStart(new ShardStep.AddVersions(130), move(0, 2), ADOPT, CHECK_STATUS);
+        addRandom(6, ADOPT, CHECK_STATUS);
+    }
+
+    private void addSending() {
+        addAfterStart(APPEND, TOGGLE_COMMITS, move(0, 2), NEIGHBOUR_ADOPTS, PULL, SETTLE, RESTART, new AskAgain(0));
+        addAfterStart(command(Operation.DELETE, 0), move(0, 2), move(3, 2), SETTLE);
+        addAfterStart(APPEND, move(0, 2), move(1, 1), ADOPT, Kind.AWAIT_SENT_COPIES.step());
+        addAfterStart(APPEND, move(0, 2), move(0, 1), ADOPT, Kind.AWAIT_SENT_COPIES.step());
+        addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL);
+        add(
+                USUAL,
+                Cases.concat(
+                        ShardCases.START,
+                        List.of(APPEND, move(0, 2), ADOPT, PULL),
+                        Collections.nCopies(12, new AskAgain(0))));
+        for (int chunkBytes : List.of(1, 60, 500)) {
+            for (KeyShape shape : List.of(KeyShape.SHORT, KeyShape.NESTED)) {
+                add(
+                        USUAL.with(ShardDimensions.BUCKETS, 2)
+                                .with(ShardDimensions.CHUNK_BYTES, chunkBytes)
+                                .with(ShardDimensions.KEYS, shape),
+                        List.of(Kind.GROUP_JOINS.step(), ADOPT, Kind.WRITE_ALL_KEYS.step(), new KeepOnly(2), SETTLE));
+            }
+        }
+        addRandom(6);
+        addAfterStart(USE_BUCKETS, new KeepOnly(2), ADOPT, Kind.OVERTAKEN_PUSH.step(), SETTLE);
+    }
+
+    private void addRequesting() {
+        ShardStep requests = Kind.AWAIT_REQUESTS.step();
+        addAfterStart(move(1, 1), ADOPT, requests, ELECT_OTHER, LOSE_REQUESTS, requests);
+        addAfterStart(move(1, 3), move(4, 3), new KeepOnly(1), ADOPT, requests);
+        addAfterStart(move(1, 1), ADOPT, Kind.ANSWER_NOT_YET.step());
+        addAfterStart(APPEND, move(0, 2), ADOPT, Kind.AWAIT_PUSHES.step());
+        addAfterStart(APPEND, move(0, 2), ADOPT, Kind.ANSWER_PUSHES_NOT_YET.step());
+        addAfterStart(TOGGLE_COMMITS, move(1, 1), NEIGHBOUR_ADOPTS, Kind.PUSH_EARLY.step());
+        addAfterStart(move(1, 1), ADOPT, Kind.AWAIT_PROPOSED_CHUNKS.step());
+        addAfterStart(move(1, 1), ADOPT, new Outage(Unavailable.CHUNKS, ShardStepGenerator.OUTAGE_SECONDS), requests);
+        add(
+                HandoverCases.ONE_SERVER.with(ShardDimensions.GROUPS, 2),
+                Cases.concat(
+                        ShardCases.START,
+                        List.of(new KeepOnly(1), ADOPT),
+                        HandoverCases.LONG_SILENCE,
+                        List.of(requests)));
+    }
+
+    /** The order of the chunks. {@link #addStoring} looks at their data. */
+    private void addInstalling() {
+        ShardStep fill = new Fill(1, 3, 0);
+        ShardStep outdated = new ShardStep.ElectLaggingServer(true);
+        addAfterStart(fill, move(1, 1), ADOPT, ONE_CHUNK, CHECK_STATUS, RESTART, SETTLE, RESTART, CHECK_STATUS);
+        addAfterStart(new Fill(1, 15, 0), move(1, 1), ADOPT, Kind.AWAIT_MANY_CHUNKS.step());
+        addAfterStart(new KeepOnly(1), SETTLE, new KeepOnly(2), new KeepOnly(1), SETTLE);
+        // a new leader proposes a chunk that is installed, or that belongs to an earlier handover
+        addAfterStart(fill, move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, outdated, SETTLE);
+        addAfterStart(move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, move(1, 3), SETTLE, move(1, 1), ADOPT, outdated, SETTLE);
+        addAfterStart(move(0, 2), SETTLE, new Fill(0, 3, 0), move(0, 1), ADOPT, ONE_CHUNK, new AskAgain(0), SETTLE);
+        // a leader that has been deposed and does not know it gets GONE, because the bucket has replaced the copy
+        ShardStep pauses = new ShardStep.LimitRequests(Answer.chunksOf(100), 4, 180);
+        addAfterStart(move(1, 1), ADOPT, ShardCases.DEPOSE, SETTLE, move(1, 2), SETTLE, pauses);
+    }
+
+    private void addStoring() {
+        ShardStep retry = new ShardStep.Retry(new Pick(1), false, Optional.empty(), 3);
+        addAfterStart(neighbourAppends(1), move(1, 1), SETTLE, retry, USE_BUCKETS);
+        addAfterStart(
+                APPEND,
+                move(0, 2),
+                SETTLE,
+                neighbourAppends(3),
+                move(0, 1),
+                ADOPT,
+                ONE_CHUNK,
+                new AskAgain(0),
+                SETTLE,
+                new AskAgain(0),
+                USE_BUCKETS);
+        ShardStep[] roundTrip = {
+            new KeepOnly(1),
+            SETTLE,
+            USE_BUCKETS,
+            new KeepOnly(2),
+            SETTLE,
+            Kind.NEIGHBOURS_WRITE.step(),
+            new KeepOnly(1),
+            SETTLE,
+            USE_BUCKETS
+        };
+        addAfterStart(roundTrip);
+        addAfterStart(new Fill(1, 2, 300), move(1, 1), SETTLE, USE_BUCKETS);
+        addAfterStart(new KeepOnly(1), SETTLE, Kind.OUTDATED_CHUNK.step());
+        addRandom(6, roundTrip);
+        addAfterStart(
+                new Fill(1, 2, 0),
+                new Fill(4, 2, 0),
+                new KeepOnly(1),
+                ADOPT,
+                Kind.OVERTAKEN_PULL.step(),
+                SETTLE,
+                USE_BUCKETS);
+        // if the group pushes, the OK for the first handover of a bucket arrives during its third one
+        List<ShardStep> loss = List.of(APPEND, move(0, 2), ADOPT, NEIGHBOUR_ADOPTS, Wait.FOR_CONFIG_POLL);
+        List<ShardStep> gain = List.of(LATE_REPLY, SETTLE, move(0, 1), SETTLE);
+        add(
+                USUAL,
+                Cases.concat(ShardCases.START, loss, gain, loss, List.of(LOSE_REQUESTS, DELIVER_LATE_REPLY, SETTLE)));
+    }
+
+    /** The only bucket has three owners in a row, and none in between. Then it goes to the group. */
+    private void addUnassigned() {
+        for (List<Integer> owners : Cases.sequences(List.of(1, 2, 3), 3)) {
+            List<ShardStep> steps = new ArrayList<>();
+            for (int gid : owners) {
+                Collections.addAll(steps, new KeepOnly(gid), SETTLE, USE_BUCKETS, neighbourAppends(1), ALL_LEAVE);
+            }
+            Collections.addAll(steps, ADOPT, RESTART, new KeepOnly(1), SETTLE, USE_BUCKETS);
+            if (owners.get(0) < 3 && owners.get(2) > 1) {
+                add(USUAL.with(ShardDimensions.BUCKETS, 1), steps);
+            }
+        }
+        addAfterStart(ALL_LEAVE, ADOPT, new ShardStep.Rejoin(2, 1), ADOPT, Configure.NEXT_JOIN, SETTLE);
+        addAfterStart(APPEND, move(0, 2), move(0, 3), ALL_LEAVE, new KeepOnly(1), SETTLE, USE_BUCKETS);
+        addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL, SETTLE);
+        addRandom(6, new KeepOnly(1), SETTLE, USE_BUCKETS);
+    }
+
+    private void addNoOp() {
+        ShardStep keepsEntry = new ChangeLeader(Pick.FIRST, new Pick(1), true);
+        addAfterStart(TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE, TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE);
+        addAfterStart(new Outage(Unavailable.NEIGHBOURS, 20));
+        addAfterStart(new KeepOnly(2), SETTLE, TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE);
+        addAfterStart(Kind.STALL_COMMITS.step());
+    }
+
+    // ==== 4C and 4D ==================================================================================================
+
+    private void addServing() {
+        addAfterStart(
+                new Fill(1, 3, 0),
+                move(1, 1),
+                ADOPT,
+                ONE_CHUNK,
+                command(Operation.GET, 1),
+                command(Operation.APPEND, 1),
+                USE_BUCKETS);
+        // the small buckets arrive while a large one is still incomplete
+        addAfterStart(new Fill(4, 15, 0), new KeepOnly(1), ADOPT, ONE_CHUNK, USE_BUCKETS, ONE_CHUNK, USE_BUCKETS);
+    }
+
+    private void addIndependentHandovers() {
+        addAfterStart(new KeepOnly(1), ADOPT, new ShardStep.AwaitBuckets(GROUP_2), USE_BUCKETS);
+        addAfterStart(
+                new KeepOnly(1),
+                ADOPT,
+                ShardStep.Event.CRASH_CONFIG_SERVER,
+                ELECT_OTHER,
+                new ShardStep.AwaitBuckets(new Pick(1)),
+                USE_BUCKETS);
+        // the chunks of a large bucket must not wait for the requests to the silent group
+        addAfterStart(new Fill(1, 30, 0), new KeepOnly(1), ADOPT, new ShardStep.AwaitBuckets(GROUP_2));
+        addRandom(6, USE_BUCKETS);
+    }
+
+    private void addDeleting() {
+        ShardStep deleted = Kind.AWAIT_DELETED_COPIES.step();
+        ShardStep atFollower = new ShardStep.Delete(GROUP_2, new Pick(1), false);
+        inputs.add(ShardModelTest.of(ShardTask.DELETE_COPY, implementations, seed));
+        addAfterStart(USE_BUCKETS, move(0, 2), SETTLE, atFollower, deleted, Kind.REPEAT_DELETE.step(), USE_BUCKETS);
+        addAfterStart(APPEND, TOGGLE_LAG, move(0, 2), SETTLE, atFollower);
+        addAfterStart(APPEND, move(0, 2), SETTLE, Kind.DELETE_WITHOUT_LEADER.step());
+        addAfterStart(APPEND, move(0, 2), SETTLE, TOGGLE_COMMITS, DELETE, Wait.FOR_TIMEOUT, DELETE, ELECT_OTHER);
+        List<ShardStep> start = Cases.concat(ShardCases.START, List.of(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT));
+        List<ShardStep> end = List.of(DELETE, SETTLE, USE_BUCKETS);
+        for (int chunks = 0; chunks <= 2; chunks++) { // the Delete arrives before, between or after the two chunks
+            add(USUAL, Cases.concat(start, Collections.nCopies(chunks, ONE_CHUNK), end));
+        }
+        // the bucket returns from group 3, which sends no chunk that could replace the copy for group 2
+        ShardStep ofGroup2 = new ShardStep.AwaitDeletions(GROUP_2);
+        addAfterStart(APPEND, move(0, 2), SETTLE, move(0, 3), move(0, 1), ADOPT, ofGroup2, SETTLE, USE_BUCKETS);
+        addAfterStart(
+                USE_BUCKETS,
+                move(0, 2),
+                move(3, 3),
+                SETTLE,
+                TOGGLE_COMMITS,
+                DELETE,
+                new ShardStep.Delete(new Pick(1), Pick.FIRST, false));
+        // a new leader that still sees the first copy gets its Delete again
+        addAfterStart(
+                APPEND,
+                move(0, 2),
+                SETTLE,
+                TOGGLE_LAG,
+                DELETE,
+                move(0, 1),
+                SETTLE,
+                move(0, 2),
+                ADOPT,
+                new ShardStep.ElectLaggingServer(false),
+                SETTLE);
+    }
+
+    private void addAskingToDelete() {
+        ShardStep ofGroup2 = new ShardStep.AwaitDeletions(GROUP_2);
+        ShardStep ofGroup3 = new ShardStep.AwaitDeletions(new Pick(1));
+        ShardStep idle = new ShardStep.LimitRequests(Answer.chunksOf(1), 3, 20);
+        addAfterStart(new Fill(1, 3, 0), move(1, 1), SETTLE, ofGroup2, idle, RESTART, idle);
+        addAfterStart(new Fill(1, 3, 0), move(1, 1), ADOPT, ONE_CHUNK, Wait.FOR_TIMEOUT);
+        addAfterStart(
+                TOGGLE_LAG, move(1, 1), ADOPT, SEND_CHUNKS_ONLY, TOGGLE_LAG, ELECT_OTHER, LOSE_REQUESTS, ofGroup2);
+        addAfterStart(TOGGLE_LAG, move(0, 2), SETTLE, ofGroup2, TOGGLE_LAG);
+        addAfterStart(move(1, 1), ADOPT, new ShardStep.LimitRequests(new Answer(100, true), 3, 900), ofGroup2);
+        addAfterStart(
+                move(1, 1),
+                ADOPT,
+                SEND_CHUNKS_ONLY,
+                new ShardStep.CrashInNeighbours(Pick.FIRST),
+                ELECT_OTHER,
+                LOSE_REQUESTS,
+                ofGroup2);
+        // two pending deletions of one bucket
+        addAfterStart(
+                move(1, 1),
+                ADOPT,
+                SEND_CHUNKS_ONLY,
+                move(1, 3),
+                ADOPT,
+                new Pull(new Pick(1), Pick.FIRST, 1),
+                move(1, 1),
+                ADOPT,
+                SEND_CHUNKS_ONLY,
+                ofGroup3,
+                Wait.FOR_RETRY,
+                LOSE_REQUESTS,
+                ofGroup2);
+        HandoverCases.withPendingDeletion().forEach(each -> add(each.situation(), each.steps()));
+        addRandom(6, new KeepOnly(1), SETTLE, ofGroup2, ofGroup3);
+        add(
+                HandoverCases.ONE_SERVER,
+                Cases.concat(
+                        ShardCases.START,
+                        List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY),
+                        HandoverCases.LONG_SILENCE,
+                        List.of(ofGroup2)));
+        add(
+                HandoverCases.ONE_SERVER.with(ShardDimensions.BUCKETS, HandoverCases.MANY_BUCKETS),
+                List.of(
+                        Kind.NEIGHBOUR_JOINS.step(),
+                        ADOPT,
+                        new ShardStep.Rejoin(1, 1),
+                        new KeepOnly(1),
+                        ADOPT,
+                        HandoverCases.SEND_MANY_BUCKETS,
+                        RESTART,
+                        SETTLE,
+                        ofGroup2));
+        addAfterStart(new KeepOnly(1), ADOPT, SEND_CHUNKS_ONLY, Kind.OVERTAKEN_DELETE.step(), SETTLE, ofGroup2);
+        // the OK for the first handover of a bucket arrives during its third one
+        List<ShardStep> gain = List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL);
+        List<ShardStep> loss = List.of(LATE_REPLY, Wait.FOR_RETRY, ONE_CHUNK, move(1, 2), SETTLE);
+        add(
+                USUAL,
+                Cases.concat(ShardCases.START, gain, loss, gain, List.of(LOSE_REQUESTS, DELIVER_LATE_REPLY, ofGroup2)));
+    }
+}

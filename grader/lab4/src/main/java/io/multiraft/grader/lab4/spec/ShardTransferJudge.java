@@ -1,0 +1,331 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab4.spec;
+
+import static io.multiraft.grader.check.Property.AVAILABILITY;
+import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
+import static io.multiraft.grader.check.Property.HANDOVER;
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.PROTOCOL;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.text.Text;
+import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.Chunk;
+import io.multiraft.shard.rpc.DeleteReply;
+import io.multiraft.shard.rpc.PullReply;
+import io.multiraft.shard.rpc.PushReply;
+import io.multiraft.shard.rpc.PushRequest;
+import io.multiraft.shard.rpc.TransferError;
+import io.multiraft.storage.Keys;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Checks how the group under test sends, receives and deletes buckets (steps 4B and 4D). */
+final class ShardTransferJudge {
+    private final GroupUnderTest group;
+    private final List<GroupModel> states;
+
+    /** All frozen copies that the group has ever had. */
+    private final Map<Handover, BucketData> frozenCopies = new HashMap<>();
+
+    /**
+     * The chunks that the group has received. For each handover, maps the cursor of a chunk to its next cursors. The
+     * next cursor of the last chunk is empty.
+     */
+    private final Map<Handover, Map<ByteString, Set<ByteString>>> arrivedChunks = new HashMap<>();
+
+    /** The complete data of the buckets of which neighbours have sent chunks. */
+    private final Map<Handover, BucketData> sentBuckets = new HashMap<>();
+
+    /**
+     * The handovers whose copies the group may delete, each with the commit index at which it first learned this: from a
+     * Delete request, or from the reply OK to the last chunk that it has pushed.
+     */
+    private final Map<Handover, Long> releasedCopies = new HashMap<>();
+
+    /** The commit index at which each chunk first arrived in a Push request. */
+    private final Map<Chunk, Long> pushedChunks = new HashMap<>();
+
+    /** {@code states} is the list of {@link ShardJudge}: the state of the group after each entry, by log index. */
+    ShardTransferJudge(GroupUnderTest group, List<GroupModel> states) {
+        this.group = group;
+        this.states = states;
+    }
+
+    /** A neighbour sends a chunk of this bucket. */
+    void learnBucket(Handover handover, BucketData data) {
+        sentBuckets.put(handover, data);
+    }
+
+    /** All values that were in buckets when the group lost them. */
+    Stream<String> lostValues() {
+        return frozenCopies.values().stream()
+                .flatMap(copy -> copy.records().values().stream())
+                .filter(value -> !value.isEmpty());
+    }
+
+    /** Compares a bucket that a neighbour has received completely with the group's frozen copy. */
+    void checkReceived(Handover handover, BucketData received) {
+        BucketData copy = frozenCopies.get(handover);
+        int bucket = handover.bucket();
+        long version = handover.version();
+        require(
+                copy.records().equals(received.records()),
+                HANDOVER,
+                () -> Text.of(
+                        "shard-spec.chunks-differ",
+                        bucket,
+                        version,
+                        BucketData.describe(copy.records(), received.records()),
+                        BucketData.describe(received.records(), copy.records())));
+        require(
+                copy.sessions().equals(received.sessions()),
+                EXACTLY_ONCE,
+                () -> Text.of(
+                        "shard-spec.sessions-differ",
+                        bucket,
+                        version,
+                        without(copy.sessions(), received.sessions()),
+                        without(received.sessions(), copy.sessions())));
+    }
+
+    private static Map<Long, Long> without(Map<Long, Long> sessions, Map<Long, Long> others) {
+        return Maps.filterEntries(sessions, session -> !others.entrySet().contains(session));
+    }
+
+    /** Whether the group serves a bucket in this state, or has received all of its chunks. */
+    boolean mayServe(GroupModel state, int bucket) {
+        Handover awaited = state.awaitedHandovers().get(bucket);
+        return awaited == null ? ShardSpecification.serves(state, bucket) : hasArrived(awaited);
+    }
+
+    /** Checks that the group may serve a bucket. Returns the next state, in which it has received the bucket. */
+    GroupModel checkServing(Server server, GroupModel before, int bucket) {
+        if (ShardSpecification.serves(before, bucket)) {
+            return before;
+        }
+        Handover handover = before.awaitedHandovers().get(bucket);
+        require(
+                handover != null,
+                SINGLE_OWNER,
+                () -> Text.of("shard-spec.serves-foreign-bucket", server, bucket, before.version(), before.gid()));
+        require(
+                hasArrived(handover),
+                HANDOVER,
+                () -> Text.of(
+                        "shard-spec.served-without-chunks",
+                        server,
+                        bucket,
+                        handover.version(),
+                        arrivedChunks.getOrDefault(handover, Map.of()).size(),
+                        before.gid()));
+        return ShardSpecification.install(before, handover, sentBuckets.get(handover));
+    }
+
+    /** Whether all chunks of a bucket have arrived at some server of the group. */
+    boolean hasArrived(Handover handover) {
+        return isComplete(arrivedChunks.getOrDefault(handover, Map.of()), ByteString.EMPTY);
+    }
+
+    /** Whether the chunks from {@code cursor} on have arrived, up to the last one. */
+    private static boolean isComplete(Map<ByteString, Set<ByteString>> chunks, ByteString cursor) {
+        return chunks.getOrDefault(cursor, Set.of()).stream()
+                .anyMatch(next -> next.isEmpty() || isComplete(chunks, next));
+    }
+
+    void checkPullReply(Server server, Message message, GroupModel state) {
+        PullReply reply = message.parse(PullReply.parser());
+        Handover handover = handoverOf(message.request());
+        TransferError error = reply.getError();
+        Text facts =
+                Text.of("shard-spec.pull-reply", server, state.version(), handover.bucket(), handover.version(), error);
+        Efficiency.require(
+                error == TransferError.OK
+                        || reply.getChunk().getRecordsCount() + reply.getChunk().getSessionsCount() == 0,
+                RPC_BUDGET,
+                () -> Text.of("shard-spec.data-with-error", facts));
+        boolean isTooEarly = ShardSpecification.replyToPull(state, handover) == TransferError.NOT_YET;
+        if (error != TransferError.OK && error != TransferError.GONE) {
+            require(
+                    isTooEarly || error != TransferError.NOT_YET,
+                    AVAILABILITY,
+                    LIVENESS,
+                    () -> Text.of("shard-spec.not-yet-after-adoption", facts, handover.version()));
+            return;
+        }
+        require(
+                !isTooEarly || error == TransferError.OK,
+                PROTOCOL,
+                () -> Text.of("shard-spec.gone-before-adoption", facts));
+        require(!isTooEarly, HANDOVER, () -> Text.of("shard-spec.pull-answered-early", facts));
+        if (error == TransferError.OK) {
+            checkChunk(facts, reply.getChunk(), frozenCopies.get(handover));
+        } else {
+            require(
+                    ShardSpecification.replyToPull(state, handover) == TransferError.GONE
+                            || releasedCopies.containsKey(handover)
+                            || isReplaced(state, handover),
+                    HANDOVER,
+                    () -> Text.of("shard-spec.copy-gone", facts));
+        }
+    }
+
+    /** Whether a chunk of a later handover may have replaced a frozen copy. */
+    private boolean isReplaced(GroupModel state, Handover handover) {
+        return Optional.ofNullable(state.awaitedHandovers().get(handover.bucket()))
+                .filter(arrivedChunks::containsKey)
+                .isPresent();
+    }
+
+    private static void checkChunk(Text facts, Chunk chunk, BucketData copy) {
+        chunk.getRecordsList().forEach(record -> {
+            String key = BucketData.textOf(record.getKey());
+            String value = BucketData.textOf(record.getValue());
+            require(
+                    value.equals(copy.records().get(key)),
+                    HANDOVER,
+                    () -> Text.of(
+                            "shard-spec.wrong-record-in-chunk",
+                            facts,
+                            BucketData.showKey(key),
+                            BucketData.abbreviate(value),
+                            BucketData.describe(
+                                    copy.records(), Maps.filterKeys(copy.records(), other -> !other.equals(key)))));
+        });
+        chunk.getSessionsList().forEach(session -> {
+            long client = Keys.toLong(session.getKey(), 0);
+            long sequence = ScriptedState.Session.decode(session.getValue()).sequence();
+            require(
+                    sequence == copy.lastSequence(client),
+                    EXACTLY_ONCE,
+                    () -> Text.of(
+                            "shard-spec.wrong-session-in-chunk", facts, client, sequence, copy.lastSequence(client)));
+        });
+    }
+
+    /** A chunk cannot be installed before the group has committed an entry after its arrival. */
+    void checkPushReply(Server server, Message message, GroupModel state) {
+        PushRequest request = message.request().parse(PushRequest.parser());
+        Handover handover = handoverOf(request.getChunk());
+        boolean isIncomplete = state.version() < request.getConfigVersion()
+                || state.awaitedHandovers().containsValue(handover);
+        require(
+                message.parse(PushReply.parser()).getError() != TransferError.OK
+                        || !isIncomplete
+                        || group.log().commitIndex() > pushedChunks.get(request.getChunk()),
+                HANDOVER,
+                () -> Text.of("shard-spec.push-confirmed-early", server, handover.bucket(), handover.version()));
+    }
+
+    void checkDeleteReply(Server server, Message message, GroupModel state) {
+        Handover handover = handoverOf(message.request());
+        if (message.parse(DeleteReply.parser()).getError() != TransferError.OK) {
+            return;
+        }
+        int bucket = handover.bucket();
+        Efficiency.require(
+                ShardSpecification.replyToDelete(state, handover) == TransferError.OK,
+                SIZE_BUDGET,
+                () -> Text.of(
+                        "shard-spec.delete-confirmed-early", server, bucket, handover.version(), state.version()));
+        Efficiency.require(
+                group.log().commitIndex() > releasedCopies.get(handover) || !keepsCopy(server, handover),
+                SIZE_BUDGET,
+                () -> Text.of("shard-spec.confirmed-without-deletion", server, bucket, handover.version()));
+    }
+
+    /**
+     * Whether the status or the storage of {@code server} shows that it has the frozen copy for {@code handover}. A design
+     * may keep several copies of a bucket, so what an earlier copy could explain does not count.
+     */
+    boolean keepsCopy(Server server, Handover handover) {
+        GroupModel state = states.get((int) server.replica().appliedIndex());
+        BucketData copy = state.copies().get(handover);
+        if (copy == null || isReplaced(state, handover)) {
+            return false;
+        }
+        Collection<BucketData> earlier = Maps.filterKeys(
+                        frozenCopies,
+                        other -> other.bucket() == handover.bucket() && other.version() < handover.version())
+                .values();
+        Set<String> ownValues = new HashSet<>(copy.records().values());
+        ownValues.remove("");
+        earlier.forEach(other -> other.records().values().forEach(ownValues::remove));
+        return (earlier.isEmpty() && ShardJudge.frozenBuckets(server).contains(handover.bucket()))
+                || storesAny(server, ownValues);
+    }
+
+    private static boolean storesAny(Server server, Set<String> values) {
+        return !values.isEmpty()
+                && server.replica().image().toMap().values().stream()
+                        .flatMap(records -> records.values().stream())
+                        .map(BucketData::textOf)
+                        .anyMatch(stored -> values.stream().anyMatch(stored::contains));
+    }
+
+    void checkPushRequest(Server server, Message message) {
+        Chunk chunk = message.parse(PushRequest.parser()).getChunk();
+        Handover handover = handoverOf(chunk);
+        boolean hasEffect = chunk.getDone() || chunk.getRecordsCount() + chunk.getSessionsCount() > 0;
+        require(
+                !hasEffect || frozenCopies.containsKey(handover),
+                HANDOVER,
+                () -> Text.of("shard-spec.pushed-without-copy", server, handover.bucket(), handover.version()));
+    }
+
+    void checkDeleteRequest(Server server, Message message) {
+        Handover handover = handoverOf(message);
+        require(
+                states.stream().anyMatch(state -> state.pendingDeletions().contains(handover)),
+                HANDOVER,
+                () -> Text.of("shard-spec.delete-requested-early", server, handover.bucket(), handover.version()));
+    }
+
+    /** Records a chunk, or the permission to delete a copy, that has arrived at a server of the group. */
+    void recordArrival(Message message) {
+        if (!message.isReply() && message.methodName().equals("Delete")) {
+            releasedCopies.putIfAbsent(handoverOf(message), group.log().commitIndex());
+        } else if (message.isReply() && message.methodName().equals("Pull")) {
+            PullReply reply = message.parse(PullReply.parser());
+            if (reply.getError() == TransferError.OK) {
+                recordChunk(reply.getChunk());
+            }
+        } else if (!message.isReply() && message.methodName().equals("Push")) {
+            Chunk chunk = message.parse(PushRequest.parser()).getChunk();
+            recordChunk(chunk);
+            pushedChunks.putIfAbsent(chunk, group.log().commitIndex());
+        } else if (message.methodName().equals("Push")
+                && message.parse(PushReply.parser()).getError() == TransferError.OK
+                && message.request().parse(PushRequest.parser()).getChunk().getDone()) {
+            releasedCopies.putIfAbsent(
+                    handoverOf(message.request()), group.log().commitIndex());
+        }
+    }
+
+    private void recordChunk(Chunk chunk) {
+        arrivedChunks
+                .computeIfAbsent(handoverOf(chunk), key -> new HashMap<>())
+                .computeIfAbsent(chunk.getCursor(), key -> new HashSet<>())
+                .add(chunk.getNextCursor());
+    }
+
+    /** The group has adopted a version, and is now in this state. */
+    void recordCopies(GroupModel state) {
+        frozenCopies.putAll(state.copies());
+    }
+}

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.lab4.spec;
+
+import static io.multiraft.grader.check.Property.LIVENESS;
+import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
+import static io.multiraft.grader.lab4.spec.ShardHandoverChecks.SETTLE_TIMEOUT;
+import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
+
+import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.lab4.spec.ShardStep.Answer;
+import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
+import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.TransferError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Those {@link ShardTaskSteps} that observe one half of a handover. Whether the group pulls or pushes, the steps before
+ * the task on installing need no chunk to be installed.
+ */
+record ShardTransferSteps(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
+    /** The limit of rule 4B.20 for 30 chunks. */
+    private static final long TIME_FOR_MANY_CHUNKS = 2 * SECOND;
+
+    /** Even a group that chooses servers at random has asked all after this time, almost certainly. */
+    private static final long TIME_FOR_ALL_SERVERS = 60 * SECOND;
+
+    private static final long PAUSE = 20 * MILLI;
+
+    /** The handovers for which the group waits, and for which {@code neighbour} is ready. */
+    private List<Handover> incoming(NeighbourGroup neighbour) {
+        return readyHandovers(neighbour.state(), judge.state());
+    }
+
+    /** The handovers for which {@code neighbour} waits, and for which the group is ready. */
+    private List<Handover> outgoing(NeighbourGroup neighbour) {
+        return readyHandovers(judge.state(), neighbour.state());
+    }
+
+    private static List<Handover> readyHandovers(GroupModel from, GroupModel to) {
+        return to.awaitedHandovers().values().stream()
+                .filter(handover -> from.copies().containsKey(handover))
+                .toList();
+    }
+
+    // ==== The group sends ============================================================================================
+
+    void awaitSentCopies(NeighbourGroup neighbour) {
+        Runnable receive = () -> {
+            neighbours.replyToRequests(neighbour, "Push");
+            neighbours.pull(neighbour, group.leader());
+        };
+        require(test.repeatUntil(() -> outgoing(neighbour).isEmpty(), SETTLE_TIMEOUT, PAUSE, receive), LIVENESS, () -> {
+            Handover handover = outgoing(neighbour).get(0);
+            return Text.sentences(
+                    Text.of(
+                            "shard-task.copy-not-sent",
+                            neighbour.gid(),
+                            handover.bucket(),
+                            handover.version(),
+                            SETTLE_TIMEOUT / SECOND),
+                    neighbour.complaint());
+        });
+    }
+
+    void awaitPushes(NeighbourGroup neighbour) {
+        if (mustPush(neighbour)) {
+            awaitEachServer(neighbour, "Push", () -> outgoing(neighbour));
+        }
+    }
+
+    void answerPushesNotYet(NeighbourGroup neighbour) {
+        if (mustPush(neighbour)) {
+            answerNotYet(neighbour);
+        }
+    }
+
+    /** A group that answers a Pull may push as well, but need not. */
+    private boolean mustPush(NeighbourGroup neighbour) {
+        neighbours.pull(neighbour, group.leader());
+        return neighbours.pushes().groupRefusesPulls() && !outgoing(neighbour).isEmpty();
+    }
+
+    // ==== The group receives =========================================================================================
+
+    void awaitRequests(NeighbourGroup neighbour) {
+        if (!incoming(neighbour).isEmpty() && !neighbours.pushes().isChunkProposed(neighbour)) {
+            awaitEachServer(neighbour, "Pull", () -> incoming(neighbour));
+        }
+    }
+
+    void awaitProposedChunks(NeighbourGroup neighbour) {
+        if (incoming(neighbour).isEmpty()) {
+            return;
+        }
+        test.execute(new ShardStep.ToggleCommitDelay());
+        long before = group.log().lastIndex();
+        Runnable reply = () -> neighbours.replyToRequests(neighbour, Answer.chunksOf(Integer.MAX_VALUE));
+        boolean isProposed = test.repeatUntil(() -> group.log().lastIndex() > before, SETTLE_TIMEOUT, PAUSE, () -> {
+            reply.run();
+            neighbours.pushes().pushFrom(neighbour, Integer.MAX_VALUE);
+        });
+        require(isProposed, LIVENESS, () -> neighbours.pushes().describeMissingProposal(neighbour));
+        long limit = 12; // for one chunk, by rule 4B.20, and a no-op
+        Efficiency.require(
+                !test.repeatUntil(() -> group.log().lastIndex() - before > limit, 1_900 * MILLI, PAUSE, reply),
+                RPC_BUDGET,
+                () -> Text.of("shard-task.chunk-proposed-again", group.leader(), limit));
+    }
+
+    void awaitManyChunks(NeighbourGroup neighbour) {
+        Runnable reply = () -> {
+            neighbours.replyToRequests(neighbour, Answer.chunksOf(1));
+            neighbours.pushes().pushFrom(neighbour);
+        };
+        List<Integer> buckets =
+                incoming(neighbour).stream().map(Handover::bucket).toList();
+        long start = test.nowMicros();
+        require(
+                test.repeatUntil(() -> incoming(neighbour).isEmpty(), SETTLE_TIMEOUT, 3 * MILLI, reply),
+                LIVENESS,
+                () -> Text.of(
+                        "shard-spec.buckets-not-received",
+                        neighbour.gid(),
+                        SETTLE_TIMEOUT / SECOND,
+                        Text.list(buckets)));
+        Efficiency.require(
+                test.nowMicros() - start <= TIME_FOR_MANY_CHUNKS,
+                LIVENESS,
+                () -> Text.of("shard-task.chunks-too-slow", buckets.get(0), TIME_FOR_MANY_CHUNKS / SECOND));
+    }
+
+    // ==== Retries in either direction ================================================================================
+
+    /** Nobody replies. The group may work on one of the {@code open} handovers at a time. */
+    private void awaitEachServer(NeighbourGroup neighbour, String method, Supplier<List<Handover>> open) {
+        Supplier<List<Address>> asked = () -> neighbour.requests().stream()
+                .filter(request ->
+                        request.methodName().equals(method) && open.get().contains(handoverOf(request)))
+                .map(Message::to)
+                .distinct()
+                .toList();
+        String key = method.equals("Pull") ? "shard-task.servers-not-asked" : "shard-task.servers-not-pushed-to";
+        for (int servers : List.of(1, neighbour.addresses().size())) {
+            long timeout = servers == 1 ? SETTLE_TIMEOUT : TIME_FOR_ALL_SERVERS;
+            require(
+                    test.repeatUntil(
+                            () -> open.get().isEmpty() || asked.get().size() >= servers, timeout, PAUSE, () -> {}),
+                    LIVENESS,
+                    () -> Text.of(
+                            key,
+                            open.get().get(0).bucket(),
+                            open.get().get(0).version(),
+                            neighbour.gid(),
+                            timeout / SECOND,
+                            Text.list(asked.get())));
+        }
+    }
+
+    void answerNotYet(NeighbourGroup neighbour) {
+        test.record(Text.of("shard-task.requests-refused", neighbour.gid(), TransferError.NOT_YET));
+        List<Address> asked = new ArrayList<>();
+        Runnable refuse = () -> {
+            neighbour.requests().forEach(request -> asked.add(request.to()));
+            neighbours.turnDownRequests(/* replies= */ true);
+        };
+        int limit = 180;
+        Efficiency.require(
+                !test.repeatUntil(() -> asked.size() > limit, 4 * SECOND, 2 * MILLI, refuse),
+                RPC_BUDGET,
+                () -> Text.of("shard-spec.too-many-requests", asked.size(), 4, limit));
+        require(
+                test.repeatUntil(
+                        () -> asked.isEmpty() || asked.containsAll(neighbour.addresses()),
+                        TIME_FOR_ALL_SERVERS,
+                        PAUSE,
+                        refuse),
+                LIVENESS,
+                () -> Text.of(
+                        "shard-task.stays-with-server",
+                        neighbour.gid(),
+                        TIME_FOR_ALL_SERVERS / SECOND,
+                        Text.list(asked.stream().distinct().toList())));
+    }
+}
