@@ -53,34 +53,14 @@ import java.util.stream.Stream;
  */
 final class SimulationRecorder implements RunRecorder {
 
-    /**
-     * Trace lines of these kinds are ignored, either because the diagram does not need them, or because
-     * {@link #beforeHandler}, {@link #afterHandler} and {@link #onSend} get the same information in more detail.
-     */
-    private static final Set<String> IGNORED_KINDS = Set.of(
-            "handles",
-            "sends",
-            "receives",
-            "writes",
-            "applies",
-            "state",
-            "executed",
-            "config-sample",
-            "readIndex",
-            "open-snapshots",
-            "booted",
-            "installed",
-            "compacted",
-            "trigger",
-            "boots",
-            "step",
-            // the names of the two kinds of ClientEvent
-            "Called",
-            "Returned");
+    /** The node of a line of the trace that belongs to no node. */
+    private static final String NO_NODE = "-";
 
     private static final int MAX_STEP_LENGTH = 400;
 
     private record TimerKey(int lane, String name) {}
+
+    private record Handler(SimNode node, NodeEvent event) {}
 
     private final Simulation simulation;
     private final ProtocolText protocol = new ProtocolText(Language.current());
@@ -114,18 +94,15 @@ final class SimulationRecorder implements RunRecorder {
     /** For each event of the simulation, the events whose messages were sent in it, perhaps after waiting for the disk. */
     private final SetMultimap<Long, Integer> sendersByNumber = LinkedHashMultimap.create();
 
-    /** Says which events in the middle of the run are left out; null if none are. */
-    private String omission;
+    /** Says which events in the middle of the run are left out, if any are. */
+    private Optional<String> omission = Optional.empty();
 
     private boolean isOmitting;
 
-    private String lastTracedNode = "-";
+    private String lastTracedNode = NO_NODE;
 
-    /** Set by {@link #beforeHandler} and read by {@link #afterHandler}. */
-    private NodeEvent nodeEventInProgress;
-
-    /** The node that is handling an event, or has thrown in it; null if there is none. */
-    private SimNode nodeInProgress;
+    /** The handler that is running, or that has thrown an exception. */
+    private Optional<Handler> unfinishedHandler = Optional.empty();
 
     /** What a node has printed in its constructors, before its first event. */
     private final List<String> printsBeforeStart = new ArrayList<>();
@@ -166,8 +143,7 @@ final class SimulationRecorder implements RunRecorder {
     @Override
     public void beforeHandler(SimNode node, NodeEvent nodeEvent, Message message) {
         int lane = lane(node.address());
-        nodeEventInProgress = nodeEvent;
-        nodeInProgress = node;
+        unfinishedHandler = Optional.of(new Handler(node, nodeEvent));
         outputs.beforeHandler(node, nodeEvent, message);
         if (message != null) {
             recordHandledMessage(lane, message);
@@ -245,18 +221,19 @@ final class SimulationRecorder implements RunRecorder {
         int lane = lane(node.address());
         int eventIndex = events.current();
         Event event = events.get(eventIndex);
+        NodeEvent nodeEvent = unfinishedHandler.orElseThrow().event();
         effects.forEach(effect -> recordEffect(node, lane, eventIndex, effect));
         Recording recording = code.take();
-        if (isStatusCallOfTest(nodeEventInProgress)) {
+        if (isStatusCallOfTest(nodeEvent)) {
             recording = new Recording();
         }
         Optional<Variables> variables = fields.read(node, event, recording);
-        nodeInProgress = null;
+        unfinishedHandler = Optional.empty();
         NodeState state = nodeStates.get(lane);
         if (isOmitting) {
             state.forget();
         }
-        state.observe(event, nodeEventInProgress, effects, simulation.nowMicros());
+        state.observe(event, nodeEvent, effects, simulation.nowMicros());
         addSubjectsOfEntries(eventIndex, event, state, effects);
         if (simulation.eventCount() >= detailsFromEvent) {
             state.readFacts(event, effects);
@@ -328,7 +305,6 @@ final class SimulationRecorder implements RunRecorder {
             storage.addWrite(event, write);
         } else if (effect instanceof NodeEffect.Report report && report.detail() instanceof StateHash) {
             storage.addKeysOfTest(""); // the whole state machine of lab 1 belongs to the test
-
         } else if (effect instanceof NodeEffect.Applied applied) {
             event.applied.add(applied.index() + ": " + protocol.command(node.address(), applied.command()));
         } else if (effect instanceof NodeEffect.Call call) {
@@ -354,9 +330,9 @@ final class SimulationRecorder implements RunRecorder {
 
     void beginOmission(Text remark) {
         isOmitting = true;
-        omission = omission == null
-                ? remark.shown()
-                : Text.sentences(Text.verbatim(omission), remark).shown();
+        omission = Optional.of(omission.map(earlier -> Text.sentences(Text.verbatim(earlier), remark))
+                .orElse(remark)
+                .shown());
         events.add(null, EventKind.EARLIER, Text.format("page.omission-begins"));
         messages.noteOmission();
         operations.forgetPending(lane -> !nodeStates.containsKey(lane));
@@ -519,33 +495,56 @@ final class SimulationRecorder implements RunRecorder {
 
     @Override
     public void record(TraceRecord line) {
-        lastTracedNode = line.kind().equals("step") ? lastTracedNode : line.node();
-        if (IGNORED_KINDS.contains(line.kind())) {
-            return;
+        TraceLineKind kind = TraceLineKind.of(line);
+        if (kind != TraceLineKind.TEST_STEP) {
+            lastTracedNode = line.node();
         }
-        Integer lane = laneNumbers.get(new Address(line.node()));
+        switch (kind) {
+            case PRINT -> recordPrint(line);
+            case CRASH -> recordCrash(line);
+            case OTHER -> recordFaultOrTracedEvent(line);
+            case TEST_STEP, HANDLER_ACTIVITY, INTERNAL_REPORT -> {} // recorded by other methods, or not shown
+        }
+    }
+
+    private void recordPrint(TraceRecord line) {
+        Integer lane = laneOf(line);
         Optional<Event> lastEventOfLane = events.lastOf(lane).map(events::get);
-        if (line.kind().equals("prints")
-                && !line.node().equals("-")
-                && (lastEventOfLane.isEmpty() || crashEventByLane.containsKey(lane))) {
+        boolean isStarting =
+                !line.node().equals(NO_NODE) && (lastEventOfLane.isEmpty() || crashEventByLane.containsKey(lane));
+        if (isStarting) {
             printsBeforeStart.add(line.detail());
-        } else if (line.kind().equals("prints")) {
-            lastEventOfLane.or(events::last).ifPresent(event -> event.prints.add(line.detail()));
-        } else if (faults.recordIfFault(lane, line)) {
-            if (line.kind().equals("crashes")) {
-                crashEventByLane.put(lane, events.current());
-                unsentMessages.discard(lane);
-            }
         } else {
-            lastEventOfLane.ifPresent(event -> event.traces.add(line.kind() + " " + line.detail()));
+            lastEventOfLane.or(events::last).ifPresent(event -> event.prints.add(line.detail()));
         }
+    }
+
+    private void recordCrash(TraceRecord line) {
+        Integer lane = laneOf(line);
+        faults.recordIfFault(lane, line);
+        crashEventByLane.put(lane, events.current());
+        unsentMessages.discard(lane);
+    }
+
+    private void recordFaultOrTracedEvent(TraceRecord line) {
+        Integer lane = laneOf(line);
+        if (!faults.recordIfFault(lane, line)) {
+            events.lastOf(lane)
+                    .map(events::get)
+                    .ifPresent(event -> event.traces.add(line.kind() + " " + line.detail()));
+        }
+    }
+
+    /** Null, like the lane of an {@link Event}, if the line is not about a node that has a lane. */
+    private Integer laneOf(TraceRecord line) {
+        return laneNumbers.get(new Address(line.node()));
     }
 
     // ---- the finished timeline ------------------------------------------------------------------------------------
 
     /** Builds the timeline of a simulation that has gone on without this recorder. */
     Timeline finishEarly(int earlierSimulationCount) {
-        nodeInProgress = null; // its state is no longer that of the event
+        unfinishedHandler = Optional.empty(); // its state is no longer that of the event
         Timeline timeline = finish(Optional.empty(), earlierSimulationCount);
         for (SentMessage message : timeline.messages()) {
             if (message.handlingEvents.isEmpty()) {
@@ -563,9 +562,7 @@ final class SimulationRecorder implements RunRecorder {
      * @param earlierSimulationCount how many simulations the test had started before this one
      */
     Timeline finish(Optional<Throwable> thrown, int earlierSimulationCount) {
-        if (nodeInProgress != null) {
-            recordStateSoFar(nodeInProgress);
-        }
+        unfinishedHandler.ifPresent(handler -> recordStateSoFar(handler.node()));
         storage.describeWrites();
         List<Lane> lanes = new ArrayList<>();
         laneNumbers.forEach((address, lane) -> lanes.add(createLane(address, lane)));
@@ -595,7 +592,7 @@ final class SimulationRecorder implements RunRecorder {
                 earlierSimulationCount,
                 /* hasLineNumbers= */ false,
                 /* listing= */ null,
-                omission,
+                omission.orElse(null),
                 /* story= */ null);
     }
 
@@ -630,7 +627,7 @@ final class SimulationRecorder implements RunRecorder {
                 Timeline.Operation.findAndMarkNonLinearizableOperation(operations.operations(), events.all());
         Finding finding =
                 thrown instanceof Violation violation ? violation.finding() : new Finding(Property.CRASH, Text.EMPTY);
-        Set<Integer> found = new TreeSet<>(omission == null ? transactions.mark(finding) : List.of());
+        Set<Integer> found = new TreeSet<>(omission.isEmpty() ? transactions.mark(finding) : List.of());
         if (!eventsOfNonLinearizableOperation.isEmpty()) {
             found.addAll(eventsOfNonLinearizableOperation);
             operations.operations().stream()
@@ -676,7 +673,7 @@ final class SimulationRecorder implements RunRecorder {
             return wrong.lastRead();
         }
         return scriptedRequests.isEmpty()
-                ? wrong.find(this::eventsWithNumber, simulation.eventCount(), /* isComplete= */ omission == null)
+                ? wrong.find(this::eventsWithNumber, simulation.eventCount(), /* isComplete= */ omission.isEmpty())
                 : scriptedRequests
                         .blamedIn(finding.facts())
                         .filter(operations::has)

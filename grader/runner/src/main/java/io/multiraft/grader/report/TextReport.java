@@ -190,7 +190,16 @@ public final class TextReport {
                         PLACE_IN_CODE.matcher(argument.value().toString()).results())
                 .findFirst()
                 .map(place -> Text.verbatim(place.group()))
-                .orElseGet(() -> failure.wasSkipped() ? failure.facts() : GradeReport.Failure.skipped(failure.facts()));
+                .orElseGet(() -> factsAsIfSkipped(failure));
+    }
+
+    /**
+     * The facts of a skipped test are those of the failed test that caused this, after a prefix. Adding the prefix where
+     * it is missing makes the two equal.
+     */
+    private static Text factsAsIfSkipped(GradeReport.Failure failure) {
+        boolean hasPrefix = failure.wasSkipped();
+        return hasPrefix ? failure.facts() : GradeReport.Failure.skipped(failure.facts());
     }
 
     /** A violation gets one line, because {@link #printPrimaryFailure} describes one in full. Other reasons appear only here. */
