@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 
 /** Wraps the store of lab 2. It passes the requests of transactions to a participant, and makes plain commands wait. */
 public final class TxnStore implements Application<KvCommand> {
-    /** Clients of all releases repeat a command after this error. They would give up after a new one. */
+    /** Every client repeats a command after this error. It would give up after an error that it does not know. */
     private static final ByteString WAIT =
             KvReply.newBuilder().setError(ErrorCode.TIMEOUT).build().toByteString();
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** Reads the locks and records in the state of a bucket. Their names are part of the format on disk. */
 record TxnTables(StateReader state) {
-    /** Begins all names that {@link ValueView} hides. Its random part keeps it apart from the keys of earlier releases. */
+    /** Begins all names that {@link ValueView} hides. Its random part keeps it apart from the keys of clients. */
     static final ByteString RESERVED = Keys.ofText("\0txn/x7Kq2Vd9RbM4hZ1c/");
 
     /** The number of locks, if there are any. Plain commands read this one name, which the storage can cache. */

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A test has seen something that costs no points: only a later lab forbids it, or an earlier handout has allowed it. A
- * warning travels with the counters of the test's coverage.
+ * A test has seen something that costs no points: only a later lab forbids it, or the handout only advises against it.
+ * A warning travels with the counters of the test's coverage.
  */
 public enum Warning {
     /** A leader sends or commits entries only with its heartbeats. */

@@ -5,9 +5,9 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.files.FileAccess;
 import java.util.List;
 
-/** Migrates the reports of the releases whose failures had only words. */
+/** Migrates stored reports whose failures have a message but no {@code kind}. */
 final class EarlierReports {
-    /** Pairs of a kind and the words with which these releases began its message. */
+    /** Pairs of a kind and the words with which its message begins in such a report. */
     private static final List<String[]> KINDS = FileAccess.resource(EarlierReports.class, "earlier-kinds.txt")
             .lines()
             .map(line -> line.split(" ", 2))

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A text that a file has beside its English words, so that it can later be shown in any language. The file may come
- * from a release with another catalogue, or from one that stored only the words. These are shown then.
+ * A text that a file has beside its English words, so that it can later be shown in any language. If the file has only
+ * the words, or a key that the catalogue lacks, the words are shown.
  */
 public record StoredText(@JsonValue Text text) {
 
