@@ -233,7 +233,9 @@ final class MutantsCommand extends Subcommand {
                 this::print));
         String summary = "killed " + report.count(HintEvaluation.Result::killed) + "/" + entries.size()
                 + "; hints: " + counts(report, HintEvaluation.Fit.values(), HintEvaluation.Result::fit)
-                + "; pages: " + counts(report, WrittenPage.Marks.values(), HintEvaluation.Result::page);
+                + "; pages: " + counts(report, WrittenPage.Marks.values(), HintEvaluation.Result::page)
+                + "; lists of events: checked " + report.count(result -> result.gaps() != null)
+                + ", incomplete " + report.count(HintEvaluation.Result::lacksEvents);
         report.byLab()
                 .forEach((lab, results) ->
                         printLine(lab + ": short first failures " + results.count(HintEvaluation.Result::hasShortStory)
@@ -265,6 +267,9 @@ final class MutantsCommand extends Subcommand {
         if (size != null && !size.isShort()) {
             printLine("      long: " + size.events() + " events, " + size.words() + " words"
                     + (size.largeNumbers() ? ", large numbers" : ""));
+        }
+        if (result.lacksEvents()) {
+            result.gaps().forEach(gap -> printLine("      events: " + gap));
         }
         result.english().forEach(phrase -> printLine("      English: " + phrase));
     }

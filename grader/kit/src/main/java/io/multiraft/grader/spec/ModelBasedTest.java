@@ -94,6 +94,7 @@ public abstract class ModelBasedTest<S> {
     public final void record(Text sentence) {
         transcript.add(sentence);
         trace(sentence);
+        simulation().ifPresent(simulation -> simulation.recordSentence(sentence));
     }
 
     /** Like {@link #record(Text)}, with words that are not in the catalogue. */
@@ -109,7 +110,12 @@ public abstract class ModelBasedTest<S> {
     public final Consumer<Text> recordPreliminary(Text sentence) {
         int position = transcript.size();
         record(sentence);
-        return exact -> transcript.set(position, transcript.get(position).replace(sentence, exact));
+        return exact -> replace(position, transcript.get(position).replace(sentence, exact));
+    }
+
+    private void replace(int position, Text exact) {
+        Text earlier = transcript.set(position, exact);
+        simulation().ifPresent(simulation -> simulation.replaceSentence(earlier, exact));
     }
 
     /** Like {@link #recordPreliminary(Text)}, with words that are not in the catalogue. */
@@ -131,7 +137,7 @@ public abstract class ModelBasedTest<S> {
     /** Adds a sentence about the result of the step that was recorded last. */
     public final void recordResult(Text sentence) {
         int last = transcript.size() - 1;
-        transcript.set(last, Text.sentences(transcript.get(last), sentence));
+        replace(last, Text.sentences(transcript.get(last), sentence));
         trace(sentence);
     }
 

@@ -72,7 +72,7 @@ public final class RaftTrial extends Trial {
     /** A node under test, {@code n1}, in a group of {@code groupSize}; its peers are scripted. */
     public RaftNodeUnderTest nodeWithScriptedPeers(int groupSize) {
         Simulation simulation = newSimulation(NetworkModel.IN_ORDER);
-        ScriptStory story = new ScriptStory();
+        ScriptStory story = new ScriptStory(simulation);
         simulation.addObserver(story); // before the oracles, so that it also tells the event that they reject
         metrics.setTranscript(story.sentences());
         return new RaftNodeUnderTest(simulation, raft, groupSize, isPersistenceRequired());

@@ -5,6 +5,7 @@ import com.google.common.collect.ForwardingList;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
+import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -33,6 +34,7 @@ final class ScriptStory implements Observer {
     private static final List<String> WITH_ENTRIES =
             List.of("raft.story.campaigns", "raft.story.sends", "raft.story.accepts", "raft.story.rejects");
 
+    private final Simulation simulation;
     private final List<Text> sentences = new ArrayList<>();
     private final Set<Text> repeatable = new HashSet<>();
     private final Set<String> peers = new HashSet<>();
@@ -41,6 +43,10 @@ final class ScriptStory implements Observer {
     private final Map<Address, Text> unanswered = new HashMap<>();
 
     private boolean isShortened;
+
+    ScriptStory(Simulation simulation) {
+        this.simulation = simulation;
+    }
 
     /** A view that changes as the run goes on. */
     List<Text> sentences() {
@@ -64,6 +70,7 @@ final class ScriptStory implements Observer {
 
     private void add(Text sentence) {
         sentences.add(sentence);
+        simulation.recordSentence(sentence);
         if (sentences.size() > MAX_EVENTS) {
             isShortened = true;
             sentences.remove(IntStream.range(0, sentences.size())

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks what a student with the bug of a mutant gets to read about the {@link PrimaryFailure} of its step: the first
- * hint, the page, the size of the story, and the language of all these.
+ * hint, the page, the size and the events of the story, and the language of all these.
  */
 public final class HintEvaluation {
     /** At least this share of the hints must be right. */
@@ -76,6 +76,7 @@ public final class HintEvaluation {
      * @param rules the rules that the mutant breaks
      * @param killed whether a test has reported an expected property
      * @param cites the rules that the hint cites
+     * @param gaps what {@link ListedEvents} misses; null also if the report lists faults or direct calls, or nothing
      * @param english the English phrases in report, hint and page, if these are in another language
      */
     public record Result(
@@ -94,10 +95,16 @@ public final class HintEvaluation {
             String hint,
             List<String> cites,
             WrittenPage.Marks page,
+            List<String> gaps,
             List<String> english) {
         /** Whether there is a first failure, and its explanation is short. */
         public boolean hasShortStory() {
             return size != null && size.isShort();
+        }
+
+        /** Whether the list of events or the page lacks the last event of something that the finding names. */
+        public boolean lacksEvents() {
+            return gaps != null && !gaps.isEmpty();
         }
     }
 
@@ -117,7 +124,7 @@ public final class HintEvaluation {
 
         /**
          * Whether all mutants are killed, most hints are right and the others make no claim, each page marks something,
-         * most stories of each lab are short, and no English is left.
+         * no event is missing, most stories of each lab are short, and no English is left.
          */
         public boolean meetsGoal() {
             return count(result -> result.fit == Fit.RIGHT) >= MIN_RIGHT_SHARE * hints.size()
@@ -127,6 +134,7 @@ public final class HintEvaluation {
                             .allMatch(result -> result.killed
                                     && (result.fit == Fit.RIGHT || result.fit == Fit.UNSPECIFIC)
                                     && result.page != WrittenPage.Marks.NOTHING
+                                    && !result.lacksEvents()
                                     && result.english.isEmpty());
         }
     }
@@ -233,6 +241,10 @@ public final class HintEvaluation {
                                 failed.outcome().lastRun().isEmpty()
                                         ? WrittenPage.Marks.NO_RUN
                                         : WrittenPage.Marks.NOTHING),
+                page.filter(any -> failure.schedule() == null)
+                        .flatMap(written -> new ListedEvents(failure.story(), written.timeline())
+                                .gaps(finding.facts().arguments()))
+                        .orElse(null),
                 EnglishPhrases.areUnwanted() ? english(texts(report, home, hint, page), finding) : List.of());
     }
 
@@ -281,6 +293,7 @@ public final class HintEvaluation {
                 rules,
                 killed,
                 Fit.NO_HINT,
+                null,
                 null,
                 null,
                 null,

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 
 /** The content of the HTML page that shows a failed run. */
 public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages) {
-    /** What the code under test has printed or traced, and the names of arguments. */
+    /** What the code under test has printed or traced, the names of arguments, and data that is never shown. */
     private static final Set<String> NOT_OUR_WORDS =
-            Set.of("prints", "traces", "variables", "arguments", "listing", "code");
+            Set.of("prints", "traces", "variables", "arguments", "listing", "code", "sentences");
 
     /** What a page shows of its finding. */
     public enum Marks {

@@ -16,10 +16,11 @@ class HintEvaluationTest {
     private static final Result GOOD = result(true, Fit.RIGHT, Marks.EVENTS, List.of());
 
     private static Result result(boolean killed, Fit fit, Marks page, List<String> english) {
-        return result("lab1", 8, killed, fit, page, english);
+        return result("lab1", 8, killed, fit, page, List.of(), english);
     }
 
-    private static Result result(String lab, int events, boolean killed, Fit fit, Marks page, List<String> english) {
+    private static Result result(
+            String lab, int events, boolean killed, Fit fit, Marks page, List<String> gaps, List<String> english) {
         return new Result(
                 "id",
                 lab,
@@ -36,6 +37,7 @@ class HintEvaluationTest {
                 null,
                 null,
                 page,
+                gaps,
                 english);
     }
 
@@ -55,9 +57,9 @@ class HintEvaluationTest {
 
     @Test
     void oneStoryInTenMayBeLongInEachLab() {
-        assertThat(meetsGoal(9, result("lab1", 9, true, Fit.RIGHT, Marks.EVENTS, List.of())))
+        assertThat(meetsGoal(9, result("lab1", 9, true, Fit.RIGHT, Marks.EVENTS, List.of(), List.of())))
                 .isTrue();
-        assertThat(meetsGoal(99, result("lab2", 9, true, Fit.RIGHT, Marks.EVENTS, List.of())))
+        assertThat(meetsGoal(99, result("lab2", 9, true, Fit.RIGHT, Marks.EVENTS, List.of(), List.of())))
                 .isFalse();
     }
 
@@ -65,6 +67,7 @@ class HintEvaluationTest {
     void aSingleOtherFlawMissesTheGoal() {
         assertThat(List.of(
                         result(false, Fit.RIGHT, Marks.EVENTS, List.of()),
+                        result("lab1", 8, true, Fit.RIGHT, Marks.EVENTS, List.of("n3 is missing"), List.of()),
                         result(true, Fit.WRONG, Marks.EVENTS, List.of()),
                         result(true, Fit.NO_HINT, null, List.of()),
                         result(true, Fit.RIGHT, Marks.NOTHING, List.of()),

@@ -80,21 +80,29 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
         if (waits.isEmpty() || timeline.events().isEmpty()) {
             return this;
         }
-        Timeline.Story old = Optional.ofNullable(timeline.story())
-                .orElseGet(() -> new Timeline.Story(
-                        timeline.keyEvents().isEmpty()
-                                ? timeline.events().size() - 1
-                                : LeadingEvents.violationIn(timeline),
-                        null,
-                        null,
-                        /* isComplete= */ false,
-                        null));
+        Timeline.Story old = story();
         String lines = Stream.concat(
                         Stream.ofNullable(old.question()), waits.stream().map(Text::shown))
                 .collect(Collectors.joining("\n"));
         Timeline.Story story =
                 new Timeline.Story(old.focus(), old.bucket(), lines, old.isComplete(), old.mistake(), old.alsoShown());
         return new Explanation(timeline.with(timeline.keyEvents(), story), mainLines, round);
+    }
+
+    /** Marks these {@code events} too. The page still opens at the same event. */
+    Explanation alsoMarking(List<Integer> events) {
+        Set<Integer> marked = new TreeSet<>(timeline.keyEvents());
+        return marked.addAll(events)
+                ? new Explanation(timeline.with(List.copyOf(marked), story()), mainLines, round)
+                : this;
+    }
+
+    private Timeline.Story story() {
+        if (timeline.story() != null) {
+            return timeline.story();
+        }
+        int focus = timeline.keyEvents().isEmpty() ? timeline.events().size() - 1 : LeadingEvents.violationIn(timeline);
+        return new Timeline.Story(focus, null, null, /* isComplete= */ false, null);
     }
 
     static CodeSummary.Mistake shown(Mistake mistake) {

@@ -130,6 +130,10 @@ final class SimulationRecorder implements RunRecorder {
         this.scriptedRequests = new DirectRequestRecorder(events, messages.all(), operations, subjects, this::lane);
     }
 
+    EventList events() {
+        return events;
+    }
+
     int currentEvent() {
         return events.current();
     }

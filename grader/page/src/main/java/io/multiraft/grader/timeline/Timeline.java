@@ -213,6 +213,8 @@ public record Timeline(
         public List<String> applied = new ArrayList<>();
         public List<String> traces = new ArrayList<>();
         public List<String> prints = new ArrayList<>();
+        /** How the list of events in a report tells this event, in English. */
+        public List<String> sentences = new ArrayList<>();
         /** The first records on the disk, if a node restarts. */
         public List<String> disk = new ArrayList<>();
         /** Messages that were never sent, because the server crashed before its disk had synced. */

@@ -66,6 +66,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     private final RunAnalysis analysis = new RunAnalysis();
     private LastRequests lastRequests;
+    private DescribedEvents described;
     private Optional<Diagnosis> diagnosis = Optional.empty();
     private Optional<CallAnalyzer.Cause> causeAmongCalls = Optional.empty();
     private Optional<Mistake> mistake = Optional.empty();
@@ -177,6 +178,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         discardCode();
         codeOfSimulation = new CodeRecorder(calls, codeEvent, given);
         lastSimulation = new SimulationRecorder(simulation, variablesFromEvent, codeOfSimulation);
+        described = new DescribedEvents(simulation, lastSimulation.events());
         isDirect = false;
     }
 
@@ -295,6 +297,18 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         recorderUnlessOmitting().onTestStep(sentence);
     }
 
+    @Override
+    public void onSentence(Text sentence) {
+        if (isComplete() && !isOmitting) {
+            described.add(sentence);
+        }
+    }
+
+    @Override
+    public void onSentenceReplaced(Text earlier, Text exact) {
+        described.replace(earlier, exact);
+    }
+
     /**
      * Whether {@code thrown} was thrown while a simulation handled an event, and not by a later check of the test. The
      * simulation's loop has then called another of its methods.
@@ -332,6 +346,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
             return ofCalls;
         }
         Timeline timeline = lastSimulation.finish(thrown, simulationCount - 1);
+        if (finding.isPresent()) {
+            described.finish();
+        }
         diagnosis = finding.flatMap(analysis::explain);
         mistake = diagnosis.flatMap(found -> analysis.mistakeIn(found, finding.get(), wasThrownByEvent(thrown.get())));
         return timeline;
@@ -359,13 +376,23 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
                 .flatMap(wrong -> wrong.event().position());
         Optional<Integer> cause =
                 causeAmongCalls.map(any -> general.timeline().story().focus());
-        return code.finish(
-                run,
-                finding.filter(found -> mistake.isEmpty())
-                        .flatMap(found -> checked.map(task -> found.property() == Property.CRASH
-                                ? general.followedBy(task, run, found)
-                                : general.focusedOn(task, run, found, wrongEvent, cause)))
-                        .orElse(general));
+        Explanation focused = finding.filter(found -> mistake.isEmpty())
+                .flatMap(found -> checked.map(task -> found.property() == Property.CRASH
+                        ? general.followedBy(task, run, found)
+                        : general.focusedOn(task, run, found, wrongEvent, cause)))
+                .orElse(general);
+        return code.finish(run, focused.alsoMarking(listedEvents()));
+    }
+
+    /** The finished {@code timeline} for a page that shows no code. */
+    public Timeline withoutCode(Timeline timeline) {
+        return Explanation.plain(timeline).alsoMarking(listedEvents()).timeline();
+    }
+
+    private List<Integer> listedEvents() {
+        return finding.filter(any -> !isDirect)
+                .map(found -> described.lastAboutEachSubject(found))
+                .orElse(List.of());
     }
 
     /** A first mistake explains a stall better than its consequences do. */

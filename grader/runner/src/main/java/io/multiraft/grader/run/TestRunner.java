@@ -175,8 +175,10 @@ final class TestRunner {
 
     private static void writeData(RunRequest.TracedRun request, TimelineRecorder recorder, Timeline timeline) {
         Path trace = Path.of(request.traceFile());
-        Timeline shown = timeline;
-        if (request.code().source() != ShownSource.NONE) {
+        Timeline shown;
+        if (request.code().source() == ShownSource.NONE) {
+            shown = recorder.withoutCode(timeline);
+        } else {
             shown = recorder.withCode(
                     timeline,
                     LabTask.checkedBy(request.test().name())

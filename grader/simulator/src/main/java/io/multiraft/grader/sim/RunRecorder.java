@@ -56,6 +56,12 @@ public interface RunRecorder {
     /** The test says what it does or observes. */
     default void onTestStep(Text sentence) {}
 
+    /** The test describes the event in progress, or else the next one, for the list of events in a report. */
+    default void onSentence(Text sentence) {}
+
+    /** The test knows more about the event that it has described with the object {@code earlier}. */
+    default void onSentenceReplaced(Text earlier, Text exact) {}
+
     /** The test does something inside {@code node}, which is handling an event. */
     default void onScripted(SimNode node, Scripted action) {}
 

@@ -46,6 +46,7 @@ public final class Simulation {
     private long now;
     private long nextSequence;
     private long eventCount;
+    private boolean isInEvent;
     private long lastEvent = Long.MAX_VALUE;
     private long lastMessageId;
 
@@ -155,7 +156,14 @@ public final class Simulation {
         now = time;
         eventCount++;
         budget.check(eventCount, now, nodes.size());
+        isInEvent = true;
         event.run();
+        isInEvent = false;
+    }
+
+    /** Whether an event is being processed, so that the caller is a node or an observer, and not the test. */
+    public boolean isInEvent() {
+        return isInEvent;
     }
 
     void stopAfter(long event) {
@@ -454,6 +462,16 @@ public final class Simulation {
     public void recordTestStep(Text sentence) {
         record("test", "step", sentence);
         trace.recorder.onTestStep(sentence);
+    }
+
+    /** See {@link RunRecorder#onSentence}. */
+    public void recordSentence(Text sentence) {
+        trace.recorder.onSentence(sentence);
+    }
+
+    /** See {@link RunRecorder#onSentenceReplaced}. */
+    public void replaceSentence(Text earlier, Text exact) {
+        trace.recorder.onSentenceReplaced(earlier, exact);
     }
 
     /** Adds a line to the trace. {@code source} and {@code detail} become strings only if the run is recorded. */

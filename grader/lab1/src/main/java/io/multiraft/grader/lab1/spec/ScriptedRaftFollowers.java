@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** Plays the peers as voters and followers: they reply to the requests of the server under test, perhaps late. */
 final class ScriptedRaftFollowers implements Observer {
@@ -43,9 +42,9 @@ final class ScriptedRaftFollowers implements Observer {
      * @param onNeverHandled corrects the transcript if the test fails before the reply arrives
      * @param omittedSentence describes the reply if the transcript does not mention it
      */
-    private record ReplyInFlight(Runnable onNeverHandled, Optional<Supplier<Text>> omittedSentence) {}
+    private record ReplyInFlight(Runnable onNeverHandled, Optional<Text> omittedSentence) {}
 
-    private record OmittedReply(Supplier<Text> sentence, int position) {}
+    private record OmittedReply(Text sentence, int position) {}
 
     private final RaftModelTest test;
     private final JudgedServer n1;
@@ -70,10 +69,11 @@ final class ScriptedRaftFollowers implements Observer {
             ReplyInFlight reply = message.isReply() ? repliesInFlight.remove(message.request()) : null;
             lastOmittedReplies.remove(message.from());
             if (reply != null && reply.omittedSentence().isPresent()) {
+                Text sentence = reply.omittedSentence().get();
                 lastOmittedReplies.put(
                         message.from(),
-                        new OmittedReply(
-                                reply.omittedSentence().get(), test.sentences().size()));
+                        new OmittedReply(sentence, test.sentences().size()));
+                test.simulation().orElseThrow().recordSentence(sentence);
             }
             lastSender = message.from();
         }
@@ -104,9 +104,7 @@ final class ScriptedRaftFollowers implements Observer {
         for (Address peer : Lists.reverse(List.copyOf(lastOmittedReplies.keySet()))) {
             if (peer.equals(lastSender) || finding.contains(peer.text())) {
                 OmittedReply reply = lastOmittedReplies.get(peer);
-                sentences.add(
-                        Math.min(reply.position(), sentences.size()),
-                        reply.sentence().get());
+                sentences.add(Math.min(reply.position(), sentences.size()), reply.sentence());
             }
         }
     }
@@ -218,8 +216,7 @@ final class ScriptedRaftFollowers implements Observer {
                 repliesInFlight.put(request, new ReplyInFlight(markAsUndelivered, Optional.empty()));
             }
         } else if (!isLate) {
-            Supplier<Text> sentence =
-                    () -> Text.of("raft-spec.peers-reply", peer.name(), describe(request), describe(reply));
+            Text sentence = Text.of("raft-spec.peers-reply", peer.name(), describe(request), describe(reply));
             repliesInFlight.put(request, new ReplyInFlight(() -> {}, Optional.of(sentence)));
         }
         if (isLate) {

@@ -8,6 +8,7 @@ import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab2.spec.ClientCommand.Attempt;
@@ -158,7 +159,10 @@ final class ClientJudge implements Observer {
         }
         checkProgress();
         KvRequest request = message.parse(KvRequest.parser());
-        ClientCommand command = commandOf(request);
+        ClientCommand command = commandOf(request)
+                .orElseThrow(() -> new Violation(
+                        PROTOCOL,
+                        Text.of("kv-spec.client-invents-command", ScriptedClients.describe(request.getCommand()))));
         if (command.hasCompletedOnTimer(simulation.nowMicros())) {
             // a client that handles several replies or timeouts at once may have sent this before it had the result
             command.attempts().add(new Attempt(message, request.getSequence(), totalConfigCount()));
@@ -184,18 +188,14 @@ final class ClientJudge implements Observer {
     }
 
     /** Of several equal commands, a request belongs to the one with its number, or else to the first without a result. */
-    private ClientCommand commandOf(KvRequest request) {
+    Optional<ClientCommand> commandOf(KvRequest request) {
         List<ClientCommand> equal = commands.stream()
                 .filter(each -> each.command().equals(request.getCommand()))
                 .toList();
-        require(
-                !equal.isEmpty(),
-                PROTOCOL,
-                () -> Text.of("kv-spec.client-invents-command", ScriptedClients.describe(request.getCommand())));
         return equal.stream()
                 .filter(each -> each.result().isEmpty() || highestSequence(Stream.of(each)) == request.getSequence())
                 .findFirst()
-                .orElse(equal.get(equal.size() - 1));
+                .or(() -> Lists.reverse(equal).stream().findFirst());
     }
 
     /** How many configurations the client has received since the start of the run. */

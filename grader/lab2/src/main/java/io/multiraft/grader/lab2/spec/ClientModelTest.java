@@ -188,8 +188,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     @Override
     public void execute(List<ClientStep> steps) {
+        simulation.addObserver(new RequestCollector()); // first, so that it also tells a request that the judge rejects
         simulation.addObserver(judge);
-        simulation.addObserver(new RequestCollector());
         cluster.servers().forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
         simulation.addNode(CLIENT, ignored -> new ClientNode());
         if (cluster instanceof SingleGroup) {
@@ -222,17 +222,20 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         public void onSend(Message message) {
             if (!message.isReply()) {
                 requests.add(message);
-                record(Text.of("kv-spec.client-sends", commandNameOf(message), message.to()));
+                Optional<ClientCommand> command = judge.commandOf(message.parse(KvRequest.parser()));
+                record(Text.of("kv-spec.client-sends", nameOf(command), message.to()));
             }
         }
     }
 
     private Text commandNameOf(Message request) {
-        return Lists.reverse(commands).stream()
+        return nameOf(Lists.reverse(commands).stream()
                 .filter(command -> command.attempts().stream().anyMatch(attempt -> attempt.request() == request))
-                .findFirst()
-                .map(ClientCommand::name)
-                .orElse(Text.of("kv-spec.a-request"));
+                .findFirst());
+    }
+
+    private static Text nameOf(Optional<ClientCommand> command) {
+        return command.map(ClientCommand::name).orElse(Text.of("kv-spec.a-request"));
     }
 
     /** Hosts the client under test and submits commands to it, sometimes from the previous command's callback. */

@@ -87,6 +87,7 @@ public final class LostBucketScenario {
     private void recordStep(Text sentence) {
         story.add(sentence);
         simulation.recordTestStep(sentence);
+        simulation.recordSentence(sentence);
     }
 
     /** Leaves out the only part that stores a key, for a group that has no keys yet. */

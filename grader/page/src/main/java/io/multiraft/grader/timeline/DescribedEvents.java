@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.timeline;
+
+import com.google.common.collect.Lists;
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
+import io.multiraft.grader.timeline.Timeline.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** Links the sentences from which a report makes its list of events to the events of the diagram. */
+final class DescribedEvents {
+    private static final int MAX_SENTENCE_LENGTH = 400;
+
+    private static final class Sentence {
+        Text text;
+
+        /** The number of events before this sentence. */
+        int position;
+
+        /** The event that it describes; null if that is unknown so far, or if no node has noticed it. */
+        Integer event;
+    }
+
+    private final Simulation simulation;
+    private final EventList events;
+    private final List<Sentence> sentences = new ArrayList<>();
+
+    DescribedEvents(Simulation simulation, EventList events) {
+        this.simulation = simulation;
+        this.events = events;
+    }
+
+    void add(Text text) {
+        Sentence sentence = new Sentence();
+        sentence.text = text;
+        sentence.position = events.all().size();
+        if (simulation.isInEvent() && events.current() >= 0 && events.get(events.current()).lane != null) {
+            sentence.event = events.current();
+        }
+        sentences.add(sentence);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // other sentences may be equal
+    void replace(Text earlier, Text exact) {
+        lastThat(text -> text == earlier).ifPresent(sentence -> sentence.text = exact);
+    }
+
+    private Optional<Sentence> lastThat(Predicate<Text> condition) {
+        return Lists.reverse(sentences).stream()
+                .filter(sentence -> condition.test(sentence.text))
+                .findFirst();
+    }
+
+    /** Gives the events of the finished run their sentences. One without an event stays with the step of the test. */
+    void finish() {
+        for (Sentence sentence : sentences) {
+            if (sentence.event == null) {
+                sentence.event = firstEventOfStep(sentence.position).orElse(null);
+            }
+            Event event = events.get(sentence.event == null ? Math.max(0, sentence.position - 1) : sentence.event);
+            event.sentences.add(sentence.text.limitedTo(MAX_SENTENCE_LENGTH).toString());
+        }
+    }
+
+    /** If the step sends a message, this is the event in which the receiver handles it. */
+    private Optional<Integer> firstEventOfStep(int position) {
+        return IntStream.range(position, events.all().size())
+                .takeWhile(index -> events.get(index).kind != EventKind.STEP)
+                .filter(index -> events.get(index).lane != null)
+                .mapToObj(index -> events.get(index).kind == EventKind.SEND ? arrival(index) : index)
+                .findFirst();
+    }
+
+    private int arrival(int sending) {
+        return IntStream.range(sending, events.all().size())
+                .filter(index -> events.get(index).kind == EventKind.MESSAGE
+                        && Integer.valueOf(sending).equals(events.get(index).cause))
+                .findFirst()
+                .orElse(sending);
+    }
+
+    /** The last event about each {@linkplain Finding#subjects subject}, which the list in the report keeps, too. */
+    List<Integer> lastAboutEachSubject(Finding finding) {
+        return finding.subjects().stream()
+                .flatMap(isAboutIt -> lastThat(isAboutIt).map(sentence -> sentence.event).stream())
+                .toList();
+    }
+}
