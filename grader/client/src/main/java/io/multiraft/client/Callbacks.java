@@ -16,8 +16,19 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Completes the futures of a program, and thus runs its callbacks. Any callback may block, so a thread that leaves
- * results in the queue first starts another thread. Thread-safe.
+ * Completes the futures that a program has received from the client, and so runs the program's callbacks. Thread-safe.
+ *
+ * <p>A callback may block, even until another result of the same client arrives. It must therefore not run on the
+ * client's event loop, and must not hold up the results after it. A pool of a fixed size could deadlock, and a thread
+ * for each result would be wasteful, because most callbacks return at once. So this class works as follows:
+ *
+ * <ol>
+ *   <li>Results wait in a queue. A thread delivers one after the other, and ends when the queue is empty.
+ *   <li>While the queue is not empty, one spare thread is starting. If the other threads block, it takes the next
+ *       result, and starts the next spare thread. Otherwise it finds little or nothing to do.
+ *   <li>If there are {@link #MAX_THREADS} threads already, the results are {@linkplain ResultFuture published early}:
+ *       {@code get} and {@code join} return them, which frees the threads that wait for them. Their callbacks run later.
+ * </ol>
  */
 final class Callbacks {
     static final int MAX_THREADS = 256;
@@ -25,6 +36,7 @@ final class Callbacks {
     private static final int IDLE_THREAD_SECONDS = 5;
     private static final ThreadLocal<Callbacks> OF_THREAD = new ThreadLocal<>();
 
+    /** Only reuses idle threads. The queue and the limit are those of this class. */
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
@@ -35,6 +47,7 @@ final class Callbacks {
                     .setNameFormat("store callbacks %d")
                     .setDaemon(true)
                     .build());
+
     private final Deque<Delivery<?>> queue = new ArrayDeque<>();
 
     /** The deliveries that are queued or running, and whose results are not {@linkplain ResultFuture published early}. */
@@ -42,10 +55,14 @@ final class Callbacks {
 
     private final long maxQueuedBytes;
     private long queuedBytes;
-    private int threadCount;
-    private boolean isThreadStarting;
 
-    /** {@code failure} is null after a success. */
+    /** The threads that deliver results, including the spare one. */
+    private int threadCount;
+
+    /** Whether a thread has been started, but has not looked at the queue yet. */
+    private boolean hasSpareThread;
+
+    /** A result on its way to {@code future}. {@code failure} is null after a success. */
     private record Delivery<T>(ResultFuture<T> future, T value, Throwable failure, long bytes) {
         void complete(CompletableFuture<T> target) {
             if (failure == null) {
@@ -97,17 +114,18 @@ final class Callbacks {
         queue.add(delivery);
         unpublished.add(delivery);
         queuedBytes += delivery.bytes();
-        startThreadIfNeeded();
+        ensureProgress();
     }
 
-    private void startThreadIfNeeded() {
-        if (queue.isEmpty() || isThreadStarting) {
+    /** Makes sure that the queued results reach the program, even if all running callbacks block. */
+    private void ensureProgress() {
+        if (queue.isEmpty() || hasSpareThread) {
             return;
         }
         if (threadCount < MAX_THREADS) {
             threadCount++;
-            isThreadStarting = true;
-            threads.execute(this::work);
+            hasSpareThread = true;
+            threads.execute(this::deliverUntilQueueIsEmpty);
         } else {
             publishEarly();
         }
@@ -118,21 +136,25 @@ final class Callbacks {
         unpublished.clear();
     }
 
-    private void work() {
+    private void deliverUntilQueueIsEmpty() {
         OF_THREAD.set(this);
-        for (Optional<Delivery<?>> next = take(Optional.empty()); next.isPresent(); next = take(next)) {
+        for (Optional<Delivery<?>> next = takeFirst(); next.isPresent(); next = takeAfter(next.get())) {
             next.get().run();
             Thread.interrupted(); // an interrupt of one callback must not reach the next
         }
     }
 
-    /** The next delivery for this thread, which ends if there is none. A new thread has not {@code finished} any. */
-    private synchronized Optional<Delivery<?>> take(Optional<Delivery<?>> finished) {
-        if (finished.isPresent()) {
-            unpublished.remove(finished.get());
-        } else {
-            isThreadStarting = false;
-        }
+    private synchronized Optional<Delivery<?>> takeFirst() {
+        hasSpareThread = false;
+        return takeOrEndThread();
+    }
+
+    private synchronized Optional<Delivery<?>> takeAfter(Delivery<?> finished) {
+        unpublished.remove(finished);
+        return takeOrEndThread();
+    }
+
+    private Optional<Delivery<?>> takeOrEndThread() {
         if (queue.isEmpty()) {
             threadCount--;
             notifyAll();
@@ -140,7 +162,7 @@ final class Callbacks {
         }
         Delivery<?> next = queue.remove();
         queuedBytes -= next.bytes();
-        startThreadIfNeeded();
+        ensureProgress();
         return Optional.of(next);
     }
 

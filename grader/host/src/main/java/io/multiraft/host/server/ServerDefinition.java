@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Everything that a {@link Server} needs to run. Each lab defines its own kind of server. A definition can be used for
- * one start only, because it contains the node.
+ * one start only, because it contains the node. Begin with {@link #groupMember}, and add what differs from its
+ * defaults with the methods {@code with…}.
  *
  * @param identity the node to which the data directory belongs
  * @param address the server's address
@@ -56,104 +58,69 @@ public record ServerDefinition(
 
     /** A copy for a server of a group that owns buckets. */
     public ServerDefinition withConfigLink(ConfigLink link) {
-        return new ServerDefinition(
-                identity,
-                address,
-                peers,
-                services,
-                node,
-                status,
-                Optional.of(link),
-                firstStart,
-                diskBytesPerSecond,
-                raft,
-                rules,
-                code);
+        return with(copy -> copy.configLink = Optional.of(link));
     }
 
     /** A copy with another value of {@link #firstStart}. */
     public ServerDefinition withFirstStart(boolean isFirstStart) {
-        return new ServerDefinition(
-                identity,
-                address,
-                peers,
-                services,
-                node,
-                status,
-                configLink,
-                isFirstStart,
-                diskBytesPerSecond,
-                raft,
-                rules,
-                code);
+        return with(copy -> copy.firstStart = isFirstStart);
     }
 
     /** A copy with another value of {@link #diskBytesPerSecond}. */
     public ServerDefinition withDiskRate(long bytesPerSecond) {
-        return new ServerDefinition(
-                identity,
-                address,
-                peers,
-                services,
-                node,
-                status,
-                configLink,
-                firstStart,
-                bytesPerSecond,
-                raft,
-                rules,
-                code);
+        return with(copy -> copy.diskBytesPerSecond = bytesPerSecond);
     }
 
     /** A copy with another node, usually one that wraps {@link #node}. */
     public ServerDefinition withNode(Node newNode) {
-        return new ServerDefinition(
-                identity,
-                address,
-                peers,
-                services,
-                newNode,
-                status,
-                configLink,
-                firstStart,
-                diskBytesPerSecond,
-                raft,
-                rules,
-                code);
+        return with(copy -> copy.node = newNode);
     }
 
     /** A copy with other {@link #rules}. */
     public ServerDefinition withRules(RequestRules newRules) {
-        return new ServerDefinition(
-                identity,
-                address,
-                peers,
-                services,
-                node,
-                status,
-                configLink,
-                firstStart,
-                diskBytesPerSecond,
-                raft,
-                newRules,
-                code);
+        return with(copy -> copy.rules = newRules);
     }
 
     /** A copy with another value of {@link #code}. */
     public ServerDefinition withCode(Map<String, Author> newCode) {
+        return with(copy -> copy.code = newCode);
+    }
+
+    private ServerDefinition with(Consumer<Copy> change) {
+        Copy copy = new Copy(this);
+        change.accept(copy);
         return new ServerDefinition(
                 identity,
                 address,
                 peers,
                 services,
-                node,
+                copy.node,
                 status,
-                configLink,
-                firstStart,
-                diskBytesPerSecond,
+                copy.configLink,
+                copy.firstStart,
+                copy.diskBytesPerSecond,
                 raft,
-                rules,
-                newCode);
+                copy.rules,
+                copy.code);
+    }
+
+    /** The components in which a copy can differ from the original. */
+    private static final class Copy {
+        Node node;
+        Optional<ConfigLink> configLink;
+        boolean firstStart;
+        long diskBytesPerSecond;
+        RequestRules rules;
+        Map<String, Author> code;
+
+        Copy(ServerDefinition original) {
+            node = original.node;
+            configLink = original.configLink;
+            firstStart = original.firstStart;
+            diskBytesPerSecond = original.diskBytesPerSecond;
+            rules = original.rules;
+            code = original.code;
+        }
     }
 
     MemberOptions memberOptions() {
@@ -178,11 +145,11 @@ public record ServerDefinition(
                 services,
                 raft.pace(node),
                 status,
-                Optional.empty(),
-                false,
-                0,
+                /* configLink= */ Optional.empty(),
+                /* firstStart= */ false,
+                /* diskBytesPerSecond= */ 0,
                 Optional.of(raft),
                 RequestRules.NONE,
-                Map.of());
+                /* code= */ Map.of());
     }
 }
