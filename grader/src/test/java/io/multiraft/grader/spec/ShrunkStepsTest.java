@@ -11,7 +11,7 @@ import io.multiraft.grader.lab1.spec.RaftModelTest;
 import io.multiraft.grader.lab1.spec.RaftTestProfile;
 import io.multiraft.grader.lab2.harness.StoreWrapper;
 import io.multiraft.grader.lab2.spec.ClientModelTest;
-import io.multiraft.grader.lab2.spec.ServiceModelTest;
+import io.multiraft.grader.lab2.spec.ServiceInputs;
 import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.lab4.spec.ShardModelTest;
 import io.multiraft.grader.lab4.spec.ShardTask;
@@ -45,7 +45,7 @@ class ShrunkStepsTest {
                 expectPass(RaftModelTest.random(profile, REFERENCE.raft(), seed), seed);
             }
             for (ServiceTestProfile profile : ServiceTestProfile.values()) {
-                expectPass(ServiceModelTest.random(profile, REFERENCE, seed), seed);
+                expectPass(ServiceInputs.random(profile, REFERENCE, seed), seed);
             }
             for (ShardTestProfile profile : ShardTestProfile.values()) {
                 expectPass(ShardModelTest.random(profile, REFERENCE, seed), seed);
@@ -66,7 +66,7 @@ class ShrunkStepsTest {
             input = plainer.isEmpty() || random.nextBoolean() ? input : input.in(plainer.get(0));
         }
         for (int i = input.steps().size() - 1; i >= 0; i--) {
-            for (StepChange change : StepChange.of(input.steps().get(i))) {
+            for (Simplification change : Simplification.of(input.steps().get(i))) {
                 input = random.nextBoolean() ? input : input.with(i, change);
             }
             input = random.chancePermille(700) ? input : input.without(i, 1);
@@ -96,7 +96,7 @@ class ShrunkStepsTest {
         Implementations code =
                 new Implementations(type -> type == KvStoreFactory.class ? forgetful : REFERENCE.factory(type));
         Violation violation = (Violation) catchThrowable(() -> LongStream.range(0, 100)
-                .forEach(seed -> ServiceModelTest.random(ServiceTestProfile.SESSIONS, code, seed)
+                .forEach(seed -> ServiceInputs.random(ServiceTestProfile.SESSIONS, code, seed)
                         .execute(test -> {}, false)));
         assertThat(violation)
                 .hasMessageContainingAll(

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * A <em>case</em> is a fixed list of steps for a {@link ModelBasedTest}. The cases of a test enumerate what random steps
  * reach too seldom: each pair of overlapping operations, the same request before and after each change of a server's
  * state, and each deadline under each kind of traffic.
+ *
+ * <p>A method that builds a case, or a family of similar cases, has a sentence as its name.
  */
 public final class Cases {
     /**

@@ -97,7 +97,7 @@ final class StepShrinker<S> {
                     .ifPresent(situation -> candidates.put(input().in(situation), plain.phrase()));
         }
         for (int i = 0; i < input().steps().size(); i++) {
-            for (StepChange change : StepChange.of(input().steps().get(i))) {
+            for (Simplification change : Simplification.of(input().steps().get(i))) {
                 candidates.put(input().with(i, change), change.phrase());
             }
         }
@@ -203,10 +203,10 @@ final class StepShrinker<S> {
 
     private void simplifySteps() {
         for (int i = 0; i < input().steps().size(); i++) {
-            for (StepChange change : StepChange.of(input().steps().get(i))) {
+            for (Simplification change : Simplification.of(input().steps().get(i))) {
                 if (change.to().equals(Pick.FIRST)) { // several steps may need the same client or key
                     tryShorter(input().withSteps(input().steps().stream()
-                            .map(step -> change.applyTo(step, /* allPicks= */ true))
+                            .map(change::applyToAllPicks)
                             .toList()));
                 }
                 tryShorter(input().with(i, change));

@@ -28,9 +28,9 @@ public record TestInput<S>(Situation situation, List<S> steps, Set<String> skipp
         return withSteps(remaining);
     }
 
-    TestInput<S> with(int position, StepChange change) {
+    TestInput<S> with(int position, Simplification change) {
         List<S> changed = new ArrayList<>(steps);
-        changed.set(position, change.applyTo(steps.get(position), /* allPicks= */ false));
+        changed.set(position, change.applyTo(steps.get(position)));
         return withSteps(changed);
     }
 

@@ -12,9 +12,9 @@ import io.multiraft.grader.lab2.spec.ClientPartitionTest;
 import io.multiraft.grader.lab2.spec.ClientStage;
 import io.multiraft.grader.lab2.spec.ClientStageInputs;
 import io.multiraft.grader.lab2.spec.RepeatedReplyTest;
-import io.multiraft.grader.lab2.spec.ServiceModelTest;
+import io.multiraft.grader.lab2.spec.ServiceInputs;
 import io.multiraft.grader.lab2.spec.ServiceStage;
-import io.multiraft.grader.lab2.spec.ServiceTask;
+import io.multiraft.grader.lab2.spec.ServiceTaskCase;
 import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.lab2.spec.SlowReplyTest;
 import io.multiraft.grader.lab2.spec.SmallStoreTest;
@@ -91,18 +91,18 @@ public final class KvTrial extends Trial {
      * the same way.
      */
     public void runRandomEvents(ServiceTestProfile profile) {
-        execute(ServiceModelTest.random(profile, implementations(), seed()));
-        ServiceModelTest.cases(profile, implementations(), seed()).forEach(this::execute);
+        execute(ServiceInputs.random(profile, implementations(), seed()));
+        ServiceInputs.cases(profile, implementations(), seed()).forEach(this::execute);
     }
 
-    /** Tests the service with the fixed events of {@code task}. */
-    public void runEvents(ServiceTask task) {
-        execute(ServiceModelTest.of(task, implementations(), seed()));
+    /** Tests the service with the fixed events of {@code taskCase}. */
+    public void runEvents(ServiceTaskCase taskCase) {
+        execute(ServiceInputs.of(taskCase, implementations(), seed()));
     }
 
     /** Tests the service with those random events that it can handle at {@code stage}. */
     public void runRandomEvents(ServiceStage stage) {
-        executeAll(ServiceModelTest.ofStage(stage, implementations(), seed()));
+        executeAll(ServiceInputs.ofStage(stage, implementations(), seed()));
     }
 
     /** Tests the client with those events that it can handle at {@code stage}. */

@@ -74,8 +74,8 @@ public final class OptionalStepsCases {
                 new Deadline(script -> script.awaitPreVote().answer(GRANT, N2), ONE_TIMEOUT),
                 new Deadline(script -> lead(script).connect(SILENT, N2).read(), TWO_TIMEOUTS));
         return Cases.concat(
-                underTraffic(OptionalStepsCases::threeVoters, deadlines, usualTraffic()),
-                withLastReplies(),
+                deadlinesPassUnderTraffic(OptionalStepsCases::threeVoters, deadlines, usualTraffic()),
+                theOnlyFollowerFallsSilentBriefly(),
                 OptionalStepsPairs.ofPreVote());
     }
 
@@ -83,7 +83,7 @@ public final class OptionalStepsCases {
      * The only follower that replies confirms entries or a snapshot, and is then silent for less than an election timeout.
      * This happens in each phase of the leader's period, so no reply may make it forget the earlier ones.
      */
-    private static List<Script> withLastReplies() {
+    private static List<Script> theOnlyFollowerFallsSilentBriefly() {
         List<Script> scripts = new ArrayList<>();
         for (int entriesPerCompaction : List.of(0, 1)) {
             for (int heartbeats = ONE_TIMEOUT; heartbeats < TWO_TIMEOUTS; heartbeats++) {
@@ -125,10 +125,11 @@ public final class OptionalStepsCases {
         List<ScriptStep> requests =
                 Cases.concat(transfers, stepsOf(script -> script.propose().read()));
         return Cases.concat(
-                underTraffic(group, deadlines, Cases.concat(usualTraffic(), transfers)),
-                underTraffic(group, List.of(ELECTION, NO_MAJORITY), transfers),
-                overlapping(group, operations, requests.stream().map(List::of).toList()),
-                interrupted(group, operations, requests),
+                deadlinesPassUnderTraffic(group, deadlines, Cases.concat(usualTraffic(), transfers)),
+                deadlinesPassUnderTraffic(group, List.of(ELECTION, NO_MAJORITY), transfers),
+                requestsArriveDuringAnOperation(
+                        group, operations, requests.stream().map(List::of).toList()),
+                theLeaderIsDeposedDuringAnOperation(group, operations, requests),
                 OptionalStepsPairs.ofTransfers());
     }
 
@@ -163,24 +164,25 @@ public final class OptionalStepsCases {
         List<Part> requestsOfClients = List.of(
                 Script::propose, script -> script.connect(SILENT, N2, N3).read());
         return Cases.concat(
-                underTraffic(group, deadlines, Cases.concat(changes, others)),
-                underTraffic(group, List.of(ELECTION, NO_MAJORITY, DEAD_TARGET), changes),
-                overlapping(group, operations, seconds),
+                deadlinesPassUnderTraffic(group, deadlines, Cases.concat(changes, others)),
+                deadlinesPassUnderTraffic(group, List.of(ELECTION, NO_MAJORITY, DEAD_TARGET), changes),
+                requestsArriveDuringAnOperation(group, operations, seconds),
                 List.of(
                         begin(script -> script.change(ADD_LEARNER, N4).change(ADD_LEARNER, N5), threeVoters()),
-                        withTwoLaggingLearners(group.get())),
-                overlapping(
+                        aLearnerLagsAfterItHasCaughtUp(group.get())),
+                requestsArriveDuringAnOperation(
                         group,
                         requestsOfClients,
                         Cases.concat(changes, stepsOf(script -> script.change(REMOVE, N1))).stream()
                                 .map(List::of)
                                 .toList()),
-                interrupted(group, operations, changes),
+                theLeaderIsDeposedDuringAnOperation(group, operations, changes),
                 OptionalStepsPairs.ofMembership());
     }
 
     /** Each deadline passes in silence, and under each kind of traffic. */
-    private static List<Script> underTraffic(Supplier<Script> group, List<Deadline> deadlines, List<ScriptStep> kinds) {
+    private static List<Script> deadlinesPassUnderTraffic(
+            Supplier<Script> group, List<Deadline> deadlines, List<ScriptStep> kinds) {
         List<Script> scripts = new ArrayList<>();
         for (Deadline deadline : deadlines) {
             scripts.add(deadline.start()
@@ -206,7 +208,7 @@ public final class OptionalStepsCases {
     }
 
     /** Each of {@code seconds} arrives while each operation is unfinished, because the voters get no entries. */
-    private static List<Script> overlapping(
+    private static List<Script> requestsArriveDuringAnOperation(
             Supplier<Script> group, List<Part> operations, List<List<ScriptStep>> seconds) {
         List<Script> scripts = new ArrayList<>();
         for (Part first : operations) {
@@ -223,7 +225,8 @@ public final class OptionalStepsCases {
     }
 
     /** n1 loses its leadership during each operation, in each way. When it leads again, it gets the same requests. */
-    private static List<Script> interrupted(Supplier<Script> group, List<Part> operations, List<ScriptStep> requests) {
+    private static List<Script> theLeaderIsDeposedDuringAnOperation(
+            Supplier<Script> group, List<Part> operations, List<ScriptStep> requests) {
         List<Part> interruptions = List.of(
                 Script::restart,
                 script -> script.receive(peer(N2).commands(1).lackingLast(1)),
@@ -246,7 +249,7 @@ public final class OptionalStepsCases {
     }
 
     /** n5 had caught up when the service first asked to promote n4. */
-    private static Script withTwoLaggingLearners(Script group) {
+    private static Script aLearnerLagsAfterItHasCaughtUp(Script group) {
         ScriptStep promotion = new ScriptStep.Change(Script.changeOf(PROMOTE, N4));
         return lead(group)
                 .connect(SILENT, N4)

@@ -28,18 +28,23 @@ import java.util.stream.Stream;
 
 /** The {@link Cases} of a {@link RaftModelTest}. */
 public final class RaftCases {
+    private static final Pick PEER = Pick.FIRST;
+    private static final Pick OTHER_PEER = new Pick(1);
+    private static final Pick OLDEST_LATE_REPLY = Pick.FIRST;
+
     /** The first peer lacks more entries than a compacted log may keep. */
     private static final RaftStep FILL_LOG = new FillLog(RaftDimensions.TRAILING_ENTRIES + 4, /* lags= */ true);
 
-    private static final RaftStep ALL_REPLY = new AllReply(0, /* silentPeers= */ 0, /* losesOlderRequests= */ false);
-    private static final RaftStep OTHERS_REPLY = new AllReply(0, /* silentPeers= */ 1, /* losesOlderRequests= */ false);
+    private static final RaftStep ALL_REPLY =
+            new AllReply(/* firstSilentPeer= */ 0, /* silentPeers= */ 0, /* losesOlderRequests= */ false);
+    private static final RaftStep OTHERS_REPLY =
+            new AllReply(/* firstSilentPeer= */ 0, /* silentPeers= */ 1, /* losesOlderRequests= */ false);
     private static final RaftStep PROPOSE = new Propose(CommandSize.SHORT);
     private static final RaftStep READ = new Read(/* hasFollowUp= */ false);
-    private static final Reply REPLY = new Reply(Pick.FIRST, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ false);
-    private static final Reply OLDEST_REPLY =
-            new Reply(Pick.FIRST, QueuePosition.OLDEST, RaftStep.ALL, /* isLate= */ false);
-    private static final Reply LATE_REPLY =
-            new Reply(Pick.FIRST, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ true);
+    private static final Reply REPLY = new Reply(PEER, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ false);
+    private static final Reply OLDEST_REPLY = new Reply(PEER, QueuePosition.OLDEST, RaftStep.ALL, /* isLate= */ false);
+    private static final Reply LATE_REPLY = new Reply(PEER, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ true);
+    private static final RaftStep DELIVER_LATE_REPLY = new RaftStep.DeliverLateReply(OLDEST_LATE_REPLY);
     private static final List<RaftStep> ELECTION = List.of(Wait.LONGEST, ALL_REPLY);
 
     private static final Map<RaftTestProfile, List<Case>> CASES =
@@ -76,15 +81,15 @@ public final class RaftCases {
         List<Case> cases = new ArrayList<>();
         inUsualSituation(profile).forEach(steps -> cases.add(new Case(steps, Situation.EMPTY)));
         if (profile == RaftTestProfile.ELECTION) {
-            cases.addAll(votesAfterDefeat());
+            cases.addAll(aVoteArrivesAfterTheDefeat());
         } else if (profile == RaftTestProfile.REPLICATION) {
-            cases.addAll(lateHints());
+            cases.addAll(aConflictHintArrivesLate());
         } else if (profile == RaftTestProfile.COMPACTION) {
-            cases.addAll(chunkRepliesInEachRole());
-            cases.addAll(longLossOfChunks());
-            cases.addAll(repliesToOlderSnapshot());
+            cases.addAll(aReplyToAChunkArrivesInEachRole());
+            cases.addAll(chunksAreLostForALongTime());
+            cases.addAll(aReplyToAnOlderSnapshotArrives());
         } else if (profile == RaftTestProfile.READS) {
-            cases.addAll(readsFromCallbacks());
+            cases.addAll(aCallbackBeginsTheNextRead());
         }
         return cases;
     }
@@ -93,32 +98,33 @@ public final class RaftCases {
         List<List<RaftStep>> traffic = List.of(
                 List.of(),
                 List.of(PROPOSE),
-                List.of(new RepeatRequest(0)),
-                List.of(new RequestVoteAndLose(Pick.FIRST, /* termOffset= */ 0, 0, 0)));
+                List.of(new RepeatRequest(/* back= */ 0)),
+                List.of(losingCandidate(PEER, /* termOffset= */ 0)));
         return switch (profile) {
             case ELECTION, PERSISTENCE -> List.of();
-            case REPLICATION -> underTraffic(List.of(FILL_LOG), List.of(PROPOSE), traffic);
+            case REPLICATION -> aLeaderFinishesItsWorkUnderTraffic(List.of(FILL_LOG), List.of(PROPOSE), traffic);
             case COMPACTION ->
                 Cases.concat(
-                        staleCompactions(),
-                        underTraffic(
+                        theServiceCompactsTwice(),
+                        aLeaderFinishesItsWorkUnderTraffic(
                                 List.of(FILL_LOG, new Compact()),
                                 List.of(PROPOSE),
                                 List.of(List.of(), List.of(PROPOSE), List.of(PROPOSE, new Compact()))));
             case READS ->
                 Cases.concat(
-                        underTraffic(
+                        aLeaderFinishesItsWorkUnderTraffic(
                                 List.of(FILL_LOG), List.of(READ), List.of(List.of(), List.of(PROPOSE), List.of(READ))),
-                        underTraffic(
+                        aLeaderFinishesItsWorkUnderTraffic(
                                 List.of(FILL_LOG),
                                 List.of(PROPOSE, OTHERS_REPLY, READ, PROPOSE),
                                 List.of(List.of(), List.of(PROPOSE), List.of(READ))),
-                        underTraffic(List.of(FILL_LOG, new Compact()), List.of(READ), List.of(List.of(READ))));
+                        aLeaderFinishesItsWorkUnderTraffic(
+                                List.of(FILL_LOG, new Compact()), List.of(READ), List.of(List.of(READ))));
         };
     }
 
     /** A new leader gets {@code work}. Its requests are lost in different phases of repairing the first peer's log. */
-    private static List<List<RaftStep>> underTraffic(
+    private static List<List<RaftStep>> aLeaderFinishesItsWorkUnderTraffic(
             List<RaftStep> start, List<RaftStep> work, List<List<RaftStep>> kinds) {
         List<List<RaftStep>> cases = new ArrayList<>();
         for (List<RaftStep> traffic : kinds) {
@@ -137,9 +143,9 @@ public final class RaftCases {
     }
 
     /** A rejection arrives when the follower has acknowledged some entries, and its hint leads back to them. */
-    private static List<Case> lateHints() {
+    private static List<Case> aConflictHintArrivesLate() {
         List<RaftStep> start = Cases.concat(List.of(FILL_LOG), ELECTION, List.of(new Wait(60), LATE_REPLY, ALL_REPLY));
-        List<RaftStep> end = List.of(OLDEST_REPLY, new RaftStep.DeliverLateReply(Pick.FIRST), new Wait(60));
+        List<RaftStep> end = List.of(OLDEST_REPLY, DELIVER_LATE_REPLY, new Wait(60));
         Situation smallRequests = Situation.EMPTY.with(RaftDimensions.PAYLOAD_BYTES, 64);
         return Stream.of(new Wait(2), new Wait(60), Wait.LONGEST)
                 .map(delay -> new Case(Cases.concat(start, List.of(delay), end), smallRequests))
@@ -147,7 +153,7 @@ public final class RaftCases {
     }
 
     /** The callback of a read begins the next one. A single server confirms both without any message. */
-    private static List<Case> readsFromCallbacks() {
+    private static List<Case> aCallbackBeginsTheNextRead() {
         List<RaftStep> steps = Cases.concat(
                 ELECTION, List.of(PROPOSE, ALL_REPLY, new Read(/* hasFollowUp= */ true), ALL_REPLY, ALL_REPLY));
         return Stream.of(1, 3)
@@ -156,7 +162,7 @@ public final class RaftCases {
     }
 
     /** A vote arrives when another server has won the same election. This needs five servers. */
-    private static List<Case> votesAfterDefeat() {
+    private static List<Case> aVoteArrivesAfterTheDefeat() {
         List<Case> cases = new ArrayList<>();
         for (int winner = 1; winner <= 3; winner++) {
             RaftStep heartbeat = new RaftStep.AppendEntries(
@@ -165,26 +171,25 @@ public final class RaftCases {
                     /* commits= */ false,
                     RaftStep.PrevEntry.NONE,
                     RaftStep.Portion.NOTHING);
-            RaftStep rival =
-                    new RaftStep.RequestVote(new Pick(winner), /* termOffset= */ 0, 0, /* reachesPeers= */ true);
+            RaftStep rival = new RaftStep.RequestVote(
+                    new Pick(winner), /* termOffset= */ 0, /* missingEntries= */ 0, /* reachesPeers= */ true);
             cases.add(new Case(
-                    List.of(Wait.LONGEST, LATE_REPLY, rival, heartbeat, new RaftStep.DeliverLateReply(Pick.FIRST)),
+                    List.of(Wait.LONGEST, LATE_REPLY, rival, heartbeat, DELIVER_LATE_REPLY),
                     Situation.EMPTY.with(RaftDimensions.SERVERS, 5)));
         }
         return cases;
     }
 
     /** The reply to a chunk, in the term of the chunk or in a higher one, finds a leader, a follower or a candidate. */
-    private static List<Case> chunkRepliesInEachRole() {
-        RaftStep deposition = new RequestVoteAndLose(new Pick(1), /* termOffset= */ 1, 0, 0);
-        RaftStep delivery = new RaftStep.DeliverLateReply(Pick.FIRST);
+    private static List<Case> aReplyToAChunkArrivesInEachRole() {
+        RaftStep deposition = losingCandidate(OTHER_PEER, /* termOffset= */ 1);
         RaftStep higherTerm = new RaftStep.ReplyInHigherTerm(REPLY);
         List<List<RaftStep>> endings = List.of(
                 List.of(higherTerm),
                 List.of(PROPOSE, higherTerm),
                 List.of(deposition, higherTerm),
-                List.of(LATE_REPLY, PROPOSE, deposition, delivery),
-                List.of(LATE_REPLY, deposition, Wait.LONGEST, delivery),
+                List.of(LATE_REPLY, PROPOSE, deposition, DELIVER_LATE_REPLY),
+                List.of(LATE_REPLY, deposition, Wait.LONGEST, DELIVER_LATE_REPLY),
                 List.of(deposition, Wait.LONGEST, new RaftStep.ReplyInHigherTerm(OLDEST_REPLY)));
         List<Case> cases = new ArrayList<>();
         for (int rounds = 1; rounds <= 3; rounds++) {
@@ -200,7 +205,7 @@ public final class RaftCases {
     }
 
     /** Only heartbeats arrive for a long time. If its pauses grow without a limit, the leader then continues too late. */
-    private static List<Case> longLossOfChunks() {
+    private static List<Case> chunksAreLostForALongTime() {
         return Stream.of(30, 40)
                 .map(seconds -> new Case(
                         Cases.concat(
@@ -212,20 +217,20 @@ public final class RaftCases {
     }
 
     /** A chunk is lost, and the late done for the previous snapshot arrives, whose last chunk had the same offset. */
-    private static List<Case> repliesToOlderSnapshot() {
-        RaftStep lag = new RaftStep.LeaveBehind(Pick.FIRST);
+    private static List<Case> aReplyToAnOlderSnapshotArrives() {
+        RaftStep lag = new RaftStep.LeaveBehind(PEER);
         RaftStep finish = new FinishWork(List.of(), /* hasBareMajority= */ false);
         List<RaftStep> steps = Cases.concat(
                 ELECTION,
-                List.of(lag, new RaftStep.DelayChunkReply(Pick.FIRST, RaftStep.ALL), finish),
-                List.of(lag, new RaftStep.ReplaceChunkReply(Pick.FIRST, Pick.FIRST), finish));
+                List.of(lag, new RaftStep.DelayChunkReply(PEER, RaftStep.ALL), finish),
+                List.of(lag, new RaftStep.ReplaceChunkReply(PEER, OLDEST_LATE_REPLY), finish));
         return Stream.of(64, 4_000) // many chunks, or a single one
                 .map(chunkBytes -> new Case(steps, Situation.EMPTY.with(RaftDimensions.PAYLOAD_BYTES, chunkBytes)))
                 .toList();
     }
 
     /** The service compacts twice. The second index is higher than the first, the same, lower, or 0. */
-    private static List<List<RaftStep>> staleCompactions() {
+    private static List<List<RaftStep>> theServiceCompactsTwice() {
         List<RaftStep> sendsSnapshot =
                 Cases.concat(ELECTION, List.of(ALL_REPLY, PROPOSE, OTHERS_REPLY, PROPOSE, OTHERS_REPLY));
         List<List<RaftStep>> changes = List.of(
@@ -242,5 +247,10 @@ public final class RaftCases {
             }
         }
         return cases;
+    }
+
+    /** A peer whose log ends like that of the server asks for a vote, but does not win the election. */
+    private static RaftStep losingCandidate(Pick peer, int termOffset) {
+        return new RequestVoteAndLose(peer, termOffset, /* lastTermOffset= */ 0, /* lastIndexOffset= */ 0);
     }
 }

@@ -93,7 +93,7 @@ public final class ClientStageInputs {
         ClientStep lateResult =
                 new ClientStep.Reply(Optional.of(Pick.FIRST), ErrorCode.OK, ClientStep.Hint.NOBODY, Pick.FIRST, false);
         cases.add(List.of(EXECUTE, EXECUTE, AWAIT_RESULT, lateResult, AWAIT_RESULT));
-        cases.add(ClientCases.errorAfterTimeout(ErrorCode.TIMEOUT));
+        cases.add(ClientCases.anErrorArrivesAfterTheTimeout(ErrorCode.TIMEOUT));
         cases.addAll(given);
         List<RandomSteps<?>> inputs = new ArrayList<>();
         cases.stream()

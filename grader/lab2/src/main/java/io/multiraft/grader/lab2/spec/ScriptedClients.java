@@ -35,18 +35,18 @@ public final class ScriptedClients {
     /** The id of the first client of {@link #manyPuts}, and the number in its key. */
     private static final int FIRST_OF_MANY = 500;
 
-    private final ServiceSetup setup;
+    private final ServiceSituation situation;
     private final KvLimits limits;
     private final List<ByteString> keys;
     private final List<Client> clients;
     private int valueCount;
 
-    ScriptedClients(ServiceSetup setup) {
-        this.setup = setup;
-        this.limits = setup.limits();
-        this.keys = setup.keys();
-        long lastSequence = KvDimensions.numberBeforeFirst(setup.situation());
-        this.clients = setup.clientIds().stream()
+    ScriptedClients(ServiceSituation situation) {
+        this.situation = situation;
+        this.limits = situation.limits();
+        this.keys = situation.keys();
+        long lastSequence = KvDimensions.numberBeforeFirst(situation.values());
+        this.clients = situation.clientIds().stream()
                 .map(id -> new Client(id, lastSequence))
                 .toList();
     }
@@ -58,7 +58,7 @@ public final class ScriptedClients {
     /** A Get for each key of the usual clients, and in a long run for some keys of the others. */
     List<KvCommand> inspections() {
         List<ByteString> inspected = new ArrayList<>(keys);
-        if (setup.situation().get(KvDimensions.LONG_RUN)) {
+        if (situation.get(KvDimensions.LONG_RUN)) {
             IntStream.of(0, 123, 251).forEach(number -> inspected.add(keyOfMany(number)));
         }
         return inspected.stream().map(key -> command(Operation.GET, key, "")).toList();
@@ -131,12 +131,12 @@ public final class ScriptedClients {
 
     private ServiceRequest numbered(Method method, Client client, KvCommand command, int followUps) {
         LoggedCommand logged = new LoggedCommand(client.id, client.lastSequence, command);
-        Text text = setup.hasScopes()
+        Text text = situation.hasScopes()
                 ? Text.of(
                         "kv-spec.command-in-scope",
                         logged.sequence(),
                         logged.clientId(),
-                        ScopedStore.scopeOf(command, setup.scopes()),
+                        ScopedStore.scopeOf(command, situation.scopes()),
                         describe(command))
                 : describe(logged);
         return new ServiceRequest(method, logged, text, followUps);
@@ -155,7 +155,7 @@ public final class ScriptedClients {
             case BELOW_LIMIT -> ".".repeat(limits.maxValueBytes() - 1);
             case AT_LIMIT -> ".".repeat(limits.maxValueBytes());
             case ABOVE_LIMIT -> ".".repeat(limits.maxValueBytes() + 1);
-            case ABOVE_RAFT_LIMIT -> ".".repeat(setup.maxCommandBytes() + 500);
+            case ABOVE_RAFT_LIMIT -> ".".repeat(situation.maxCommandBytes() + 500);
         };
     }
 

@@ -30,34 +30,40 @@ import java.util.stream.Stream;
 
 /** The {@link Cases} of a {@link ServiceModelTest}. Nearly all commands use the same key. */
 public final class ServiceCases {
-    static final Situation SITUATION = ServiceSetup.complete(KvDimensions.PLAIN)
-            .with(ServiceSetup.PLAIN_KEYS, true)
-            .with(ServiceSetup.PLAIN_IDS, true);
+    static final Situation SITUATION = ServiceSituation.complete(KvDimensions.PLAIN)
+            .with(ServiceSituation.PLAIN_KEYS, true)
+            .with(ServiceSituation.PLAIN_IDS, true);
 
     private static final int RUNS = 256;
+
+    /** More entries than the log of any case has. */
+    private static final int ALL_ENTRIES = 100;
+
     private static final Pick N1 = Pick.FIRST;
     private static final Pick N2 = new Pick(1);
     private static final Pick CLIENT = Pick.FIRST;
     private static final Pick OTHER_CLIENT = new Pick(1);
-    private static final Receiver LEADER = new Receiver(true, N1);
-    private static final ServiceStep.Key KEY = new ServiceStep.Key(Pick.FIRST, false);
+    private static final Pick READER = new Pick(2);
+    private static final Pick SCOPE = Pick.FIRST;
+    private static final Receiver LEADER = new Receiver(/* prefersLeader= */ true, N1);
+    private static final ServiceStep.Key KEY = new ServiceStep.Key(Pick.FIRST, /* isTooLong= */ false);
 
     private static final ServiceStep APPEND = command(CLIENT, Operation.APPEND, Value.UNIQUE);
     private static final ServiceStep DELETE = command(CLIENT, Operation.DELETE, Value.EMPTY);
     private static final ServiceStep OTHER_PUT = command(OTHER_CLIENT, Operation.PUT, Value.UNIQUE);
     private static final ServiceStep REJECTED = command(OTHER_CLIENT, Operation.PUT, Value.ABOVE_RAFT_LIMIT);
-    private static final ServiceStep DUPLICATE = new Repeat(LEADER, CLIENT, 0);
+    private static final ServiceStep DUPLICATE = new Repeat(LEADER, CLIENT, /* back= */ 0);
     private static final ServiceStep INTERNAL =
             new InternalCommand(LEADER, new Write(Operation.APPEND, KEY, Value.UNIQUE));
-    private static final ServiceStep GET = new Read(LEADER, new Pick(2), KEY);
+    private static final ServiceStep GET = new Read(LEADER, READER, KEY);
 
-    private static final ServiceStep COMMIT = new Commit(100, 100);
+    private static final ServiceStep COMMIT = new Commit(ALL_ENTRIES, ALL_ENTRIES);
     private static final ServiceStep CONFIRM = new ConfirmReads();
     private static final ServiceStep TIMEOUT = new Wait(6_100);
     private static final ServiceStep ELECT_N1 = new Elect(Optional.of(N1));
     private static final ServiceStep ELECT_N2 = new Elect(Optional.of(N2));
-    private static final ServiceStep BY_LOG = new Apply(N1, 100);
-    private static final ServiceStep BY_SNAPSHOT = new InstallSnapshot(N1, false);
+    private static final ServiceStep BY_LOG = new Apply(N1, ALL_ENTRIES);
+    private static final ServiceStep BY_SNAPSHOT = new InstallSnapshot(N1, /* reusesEarlierSnapshot= */ false);
     private static final List<ServiceStep> FINISH = List.of(COMMIT, CONFIRM);
 
     private static final Map<ServiceTestProfile, List<List<ServiceStep>>> CASES =
@@ -78,39 +84,41 @@ public final class ServiceCases {
         return switch (profile) {
             case OPERATIONS ->
                 Cases.concat(
-                        overlapping(List.of(APPEND), List.of(OTHER_PUT, REJECTED), BY_LOG),
-                        underTraffic(APPEND, List.of(List.of(OTHER_PUT), List.of(REJECTED), List.of(GET, CONFIRM))),
-                        List.of(slowCommits()));
+                        twoRequestsOverlap(List.of(APPEND), List.of(OTHER_PUT, REJECTED), BY_LOG),
+                        aRequestTimesOutUnderTraffic(
+                                APPEND, List.of(List.of(OTHER_PUT), List.of(REJECTED), List.of(GET, CONFIRM))),
+                        List.of(requestsTimeOutDespiteSlowCommits()));
             case SESSIONS ->
                 Cases.concat(
-                        overlapping(List.of(APPEND, INTERNAL), List.of(APPEND, DUPLICATE, INTERNAL), BY_LOG),
-                        underTraffic(APPEND, List.of(List.of(DUPLICATE), List.of(APPEND), List.of(INTERNAL))),
-                        repeated(List.of(DUPLICATE, DELETE), BY_LOG),
-                        withScopes());
+                        twoRequestsOverlap(List.of(APPEND, INTERNAL), List.of(APPEND, DUPLICATE, INTERNAL), BY_LOG),
+                        aRequestTimesOutUnderTraffic(
+                                APPEND, List.of(List.of(DUPLICATE), List.of(APPEND), List.of(INTERNAL))),
+                        aRequestIsRepeatedInALaterTerm(List.of(DUPLICATE, DELETE), BY_LOG),
+                        commandsAreRepeatedAcrossScopes());
             case SNAPSHOTS ->
                 Cases.concat(
-                        overlapping(List.of(APPEND), List.of(APPEND, DUPLICATE), BY_SNAPSHOT),
-                        repeated(List.of(DUPLICATE, APPEND, DELETE, GET), BY_SNAPSHOT),
+                        twoRequestsOverlap(List.of(APPEND), List.of(APPEND, DUPLICATE), BY_SNAPSHOT),
+                        aRequestIsRepeatedInALaterTerm(List.of(DUPLICATE, APPEND, DELETE, GET), BY_SNAPSHOT),
                         Stream.of(APPEND, DUPLICATE, DELETE)
-                                .map(ServiceCases::rightAfterSnapshot)
+                                .map(ServiceCases::aCommandIsAppliedRightAfterASnapshot)
                                 .toList());
             case READS ->
                 Cases.concat(
-                        overlapping(List.of(GET, APPEND), List.of(GET, OTHER_PUT), BY_SNAPSHOT),
-                        underTraffic(GET, List.of(List.of(GET), List.of(OTHER_PUT, COMMIT))),
-                        underTraffic(APPEND, List.of(List.of(GET, CONFIRM))),
-                        repeated(List.of(GET), BY_LOG),
-                        repeated(List.of(GET), BY_SNAPSHOT));
+                        twoRequestsOverlap(List.of(GET, APPEND), List.of(GET, OTHER_PUT), BY_SNAPSHOT),
+                        aRequestTimesOutUnderTraffic(GET, List.of(List.of(GET), List.of(OTHER_PUT, COMMIT))),
+                        aRequestTimesOutUnderTraffic(APPEND, List.of(List.of(GET, CONFIRM))),
+                        aRequestIsRepeatedInALaterTerm(List.of(GET), BY_LOG),
+                        aRequestIsRepeatedInALaterTerm(List.of(GET), BY_SNAPSHOT));
         };
     }
 
     /** A second request arrives while Raft has not finished the first. Raft then finishes both, or neither in time. */
-    private static List<List<ServiceStep>> overlapping(
+    private static List<List<ServiceStep>> twoRequestsOverlap(
             List<ServiceStep> firsts, List<ServiceStep> seconds, ServiceStep catchUp) {
         List<List<ServiceStep>> interludes = List.of(
                 List.of(),
                 List.of(TIMEOUT),
-                List.of(OTHER_PUT, new Commit(100, /* entriesToApply= */ 0), CONFIRM),
+                List.of(OTHER_PUT, new Commit(ALL_ENTRIES, /* entriesToApply= */ 0), CONFIRM),
                 List.of(ELECT_N1),
                 List.of(ELECT_N2, OTHER_PUT, COMMIT, catchUp, ELECT_N1));
         List<List<ServiceStep>> cases = new ArrayList<>();
@@ -125,7 +133,8 @@ public final class ServiceCases {
     }
 
     /** n1 gets the same request as the leader of two terms. In between, n2 has changed the right answer. */
-    private static List<List<ServiceStep>> repeated(List<ServiceStep> requests, ServiceStep catchUp) {
+    private static List<List<ServiceStep>> aRequestIsRepeatedInALaterTerm(
+            List<ServiceStep> requests, ServiceStep catchUp) {
         ServiceStep fill = command(CLIENT, Operation.PUT, Value.AT_LIMIT);
         List<List<ServiceStep>> changes = List.of(
                 List.of(DELETE, APPEND), List.of(APPEND, DELETE), List.of(fill, OTHER_PUT), List.of(OTHER_PUT, fill));
@@ -145,14 +154,15 @@ public final class ServiceCases {
     }
 
     /** A client repeats its commands after one for another scope, or after one that a closed scope has not recorded. */
-    private static List<List<ServiceStep>> withScopes() {
-        ServiceStep close = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.CLOSE, Pick.FIRST, Pick.FIRST);
-        ServiceStep open = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.OPEN, Pick.FIRST, Pick.FIRST);
-        ServiceStep older = new Repeat(LEADER, CLIENT, 1);
+    private static List<List<ServiceStep>> commandsAreRepeatedAcrossScopes() {
+        ServiceStep close = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.CLOSE, SCOPE, SCOPE);
+        ServiceStep open = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.OPEN, SCOPE, SCOPE);
+        ServiceStep older = new Repeat(LEADER, CLIENT, /* back= */ 1);
         List<List<ServiceStep>> cases = new ArrayList<>();
         for (int key = 0; key < 3; key++) {
-            Write write = new Write(Operation.APPEND, new ServiceStep.Key(new Pick(key), false), Value.UNIQUE);
-            ServiceStep next = new Command(LEADER, CLIENT, 1, write, 0);
+            Write write = new Write(
+                    Operation.APPEND, new ServiceStep.Key(new Pick(key), /* isTooLong= */ false), Value.UNIQUE);
+            ServiceStep next = new Command(LEADER, CLIENT, /* increment= */ 1, write, /* followUps= */ 0);
             cases.add(
                     List.of(APPEND, close, next, open, COMMIT, older, COMMIT, DUPLICATE, COMMIT, GET, COMMIT, CONFIRM));
         }
@@ -160,7 +170,7 @@ public final class ServiceCases {
     }
 
     /** Nothing that belongs to the installation of a snapshot can wait for a later event. */
-    private static List<ServiceStep> rightAfterSnapshot(ServiceStep command) {
+    private static List<ServiceStep> aCommandIsAppliedRightAfterASnapshot(ServiceStep command) {
         return List.of(
                 OTHER_PUT,
                 COMMIT,
@@ -169,24 +179,25 @@ public final class ServiceCases {
                 COMMIT,
                 command,
                 OTHER_PUT,
-                new Commit(100, /* entriesToApply= */ 0),
+                new Commit(ALL_ENTRIES, /* entriesToApply= */ 0),
                 new ServiceStep.InstallAndApply(N1));
     }
 
     /** Raft never finishes {@code request}, so it must time out. */
-    private static List<List<ServiceStep>> underTraffic(ServiceStep request, List<List<ServiceStep>> kinds) {
+    private static List<List<ServiceStep>> aRequestTimesOutUnderTraffic(
+            ServiceStep request, List<List<ServiceStep>> kinds) {
         return kinds.stream()
                 .map(traffic -> List.of(COMMIT, request, new Traffic(traffic)))
                 .toList();
     }
 
     /** Raft keeps committing entries, but reaches the last ones too late. */
-    private static List<ServiceStep> slowCommits() {
+    private static List<ServiceStep> requestsTimeOutDespiteSlowCommits() {
         return List.of(
                 new ServiceStep.ManyCommands(70, /* areCommitted= */ false), new Traffic(List.of(new Commit(1, 1))));
     }
 
     private static ServiceStep command(Pick client, Operation operation, Value value) {
-        return new Command(LEADER, client, 1, new Write(operation, KEY, value), 0);
+        return new Command(LEADER, client, /* increment= */ 1, new Write(operation, KEY, value), /* followUps= */ 0);
     }
 }

@@ -24,8 +24,8 @@ import java.util.Set;
 final class ServiceExamples {
     private static final Pick FIRST = Pick.FIRST;
     private static final Pick SECOND = new Pick(1);
-    private static final Receiver LEADER = new Receiver(true, FIRST);
-    private static final ServiceStep.Key KEY = new ServiceStep.Key(FIRST, false);
+    private static final Receiver LEADER = new Receiver(/* prefersLeader= */ true, FIRST);
+    private static final ServiceStep.Key KEY = new ServiceStep.Key(FIRST, /* isTooLong= */ false);
     private static final ServiceStep COMMIT = new Commit(1, Integer.MAX_VALUE);
     private static final ServiceStep ELECT_N2 = new Elect(Optional.of(SECOND));
 
@@ -34,8 +34,13 @@ final class ServiceExamples {
             of(put(FIRST), ELECT_N2, put(SECOND), COMMIT, new Apply(FIRST, 1));
 
     /** A deposed leader receives a Get after its successor has acknowledged a Put. */
-    private static final TestInput<ServiceStep> STALE_READ =
-            of(put(FIRST), COMMIT, ELECT_N2, put(FIRST), COMMIT, new Read(new Receiver(false, FIRST), SECOND, KEY));
+    private static final TestInput<ServiceStep> STALE_READ = of(
+            put(FIRST),
+            COMMIT,
+            ELECT_N2,
+            put(FIRST),
+            COMMIT,
+            new Read(new Receiver(/* prefersLeader= */ false, FIRST), SECOND, KEY));
 
     /** A Put is repeated after that of another client. */
     private static final TestInput<ServiceStep> REPEATED_PUT =
@@ -58,9 +63,9 @@ final class ServiceExamples {
 
     private static TestInput<ServiceStep> of(ServiceStep... steps) {
         Situation situation = KvDimensions.PLAIN
-                .with(ServiceSetup.PLAIN_KEYS, true)
-                .with(ServiceSetup.PLAIN_IDS, true)
-                .with(ServiceSetup.EXAMPLE, true);
+                .with(ServiceSituation.PLAIN_KEYS, true)
+                .with(ServiceSituation.PLAIN_IDS, true)
+                .with(ServiceSituation.EXAMPLE, true);
         return new TestInput<>(situation, List.of(steps), Set.of());
     }
 }

@@ -8,9 +8,7 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
 
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
@@ -34,7 +32,6 @@ import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Folding;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.Pick;
-import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
@@ -52,14 +49,12 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * A run of a model-based test: scripted clients and a scripted Raft test the replicated service and the store with a
  * random sequence of events. The service runs on two members of a group, {@code n1} and {@code n2}, or on the only
  * member. After the last step, everything is committed, and from step 2B on the clients send their last commands
- * again.
+ * again. {@link ServiceInputs} chooses the steps, and creates this test for them.
  */
 public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     /** One millisecond. All times are in microseconds. */
@@ -72,20 +67,26 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private static final ServiceStep.Key FIRST_KEY = new ServiceStep.Key(Pick.FIRST, false);
 
-    private static final int INPUTS_OF_STAGE = 64;
-
     /** More entries than any log has. */
     private static final int ALL_ENTRIES = 1_000;
 
     /** The transcript names at most this many outcomes after one step. */
     private static final int MAX_LISTED_OUTCOMES = 12;
 
-    private static final Map<ServiceTestProfile, Dimensions> DIMENSIONS =
-            Maps.toMap(List.of(ServiceTestProfile.values()), ServiceTestProfile::dimensions);
+    /** How much a run checks. Each constant includes those before it. */
+    enum Checks {
+        /** The outcomes of requests, the proposals and the length of the log. */
+        OUTCOMES,
+        /** Also the state of a member, whenever it has applied entries, restarted or installed a snapshot. */
+        STATES,
+        /** Also the {@linkplain ServiceModelTest#examine examination} after the last step. */
+        EXAMINATION
+    }
 
     private final ServiceTestProfile profile;
-    private final ServiceSetup setup;
-    private final boolean endsWithExamination;
+    private final Optional<ServiceStage> stage;
+    private final ServiceSituation situation;
+    private final Checks checks;
     private final Implementations implementations;
     private final Simulation simulation;
     private final ServiceOptions options;
@@ -98,122 +99,35 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private final Map<GroupMember, ServiceNode> nodes = new HashMap<>();
     private final Map<GroupMember, TransferredSnapshot> earlierSnapshots = new HashMap<>();
 
-    /** An inspection calls the store, and so could refresh what it has cached between two equal requests. */
-    private boolean inspectsMembers = true;
-
-    private Optional<ServiceStage> stage = Optional.empty();
-
-    private ServiceModelTest(
+    /** Without a {@code stage}, the service must handle everything that {@code profile} allows. */
+    ServiceModelTest(
             ServiceTestProfile profile,
-            Situation situation,
-            boolean endsWithExamination,
+            Optional<ServiceStage> stage,
+            Situation values,
+            Checks checks,
             Implementations implementations,
             long seed) {
         this.profile = profile;
-        this.setup = new ServiceSetup(situation);
-        this.endsWithExamination = endsWithExamination;
+        this.stage = stage;
+        this.situation = new ServiceSituation(values);
+        this.checks = checks;
         this.implementations = implementations;
         this.simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
         SimRandom random = SimRandom.of(seed, 0x53455256);
-        this.options = setup.options(Duration.ofSeconds(random.chancePermille(250) ? 5 : 2));
-        this.specification = new ServiceSpecification(setup.limits(), setup.scopes());
+        this.options = situation.options(Duration.ofSeconds(random.chancePermille(250) ? 5 : 2));
+        this.specification = new ServiceSpecification(situation.limits(), situation.scopes());
         this.group =
-                new ScriptedRaftGroup(specification, RaftHarness.address(3), KvDimensions.numberBeforeFirst(situation));
+                new ScriptedRaftGroup(specification, RaftHarness.address(3), KvDimensions.numberBeforeFirst(values));
         boolean isAlone = situation.get(KvDimensions.SERVERS) == 1;
         boolean failsReadsFirst = random.nextBoolean();
         this.members = IntStream.rangeClosed(1, isAlone ? 1 : 2)
                 .mapToObj(number -> new GroupMember(
-                        group, RaftHarness.address(number), isAlone, setup.maxCommandBytes(), failsReadsFirst))
+                        group, RaftHarness.address(number), isAlone, situation.maxCommandBytes(), failsReadsFirst))
                 .toList();
         this.finalLeaderIndex = random.nextInt(members.size());
-        this.clients = new ScriptedClients(setup);
+        this.clients = new ScriptedClients(situation);
         this.judge =
                 new ServiceJudge(simulation, specification, options, profile.hasDuplicates(), clients.inspections());
-    }
-
-    /** The random steps that belong to {@code seed}. */
-    public static RandomSteps<?> random(ServiceTestProfile profile, Implementations implementations, long seed) {
-        Situation situation = DIMENSIONS.get(profile).draw(seed);
-        return new RandomSteps<>(
-                        ServiceStepGenerator.drawSteps(profile, situation, seed),
-                        ServiceSetup.complete(situation),
-                        ServiceSetup.PLAIN_VALUES,
-                        plainer -> new ServiceModelTest(
-                                profile,
-                                plainer,
-                                /* endsWithExamination= */ !plainer.get(ServiceSetup.EXAMPLE),
-                                implementations,
-                                seed))
-                .withExamples(ServiceExamples.forProfile(profile));
-    }
-
-    /** The {@link Cases} that belong to the run with this seed. */
-    public static Stream<RandomSteps<?>> cases(ServiceTestProfile profile, Implementations implementations, long seed) {
-        return ServiceCases.ofRun(profile, seed)
-                .map(steps -> ofCase(profile, Optional.empty(), steps, implementations, seed));
-    }
-
-    private static RandomSteps<?> ofCase(
-            ServiceTestProfile profile,
-            Optional<ServiceStage> stage,
-            List<ServiceStep> steps,
-            Implementations implementations,
-            long seed) {
-        Situation plain = ServiceCases.SITUATION.with(
-                KvDimensions.SCOPES, steps.stream().anyMatch(ServiceStep.ChangeScope.class::isInstance));
-        Situation situation = stage.map(each -> each.restrict(plain)).orElse(plain);
-        return new RandomSteps<>(steps, () -> {
-            ServiceModelTest test =
-                    new ServiceModelTest(profile, situation, /* endsWithExamination= */ false, implementations, seed);
-            test.stage = stage;
-            test.inspectsMembers = steps.stream().anyMatch(ServiceStep.InstallAndApply.class::isInstance);
-            return test;
-        });
-    }
-
-    /** The cases and some random inputs of a step, restricted to what the service can handle at {@code stage}. */
-    public static List<RandomSteps<?>> ofStage(ServiceStage stage, Implementations implementations, long seed) {
-        ServiceTestProfile profile = stage.profile();
-        List<RandomSteps<?>> inputs = new ArrayList<>();
-        for (List<ServiceStep> steps : ServiceCases.all(profile)) {
-            if (steps.stream().allMatch(stage::permits)) {
-                inputs.add(ofCase(profile, Optional.of(stage), steps, implementations, seed));
-            }
-        }
-        LongStream.range(0, INPUTS_OF_STAGE).map(i -> seed + i).forEach(each -> {
-            Situation situation = stage.restrict(DIMENSIONS
-                    .get(profile)
-                    .draw(each)
-                    .with(KvDimensions.VALUE_BYTES, 24)
-                    .with(KvDimensions.LONG_RUN, each == seed + INPUTS_OF_STAGE - 1));
-            inputs.add(new RandomSteps<>(
-                    ServiceStepGenerator.drawSteps(profile, situation, each).stream()
-                            .filter(stage::permits)
-                            .toList(),
-                    ServiceSetup.complete(situation),
-                    ServiceSetup.PLAIN_VALUES,
-                    plainer -> {
-                        ServiceModelTest test = new ServiceModelTest(
-                                profile, stage.restrict(plainer), stage.permitsExamination(), implementations, each);
-                        test.stage = Optional.of(stage);
-                        return test;
-                    }));
-        });
-        return inputs;
-    }
-
-    /** The fixed steps of {@code task}. Nothing happens after the last one. */
-    public static RandomSteps<?> of(ServiceTask task, Implementations implementations, long seed) {
-        return new RandomSteps<>(
-                task.steps(),
-                ServiceSetup.complete(KvDimensions.PLAIN),
-                ServiceSetup.PLAIN_VALUES,
-                situation -> new ServiceModelTest(
-                        ServiceTestProfile.OPERATIONS,
-                        situation,
-                        /* endsWithExamination= */ false,
-                        implementations,
-                        seed));
     }
 
     @Override
@@ -240,7 +154,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         for (GroupMember member : members) {
             simulation.addNode(member.address(), nodeFactory(member));
         }
-        GroupSize.recordIfUnusual(this, setup.situation().get(KvDimensions.SERVERS));
+        GroupSize.recordIfUnusual(this, situation.get(KvDimensions.SERVERS));
         elect(members.get(0));
         if (isAt(ServiceStage.PROPOSALS)) {
             runUpToGap(() -> steps.forEach(this::execute));
@@ -253,7 +167,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             }
             execute(step);
         }
-        if (endsWithExamination) {
+        if (checks == Checks.EXAMINATION) {
             examine();
         }
     }
@@ -270,11 +184,12 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private ServiceNode newNode(GroupMember member, Simulation host) {
-        List<Address> addresses = ScriptedCluster.addresses(setup.situation().get(KvDimensions.SERVERS));
-        Application<KvCommand> store = judge.observe(implementations.kvStore().create(setup.limits()));
+        List<Address> addresses = ScriptedCluster.addresses(situation.get(KvDimensions.SERVERS));
+        Application<KvCommand> store = judge.observe(implementations.kvStore().create(situation.limits()));
         List<Text> mistakes = new ArrayList<>();
         Application<KvCommand> application = new CachingStore(
-                setup.hasScopes() ? new ScopedStore(store, setup.scopes(), mistakes::add) : store, mistakes::add);
+                situation.hasScopes() ? new ScopedStore(store, situation.scopes(), mistakes::add) : store,
+                mistakes::add);
         ReplicatedService service = implementations.service().create(member.factory(), addresses, application, options);
         KvHarness.showStore(implementations, () -> service.state());
         return new ServiceNode(member, service, application, mistakes, this::nextCommandOfSameClient, host);
@@ -359,13 +274,13 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         }
     }
 
-    private void inspect(GroupMember member, Text situation, Property property) {
-        if (!inspectsMembers) {
+    private void inspect(GroupMember member, Text occasion, Property property) {
+        if (checks == Checks.OUTCOMES) {
             return;
         }
-        judge.inspect(nodes.get(member), member, situation, property);
+        judge.inspect(nodes.get(member), member, occasion, property);
         boolean canScanSessions = profile.hasDuplicates() && !isAt(ServiceStage.DUPLICATES);
-        if (canScanSessions && !setup.situation().get(ServiceSetup.EXAMPLE)) {
+        if (canScanSessions && !situation.get(ServiceSituation.EXAMPLE)) {
             judge.countSessions(nodes.get(member), member);
         }
     }
@@ -387,10 +302,11 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void changeScope(GroupMember member, Change change, Pick scope, Pick target) {
-        if (!setup.hasScopes()) {
+        if (!situation.hasScopes()) {
             return;
         }
-        KvCommand command = ScopedStore.changeCommand(change, scope.from(setup.scopes()), target.from(setup.scopes()));
+        KvCommand command =
+                ScopedStore.changeCommand(change, scope.from(situation.scopes()), target.from(situation.scopes()));
         send(member, ScriptedClients.internal(command));
     }
 
@@ -657,7 +573,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     // ==== After the last step ========================================================================================
 
     private void examine() {
-        if (setup.situation().get(KvDimensions.SILENCE)) {
+        if (situation.get(KvDimensions.SILENCE)) {
             optionally("wait", this::waitForTimeouts);
         }
         GroupMember leader = members.get(finalLeaderIndex);
@@ -676,11 +592,11 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         if (profile.hasDuplicates()) {
             optionally("duplicates", () -> repeatLatestCommands(leader));
         }
-        if (setup.hasScopes()) {
+        if (situation.hasScopes()) {
             optionally("scopes", () -> mergeAllScopes(leader));
             optionally("duplicates", () -> repeatLatestCommands(leader));
         }
-        if (profile.hasSnapshots() && setup.commandsThatOverfillLog() > 0) {
+        if (profile.hasSnapshots() && situation.commandsThatOverfillLog() > 0) {
             optionally("fill", () -> fillLogWithDuplicates(leader));
         }
         optionally("wait", this::waitForTimeouts);
@@ -728,7 +644,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     /** 2B 9: each scope gets the sessions of the next one. They replace older sessions that were used just before. */
     private void mergeAllScopes(GroupMember leader) {
-        for (int scope = 0; scope < setup.scopes().size(); scope++) {
+        for (int scope = 0; scope < situation.scopes().size(); scope++) {
             Pick target = new Pick(scope);
             optionally("merge", () -> changeScope(leader, Change.COPY_SESSIONS, target.plus(1), target));
         }
@@ -737,7 +653,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     /** 2C 3: duplicates are not executed, but they take up space in the log like all other entries. */
     private void fillLogWithDuplicates(GroupMember leader) {
         put(leader, Pick.FIRST, Value.AT_LIMIT);
-        for (int copy = 1; copy < setup.commandsThatOverfillLog(); copy++) {
+        for (int copy = 1; copy < situation.commandsThatOverfillLog(); copy++) {
             repeat(leader, Pick.FIRST, 0);
         }
         optionally("commit", () -> commit(ALL_ENTRIES, ALL_ENTRIES));

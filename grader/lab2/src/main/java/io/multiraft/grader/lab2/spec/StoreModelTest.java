@@ -17,13 +17,13 @@ import java.util.Optional;
 public final class StoreModelTest extends ModelBasedTest<Write> {
     private static final int MAX_STEPS = 30;
 
-    private final ServiceSetup setup;
+    private final ServiceSituation situation;
     private final ScriptedClients clients;
     private final KvStoreFactory factory;
 
-    private StoreModelTest(KvStoreFactory factory, Situation situation) {
-        this.setup = new ServiceSetup(situation);
-        this.clients = new ScriptedClients(setup);
+    private StoreModelTest(KvStoreFactory factory, Situation values) {
+        this.situation = new ServiceSituation(values);
+        this.clients = new ScriptedClients(situation);
         this.factory = factory;
     }
 
@@ -35,8 +35,8 @@ public final class StoreModelTest extends ModelBasedTest<Write> {
         });
         return new RandomSteps<>(
                 steps,
-                ServiceSetup.complete(KvDimensions.PLAIN),
-                ServiceSetup.PLAIN_VALUES,
+                ServiceSituation.complete(KvDimensions.PLAIN),
+                ServiceSituation.PLAIN_VALUES,
                 situation -> new StoreModelTest(factory, situation));
     }
 
@@ -47,7 +47,7 @@ public final class StoreModelTest extends ModelBasedTest<Write> {
 
     @Override
     public void execute(List<Write> steps) {
-        JudgedStore store = new JudgedStore(factory, setup.limits());
+        JudgedStore store = new JudgedStore(factory, situation.limits());
         record(store.describeLimits());
         steps.forEach(step -> record(store.execute(clients.commandOf(step))));
         clients.inspections().forEach(store::execute);

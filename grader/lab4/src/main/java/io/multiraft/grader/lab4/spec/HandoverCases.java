@@ -1,15 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.lab4.spec.ShardCases.ALL_LEAVE;
 import static io.multiraft.grader.lab4.spec.ShardCases.APPEND;
 import static io.multiraft.grader.lab4.spec.ShardCases.DELETE;
 import static io.multiraft.grader.lab4.spec.ShardCases.ELECT_OTHER;
 import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_2;
+import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_3;
+import static io.multiraft.grader.lab4.spec.ShardCases.OTHER_SERVER;
+import static io.multiraft.grader.lab4.spec.ShardCases.RESTART_ALL;
 import static io.multiraft.grader.lab4.spec.ShardCases.SEND_CHUNKS_ONLY;
+import static io.multiraft.grader.lab4.spec.ShardCases.SERVER;
 import static io.multiraft.grader.lab4.spec.ShardCases.START;
 import static io.multiraft.grader.lab4.spec.ShardCases.command;
 import static io.multiraft.grader.lab4.spec.ShardCases.finish;
 import static io.multiraft.grader.lab4.spec.ShardCases.move;
+import static io.multiraft.grader.lab4.spec.ShardCases.neighbour;
 import static io.multiraft.grader.lab4.spec.ShardStep.Event.ADOPT;
 import static io.multiraft.grader.lab4.spec.ShardStep.Event.CRASH_CONFIG_SERVER;
 import static io.multiraft.grader.lab4.spec.ShardStep.Event.LOSE_REQUESTS;
@@ -23,8 +29,6 @@ import io.multiraft.grader.lab4.spec.ShardStep.AddVersions;
 import io.multiraft.grader.lab4.spec.ShardStep.Answer;
 import io.multiraft.grader.lab4.spec.ShardStep.AwaitBuckets;
 import io.multiraft.grader.lab4.spec.ShardStep.AwaitDeletions;
-import io.multiraft.grader.lab4.spec.ShardStep.Change;
-import io.multiraft.grader.lab4.spec.ShardStep.Configure;
 import io.multiraft.grader.lab4.spec.ShardStep.Fill;
 import io.multiraft.grader.lab4.spec.ShardStep.KeepOnly;
 import io.multiraft.grader.lab4.spec.ShardStep.Leave;
@@ -32,7 +36,6 @@ import io.multiraft.grader.lab4.spec.ShardStep.Outage;
 import io.multiraft.grader.lab4.spec.ShardStep.Pull;
 import io.multiraft.grader.lab4.spec.ShardStep.Rejoin;
 import io.multiraft.grader.lab4.spec.ShardStep.ReplyToAll;
-import io.multiraft.grader.lab4.spec.ShardStep.Restart;
 import io.multiraft.grader.lab4.spec.ShardStep.ToggleCommitDelay;
 import io.multiraft.grader.lab4.spec.ShardStep.ToggleLag;
 import io.multiraft.grader.lab4.spec.ShardStep.Unavailable;
@@ -85,11 +88,9 @@ final class HandoverCases {
     /** Followers would only make the long cases slower. */
     static final Situation ONE_SERVER = SMALL.with(ShardDimensions.SERVERS, 1).with(ShardDimensions.BUCKETS, 6);
 
-    private static final ShardStep ALL_LEAVE = new Configure(Change.ALL_LEAVE, Pick.FIRST, Pick.FIRST, 0);
     private static final ShardStep TOGGLE_COMMITS = new ToggleCommitDelay();
-    private static final ShardStep RESTART = new Restart(Optional.empty(), 0);
     private static final ShardStep FILL = new Fill(/* bucket= */ 1, /* records= */ 2, /* valueBytes= */ 0);
-    private static final ShardStep PULL_ONE_CHUNK = new Pull(GROUP_2, Pick.FIRST, 1);
+    private static final ShardStep PULL_ONE_CHUNK = new Pull(GROUP_2, SERVER, /* chunks= */ 1);
     private static final ShardStep REPLY_ONCE =
             new ReplyToAll(Optional.empty(), /* rounds= */ 1, new Answer(2, /* refusesDelete= */ true));
 
@@ -111,10 +112,10 @@ final class HandoverCases {
             case ROUTING, AVAILABILITY -> List.of();
             case MIGRATION, GARBAGE ->
                 Cases.concat(
-                        withConfigChanges(incoming(profile), checks(profile)),
-                        withConfigChanges(outgoing(profile), checks(profile)),
-                        withLongOutages(profile),
-                        withLargeSizes(profile));
+                        theConfigurationChangesDuringAHandover(incoming(profile), checks(profile)),
+                        theConfigurationChangesDuringAHandover(outgoing(profile), checks(profile)),
+                        handoversOutlastLongOutages(profile),
+                        largeHandoversEnd(profile));
         };
     }
 
@@ -127,32 +128,48 @@ final class HandoverCases {
                 List.of(TOGGLE_COMMITS, REPLY_ONCE),
                 List.of(TOGGLE_COMMITS, Wait.FOR_CONFIG_POLL),
                 List.of(TOGGLE_COMMITS, confirm));
-        return new Script(1, 2, 1, FILL, profile.hasDeletion() ? stages : stages.subList(0, 4));
+        return new Script(
+                /* bucket= */ 1,
+                /* fromGid= */ 2,
+                /* toGid= */ 1,
+                FILL,
+                profile.hasDeletion() ? stages : stages.subList(0, 4));
     }
 
     /** The group adopts the version, sends a chunk, sends the others, and proposes the deletion. */
     private static Script outgoing(ShardTestProfile profile) {
         List<List<ShardStep>> stages = List.of(
                 List.of(ADOPT), List.of(PULL_ONE_CHUNK, REPLY_ONCE), List.of(SETTLE), List.of(TOGGLE_COMMITS, DELETE));
-        return new Script(0, 1, 2, APPEND, profile.hasDeletion() ? stages : stages.subList(0, 3));
+        return new Script(
+                /* bucket= */ 0,
+                /* fromGid= */ 1,
+                /* toGid= */ 2,
+                APPEND,
+                profile.hasDeletion() ? stages : stages.subList(0, 3));
     }
 
     /**
      * The configuration changes while group 2 refuses a deletion. If the bucket moves on to group 3, that handover ends
      * first. The requests in flight are lost, so the group must still know what to ask for.
      */
-    static List<Case> withPendingDeletion() {
-        Pick group3 = new Pick(1);
+    static List<Case> theConfigurationChangesDuringADeletion() {
         List<ShardStep> end = List.of(
-                new Pull(group3, Pick.FIRST, 6),
-                new AwaitDeletions(group3),
+                new Pull(GROUP_3, SERVER, /* chunks= */ 6),
+                new AwaitDeletions(GROUP_3),
                 LOSE_REQUESTS,
                 new AwaitDeletions(GROUP_2));
-        return withConfigChanges(new Script(1, 2, 1, FILL, List.of(List.of(ADOPT, SEND_CHUNKS_ONLY))), end);
+        return theConfigurationChangesDuringAHandover(
+                new Script(
+                        /* bucket= */ 1,
+                        /* fromGid= */ 2,
+                        /* toGid= */ 1,
+                        FILL,
+                        List.of(List.of(ADOPT, SEND_CHUNKS_ONLY))),
+                end);
     }
 
     /** Each cause of a handover meets each change at each stage. The failovers take turns, so that all pairs occur. */
-    private static List<Case> withConfigChanges(Script script, List<ShardStep> end) {
+    private static List<Case> theConfigurationChangesDuringAHandover(Script script, List<ShardStep> end) {
         List<List<ShardStep>> causes = List.of(
                 List.of(move(script.bucket(), script.toGid())),
                 List.of(new KeepOnly(script.toGid())),
@@ -181,15 +198,15 @@ final class HandoverCases {
     /** After {@code change}, the leader stays, or all servers restart, or a server takes over from a snapshot. */
     private static List<ShardStep> withFailover(ShardStep change, Pick failover) {
         List<ShardStep> adoption = List.of(change, Wait.FOR_CONFIG_POLL, ADOPT);
-        ShardStep lag = new ToggleLag(new Pick(1), /* catchesUpWithSnapshot= */ true);
+        ShardStep lag = new ToggleLag(OTHER_SERVER, /* catchesUpWithSnapshot= */ true);
         return failover.from(List.of(
                 adoption,
-                Cases.concat(adoption, List.of(RESTART)),
+                Cases.concat(adoption, List.of(RESTART_ALL)),
                 Cases.concat(List.of(lag), adoption, List.of(lag, ELECT_OTHER))));
     }
 
     /** The config server crashes before the first chunk or after it, and perhaps another leader must continue. */
-    static Case withoutConfigServer(long seed) {
+    static Case aHandoverEndsWithoutTheConfigServer(long seed) {
         int stage = 1 + Math.floorMod(seed, 2);
         ShardStep next = Math.floorMod(seed, 4) < 2 ? Wait.FOR_CONFIG_POLL : ELECT_OTHER;
         List<ShardStep> start = incoming(ShardTestProfile.AVAILABILITY).upTo(stage, List.of(new Leave(2)));
@@ -208,7 +225,7 @@ final class HandoverCases {
                 List.of(APPEND, command(Operation.APPEND, 3), FILL, move(4, 1), ADOPT, SEND_CHUNKS_ONLY),
                 List.of(move(0, 2), ADOPT, PULL_ONE_CHUNK, REPLY_ONCE));
         ShardStep onlyGroup2Replies =
-                new ReplyToAll(Optional.of(new Pick(1)), /* rounds= */ 1, new Answer(1, /* refusesDelete= */ true));
+                new ReplyToAll(Optional.of(GROUP_3), /* rounds= */ 1, new Answer(1, /* refusesDelete= */ true));
         return List.of(
                 Cases.concat(start, List.of(move(1, 1), ADOPT)),
                 Cases.concat(START, List.of(FILL, new KeepOnly(1), ADOPT, onlyGroup2Replies)),
@@ -217,7 +234,7 @@ final class HandoverCases {
     }
 
     /** The pause ends a timeout that reads the clock, and the outage after it one that counts attempts or polls. */
-    private static List<Case> withLongOutages(ShardTestProfile profile) {
+    private static List<Case> handoversOutlastLongOutages(ShardTestProfile profile) {
         List<Case> cases = new ArrayList<>();
         List<List<ShardStep>> states = unfinishedHandovers();
         for (List<ShardStep> state : states) {
@@ -237,7 +254,7 @@ final class HandoverCases {
         return List.of(new Outage(what, 5), new Outage(Unavailable.GROUP, PAUSE_SECONDS), new Outage(what, seconds));
     }
 
-    private static List<Case> withLargeSizes(ShardTestProfile profile) {
+    private static List<Case> largeHandoversEnd(ShardTestProfile profile) {
         Situation largeChunks = ONE_SERVER.with(ShardDimensions.CHUNK_BYTES, ShardOptions.DEFAULT.chunkBytes());
         ShardStep sendAll = new ReplyToAll(Optional.empty(), /* rounds= */ 3, Answer.chunksOf(Integer.MAX_VALUE));
         List<Case> cases = new ArrayList<>();
@@ -251,26 +268,26 @@ final class HandoverCases {
             cases.add(new Case(
                     ONE_SERVER, Cases.concat(state, List.of(new AddVersions(MANY_VERSIONS), ADOPT), checks(profile))));
         }
-        cases.add(withManyBucketsAndGroups(largeChunks, profile));
+        cases.add(manyBucketsMoveBetweenManyGroups(largeChunks, profile));
         return cases;
     }
 
     /** One version gives the group nearly all buckets, and another takes them away. It restarts after each. */
-    private static Case withManyBucketsAndGroups(Situation situation, ShardTestProfile profile) {
+    private static Case manyBucketsMoveBetweenManyGroups(Situation situation, ShardTestProfile profile) {
         List<ShardStep> steps = Cases.concat(
                 START,
                 List.of(
                         new KeepOnly(1),
                         ADOPT,
                         SEND_MANY_BUCKETS,
-                        RESTART,
+                        RESTART_ALL,
                         SETTLE,
                         new KeepOnly(2),
                         ADOPT,
-                        RESTART,
+                        RESTART_ALL,
                         SETTLE));
-        for (int neighbour = 0; profile.hasDeletion() && neighbour < MANY_GROUPS - 1; neighbour++) {
-            steps.add(new AwaitDeletions(new Pick(neighbour)));
+        for (int gid = 2; profile.hasDeletion() && gid <= MANY_GROUPS; gid++) {
+            steps.add(new AwaitDeletions(neighbour(gid)));
         }
         return new Case(
                 situation.with(ShardDimensions.BUCKETS, MANY_BUCKETS).with(ShardDimensions.GROUPS, MANY_GROUPS), steps);

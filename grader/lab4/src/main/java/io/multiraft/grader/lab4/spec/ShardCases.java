@@ -43,7 +43,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The {@link Cases} of a {@link ShardModelTest}. Version 1 gives the buckets to the groups 1, 2 and 3 in turn. */
+/**
+ * The {@link Cases} of a {@link ShardModelTest}. Version 1 gives the buckets to the groups 1, 2 and 3 in turn, so group 1
+ * begins with the buckets 0, 3 and 6. A call {@code move(3, 2)} moves bucket 3 to group 2.
+ */
 final class ShardCases {
     private static final int BUCKETS = 7;
     private static final int LAST_BUCKET = BUCKETS - 1;
@@ -55,21 +58,42 @@ final class ShardCases {
             .with(ShardDimensions.EARLIER_VERSIONS, 0)
             .with(ShardDimensions.KEYS, ShardDimensions.KeyShape.PLAIN);
 
-    static final Pick GROUP_2 = new Pick(0);
-    private static final Pick GROUP_3 = new Pick(1);
+    static final Pick GROUP_2 = neighbour(2);
+    static final Pick GROUP_3 = neighbour(3);
 
-    /** The first leader of group 1. */
-    private static final Pick SERVER = Pick.FIRST;
+    /** The first leader of group 1, which is the group under test. */
+    static final Pick SERVER = Pick.FIRST;
+
+    static final Pick OTHER_SERVER = new Pick(1);
+    private static final Pick CLIENT = Pick.FIRST;
+    private static final Pick OTHER_CLIENT = new Pick(1);
+    private static final Pick KEY = Pick.FIRST;
+    private static final Pick OLDEST_LATE_REPLY = Pick.FIRST;
+    private static final Optional<Pick> LEADER = Optional.empty();
+
+    // How many uncommitted entries a new leader has.
+    private static final Pick KEEPS_NO_ENTRY = Pick.FIRST;
+    private static final Pick KEEPS_ONE_ENTRY = new Pick(1);
+
+    /** For a component of a step that has no effect. */
+    private static final Pick UNUSED = Pick.FIRST;
+
+    private static final int MILLIS_AFTER_COMMAND = 3;
 
     static final List<ShardStep> START = List.of(ALL_JOIN, ADOPT);
-    private static final ShardStep ELECT_SERVER = new ChangeLeader(SERVER, Pick.FIRST, true);
-    static final ShardStep ELECT_OTHER = new ChangeLeader(new Pick(1), Pick.FIRST, true);
-    static final ShardStep DEPOSE = new ChangeLeader(new Pick(1), Pick.FIRST, /* previousKnows= */ false);
+    static final ShardStep ALL_LEAVE = new Configure(Change.ALL_LEAVE, UNUSED, UNUSED, /* pauseMillis= */ 0);
+    static final ShardStep RESTART_ALL = new ShardStep.Restart(Optional.empty(), /* reappliedEntries= */ 0);
+    private static final ShardStep ELECT_SERVER = new ChangeLeader(SERVER, KEEPS_NO_ENTRY, /* previousKnows= */ true);
+    static final ShardStep ELECT_OTHER = new ChangeLeader(OTHER_SERVER, KEEPS_NO_ENTRY, /* previousKnows= */ true);
+    static final ShardStep DEPOSE = new ChangeLeader(OTHER_SERVER, KEEPS_NO_ENTRY, /* previousKnows= */ false);
+    private static final ShardStep DELAY_COMMITS = new ToggleCommitDelay();
     static final ShardStep SEND_CHUNKS_ONLY =
             new ReplyToAll(Optional.empty(), /* rounds= */ 3, new Answer(100, /* refusesDelete= */ true));
-    static final ShardStep DELETE = new Delete(GROUP_2, SERVER, false);
-    private static final ShardStep GET = command(Operation.GET, 0);
-    static final ShardStep APPEND = command(Operation.APPEND, 0);
+    static final ShardStep DELETE = deleteFrom(GROUP_2);
+    private static final ShardStep REPEAT_LATEST_REQUEST = new AskAgain(/* back= */ 0);
+    private static final ShardStep REPEAT_EARLIER_REQUEST = new AskAgain(/* back= */ 1);
+    private static final ShardStep GET = command(Operation.GET, /* bucket= */ 0);
+    static final ShardStep APPEND = command(Operation.APPEND, /* bucket= */ 0);
 
     /** Something that the leader proposes at {@code start}, once {@code preparation} has made it possible. */
     private record Proposal(List<ShardStep> preparation, List<ShardStep> start) {}
@@ -96,44 +120,66 @@ final class ShardCases {
             case ROUTING -> ofRouting();
             case MIGRATION ->
                 Cases.concat(
-                        underTraffic(profile),
-                        repeated(profile),
-                        withLateReplies(profile),
-                        withLateConfigs(),
-                        withReelections(),
-                        withNewAddresses(profile));
-            case AVAILABILITY -> withFaultsElsewhere(profile);
+                        handoversEndUnderTraffic(profile),
+                        aServerThatMissedHandoversGetsTheSameRequests(profile),
+                        aLateReplyChangesNothing(profile),
+                        aLateConfigurationIsNotAdoptedTwice(),
+                        aReelectedLeaderContinues(),
+                        handoversEndAfterANeighbourChangesItsAddresses(profile));
+            case AVAILABILITY -> handoversEndDespiteFaultsElsewhere(profile);
             case GARBAGE ->
                 Cases.concat(
-                        underTraffic(profile),
-                        repeated(profile),
-                        withLateReplies(profile),
-                        withFaultsElsewhere(profile),
-                        overlapping(),
-                        withNewAddresses(profile));
+                        handoversEndUnderTraffic(profile),
+                        aServerThatMissedHandoversGetsTheSameRequests(profile),
+                        aLateReplyChangesNothing(profile),
+                        handoversEndDespiteFaultsElsewhere(profile),
+                        proposalsOverlapInEachOrder(),
+                        handoversEndAfterANeighbourChangesItsAddresses(profile));
         };
     }
 
     private static List<List<ShardStep>> ofRouting() {
         List<List<ShardStep>> cases = new ArrayList<>();
         for (Traffic traffic : List.of(Traffic.READS, Traffic.WRITES, Traffic.STATUS_REQUESTS)) {
-            cases.add(Cases.concat(List.of(traffic), START));
+            cases.add(theFirstVersionIsAdoptedUnderTraffic(traffic));
         }
         for (ShardStep command : List.of(GET, APPEND)) {
             for (boolean bySnapshot : List.of(false, true)) {
-                ShardStep lag = new ToggleLag(SERVER, bySnapshot);
-                cases.add(List.of(command, ELECT_OTHER, lag, ALL_JOIN, ADOPT, lag, ELECT_SERVER, command));
-                cases.add(List.of(ALL_JOIN, ADOPT, command, ELECT_OTHER, lag, APPEND, lag, ELECT_SERVER, command));
+                cases.add(aServerThatMissedTheFirstVersionAcceptsWhatItRejected(command, bySnapshot));
+                cases.add(aServerThatMissedAWriteUsesTheNewValue(command, bySnapshot));
             }
         }
-        ShardStep getAtDeposedLeader = new Command(
-                new Pick(1), Operation.GET, Pick.FIRST, Pick.FIRST, /* hasValue= */ false, Optional.of(SERVER), 3);
-        cases.add(Cases.concat(START, List.of(DEPOSE, APPEND, getAtDeposedLeader)));
+        cases.add(aDeposedLeaderReturnsNoStaleValue());
         return cases;
     }
 
+    private static List<ShardStep> theFirstVersionIsAdoptedUnderTraffic(Traffic traffic) {
+        return Cases.concat(List.of(traffic), START);
+    }
+
+    private static List<ShardStep> aServerThatMissedTheFirstVersionAcceptsWhatItRejected(
+            ShardStep command, boolean bySnapshot) {
+        return Cases.concat(List.of(command), missedByServer(START, bySnapshot), List.of(command));
+    }
+
+    private static List<ShardStep> aServerThatMissedAWriteUsesTheNewValue(ShardStep command, boolean bySnapshot) {
+        return Cases.concat(START, List.of(command), missedByServer(List.of(APPEND), bySnapshot), List.of(command));
+    }
+
+    /** {@link #SERVER} is a follower that lags during {@code steps}. Then it catches up, and leads again. */
+    private static List<ShardStep> missedByServer(List<ShardStep> steps, boolean bySnapshot) {
+        ShardStep startLagging = new ToggleLag(SERVER, bySnapshot);
+        ShardStep catchUp = new ToggleLag(SERVER, bySnapshot);
+        return Cases.concat(List.of(ELECT_OTHER, startLagging), steps, List.of(catchUp, ELECT_SERVER));
+    }
+
+    private static List<ShardStep> aDeposedLeaderReturnsNoStaleValue() {
+        ShardStep getAtDeposedLeader = command(OTHER_CLIENT, Operation.GET, /* bucket= */ 0, Optional.of(SERVER));
+        return Cases.concat(START, List.of(DEPOSE, APPEND, getAtDeposedLeader));
+    }
+
     /** The group adopts a version, pulls a bucket and has its copy deleted. Each first request is lost. */
-    private static List<List<ShardStep>> underTraffic(ShardTestProfile profile) {
+    private static List<List<ShardStep>> handoversEndUnderTraffic(ShardTestProfile profile) {
         List<ShardStep> loss = List.of(move(3, 2), SETTLE);
         List<ShardStep> gain = List.of(move(1, 1), ADOPT, LOSE_REQUESTS, new AwaitBuckets(GROUP_2));
         List<ShardStep> deletion = List.of(
@@ -147,11 +193,11 @@ final class ShardCases {
     }
 
     /** The handovers with one neighbour must not depend on the other neighbour, or on one server. */
-    private static List<List<ShardStep>> withFaultsElsewhere(ShardTestProfile profile) {
+    private static List<List<ShardStep>> handoversEndDespiteFaultsElsewhere(ShardTestProfile profile) {
         List<List<ShardStep>> cases = new ArrayList<>();
         for (int gid : List.of(2, 3)) {
-            Pick running = new Pick(gid - 2);
-            int otherGid = 5 - gid;
+            Pick running = neighbour(gid);
+            int otherGid = gid == 2 ? 3 : 2;
             // the other neighbour has enough buckets to use up a limit for the requests in flight
             List<ShardStep> start = Cases.concat(
                     START,
@@ -162,7 +208,9 @@ final class ShardCases {
             List<ShardStep> finish = profile.hasDeletion()
                     ? List.of(new AwaitBuckets(running), new AwaitDeletions(running))
                     : List.of(new AwaitBuckets(running));
-            for (ShardStep fault : List.of(ELECT_OTHER, new CrashInNeighbours(running))) {
+            // the first server of each neighbour crashes if group 2 is the running one, and otherwise the second
+            ShardStep crash = new CrashInNeighbours(/* server= */ running);
+            for (ShardStep fault : List.of(ELECT_OTHER, crash)) {
                 cases.add(Cases.concat(start, List.of(NEIGHBOURS_LEAVE, ADOPT, fault, LOSE_REQUESTS), finish));
             }
             if (profile.hasDeletion()) {
@@ -177,7 +225,7 @@ final class ShardCases {
                                 NEIGHBOURS_LEAVE,
                                 ADOPT,
                                 SEND_CHUNKS_ONLY,
-                                new CrashInNeighbours(running),
+                                crash,
                                 ELECT_OTHER,
                                 LOSE_REQUESTS,
                                 new AwaitDeletions(running))));
@@ -190,32 +238,41 @@ final class ShardCases {
      * Bucket 0 moves to group 2, back, and away again. A server leads, misses some of these phases, catches up, and leads
      * again. It gets the same requests each time, and must then finish the handovers.
      */
-    private static List<List<ShardStep>> repeated(ShardTestProfile profile) {
-        ShardStep pull = new Pull(GROUP_2, SERVER, 1);
+    private static List<List<ShardStep>> aServerThatMissedHandoversGetsTheSameRequests(ShardTestProfile profile) {
+        ShardStep pull = new Pull(GROUP_2, SERVER, /* chunks= */ 1);
         List<ShardStep> loss =
                 profile.hasDeletion() ? List.of(move(0, 2), SETTLE, DELETE) : List.of(move(0, 2), ADOPT, pull);
-        ShardStep writeElsewhere =
-                new AdvanceNeighbour(GROUP_2, 0, /* appends= */ 1, Pick.FIRST, Pick.FIRST, new Pick(2));
+        ShardStep writeElsewhere = new AdvanceNeighbour(
+                GROUP_2,
+                /* maxVersions= */ 0,
+                /* appends= */ 1,
+                /* bucket= */ Pick.FIRST,
+                /* clients= */ Pick.FIRST,
+                /* keys= */ new Pick(2));
         List<List<ShardStep>> phases =
                 List.of(loss, List.of(SETTLE, writeElsewhere, move(0, 1), ADOPT), List.of(SETTLE, APPEND), loss);
-        List<ShardStep> requests = List.of(new AskAgain(1), new AskAgain(0), APPEND, GET);
+        List<ShardStep> requests = List.of(REPEAT_EARLIER_REQUEST, REPEAT_LATEST_REQUEST, APPEND, GET);
+        ShardStep startLagging = new ToggleLag(SERVER, /* catchesUpWithSnapshot= */ true);
+        ShardStep catchUp = new ToggleLag(SERVER, /* catchesUpWithSnapshot= */ true);
         List<List<ShardStep>> cases = new ArrayList<>();
         for (int first = 0; first < phases.size(); first++) {
             for (int end = first + 1; end <= phases.size(); end++) {
-                ShardStep lag = new ToggleLag(SERVER, /* catchesUpWithSnapshot= */ true);
                 List<ShardStep> steps = Cases.concat(START, List.of(KEEP_CLIENT_CONFIG, APPEND));
                 phases.subList(0, first).forEach(steps::addAll);
-                steps.addAll(Cases.concat(requests, List.of(ELECT_OTHER, lag)));
+                steps.addAll(Cases.concat(requests, List.of(ELECT_OTHER, startLagging)));
                 phases.subList(first, end).forEach(steps::addAll);
                 cases.add(Cases.concat(
-                        steps, List.of(lag, new AskAgain(0), ELECT_SERVER), Lists.reverse(requests), finish(profile)));
+                        steps,
+                        List.of(catchUp, REPEAT_LATEST_REQUEST, ELECT_SERVER),
+                        Lists.reverse(requests),
+                        finish(profile)));
             }
         }
         return cases;
     }
 
     /** The reply to a Pull, or in step 4D to a Delete, arrives when its sender has moved on. */
-    private static List<List<ShardStep>> withLateReplies(ShardTestProfile profile) {
+    private static List<List<ShardStep>> aLateReplyChangesNothing(ShardTestProfile profile) {
         List<ShardStep> request = profile.hasDeletion()
                 ? List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL)
                 : List.of(move(1, 1), ADOPT);
@@ -223,7 +280,13 @@ final class ShardCases {
                 List.of(ELECT_OTHER, Wait.FOR_CONFIG_POLL),
                 List.of(ELECT_OTHER, SETTLE, ELECT_SERVER),
                 Cases.concat(
-                        List.of(ELECT_OTHER, SETTLE, command(Operation.APPEND, 1), move(1, 2), SETTLE, ELECT_SERVER),
+                        List.of(
+                                ELECT_OTHER,
+                                SETTLE,
+                                command(Operation.APPEND, /* bucket= */ 1),
+                                move(1, 2),
+                                SETTLE,
+                                ELECT_SERVER),
                         request),
                 List.of(ELECT_OTHER, SETTLE, move(1, 3), ADOPT, ELECT_SERVER));
         return interludes.stream()
@@ -232,36 +295,36 @@ final class ShardCases {
                         request,
                         List.of(reply(GROUP_2, /* isLate= */ true)),
                         interlude,
-                        List.of(new DeliverLateReply(Pick.FIRST), LOSE_REQUESTS, ELECT_SERVER),
+                        List.of(new DeliverLateReply(OLDEST_LATE_REPLY), LOSE_REQUESTS, ELECT_SERVER),
                         finish(profile),
-                        List.of(command(Operation.APPEND, 1))))
+                        List.of(command(Operation.APPEND, /* bucket= */ 1))))
                 .toList();
     }
 
     /** The leader is elected again, twice, while it has an uncommitted entry. It keeps that entry, or loses it. */
-    private static List<List<ShardStep>> withReelections() {
-        ShardStep toggle = new ToggleCommitDelay();
-        List<ShardStep> keeps = List.of(toggle, APPEND, new ChangeLeader(SERVER, new Pick(1), true), SETTLE);
-        List<ShardStep> loses = List.of(toggle, move(3, 2), Wait.FOR_CONFIG_POLL, ELECT_OTHER, ELECT_SERVER, SETTLE);
+    private static List<List<ShardStep>> aReelectedLeaderContinues() {
+        ShardStep reelect = new ChangeLeader(SERVER, KEEPS_ONE_ENTRY, /* previousKnows= */ true);
+        List<ShardStep> keeps = List.of(DELAY_COMMITS, APPEND, reelect, SETTLE);
+        List<ShardStep> loses =
+                List.of(DELAY_COMMITS, move(3, 2), Wait.FOR_CONFIG_POLL, ELECT_OTHER, ELECT_SERVER, SETTLE);
         return List.of(Cases.concat(START, keeps, keeps), Cases.concat(START, loses, keeps));
     }
 
     /** Group 2 joins again with other addresses, while it has a copy that group 1 must pull, or must have deleted. */
-    private static List<List<ShardStep>> withNewAddresses(ShardTestProfile profile) {
-        ShardStep allLeave = new Configure(Change.ALL_LEAVE, Pick.FIRST, Pick.FIRST, 0);
-        ShardStep rejoin = new ShardStep.Rejoin(2, /* servers= */ 3);
+    private static List<List<ShardStep>> handoversEndAfterANeighbourChangesItsAddresses(ShardTestProfile profile) {
+        ShardStep rejoin = new ShardStep.Rejoin(/* gid= */ 2, /* servers= */ 3);
         List<ShardStep> start = profile.hasDeletion()
                 ? List.of(NEIGHBOURS_LEAVE, ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL, rejoin, ADOPT)
-                : List.of(allLeave, ADOPT, rejoin, ADOPT, Configure.NEXT_JOIN, ADOPT);
+                : List.of(ALL_LEAVE, ADOPT, rejoin, ADOPT, Configure.NEXT_JOIN, ADOPT);
         List<List<ShardStep>> cases = new ArrayList<>();
-        for (ShardStep next : List.of(LOSE_REQUESTS, ELECT_OTHER, new ShardStep.Restart(Optional.empty(), 0))) {
+        for (ShardStep next : List.of(LOSE_REQUESTS, ELECT_OTHER, RESTART_ALL)) {
             cases.add(Cases.concat(START, start, List.of(next), finish(profile)));
         }
         return cases;
     }
 
     /** A server gets the result of a query when another leader has adopted that version. */
-    private static List<List<ShardStep>> withLateConfigs() {
+    private static List<List<ShardStep>> aLateConfigurationIsNotAdoptedTwice() {
         List<ShardStep> start = List.of(CRASH_CONFIG_SERVER, Wait.FOR_CONFIG_POLL, move(3, 2), ELECT_OTHER, ADOPT);
         return Stream.of(List.of(Wait.FOR_RETRY, ELECT_SERVER), List.of(ELECT_SERVER, Wait.FOR_RETRY))
                 .<List<ShardStep>>map(order -> Cases.concat(START, start, order, List.of(move(0, 2), SETTLE)))
@@ -269,7 +332,7 @@ final class ShardCases {
     }
 
     /** The leader makes each pair of proposals while it cannot commit. Each proposal also times out, or is lost. */
-    private static List<List<ShardStep>> overlapping() {
+    private static List<List<ShardStep>> proposalsOverlapInEachOrder() {
         Proposal deletion = new Proposal(List.of(move(3, 2), SETTLE), List.of(DELETE));
         // a group that pulls adopts no version, so that preparation comes last
         List<Proposal> proposals = List.of(
@@ -278,8 +341,8 @@ final class ShardCases {
                 deletion,
                 new Proposal(
                         List.of(move(2, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL),
-                        List.of(reply(GROUP_3, false))),
-                new Proposal(List.of(move(1, 1), ADOPT), List.of(reply(GROUP_2, false))));
+                        List.of(reply(GROUP_3, /* isLate= */ false))),
+                new Proposal(List.of(move(1, 1), ADOPT), List.of(reply(GROUP_2, /* isLate= */ false))));
         List<List<ShardStep>> cases = new ArrayList<>();
         for (Proposal first : proposals) {
             for (Proposal second : proposals) {
@@ -296,14 +359,12 @@ final class ShardCases {
                     Cases.concat(first.start(), List.of(ELECT_OTHER, ELECT_SERVER), first.start())));
         }
         cases.add(withoutCommits(
-                Cases.concat(List.of(move(0, 3)), deletion.preparation()),
-                List.of(DELETE, new Delete(GROUP_3, SERVER, false))));
+                Cases.concat(List.of(move(0, 3)), deletion.preparation()), List.of(DELETE, deleteFrom(GROUP_3))));
         return cases;
     }
 
     private static List<ShardStep> withoutCommits(List<ShardStep> preparation, List<ShardStep> steps) {
-        return Cases.concat(
-                START, preparation, List.of(new ToggleCommitDelay()), steps, finish(ShardTestProfile.GARBAGE));
+        return Cases.concat(START, preparation, List.of(DELAY_COMMITS), steps, finish(ShardTestProfile.GARBAGE));
     }
 
     static List<ShardStep> finish(ShardTestProfile profile) {
@@ -313,12 +374,25 @@ final class ShardCases {
     }
 
     static ShardStep move(int bucket, int gid) {
-        return new Configure(Change.MOVE, new Pick(gid - 1), new Pick(bucket), 0);
+        return new Configure(Change.MOVE, new Pick(gid - 1), new Pick(bucket), /* pauseMillis= */ 0);
     }
 
     static ShardStep command(Operation operation, int bucket) {
-        return new Command(
-                Pick.FIRST, operation, new Pick(bucket), Pick.FIRST, operation != Operation.GET, Optional.empty(), 3);
+        return command(CLIENT, operation, bucket, LEADER);
+    }
+
+    private static ShardStep command(Pick client, Operation operation, int bucket, Optional<Pick> server) {
+        boolean hasValue = operation != Operation.GET;
+        return new Command(client, operation, new Pick(bucket), KEY, hasValue, server, MILLIS_AFTER_COMMAND);
+    }
+
+    /** The neighbours begin with group 2. */
+    static Pick neighbour(int gid) {
+        return new Pick(gid - 2);
+    }
+
+    private static ShardStep deleteFrom(Pick neighbour) {
+        return new Delete(neighbour, SERVER, /* prefersLaggingServer= */ false);
     }
 
     private static ShardStep reply(Pick neighbour, boolean isLate) {

@@ -177,7 +177,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
 
     /** A handover during which the config server crashes. */
     public static RandomSteps<?> withoutConfigServer(Implementations implementations, long seed) {
-        HandoverCases.Case input = HandoverCases.withoutConfigServer(seed);
+        HandoverCases.Case input = HandoverCases.aHandoverEndsWithoutTheConfigServer(seed);
         return of(ShardTestProfile.AVAILABILITY, input.situation(), input.steps(), implementations, seed);
     }
 

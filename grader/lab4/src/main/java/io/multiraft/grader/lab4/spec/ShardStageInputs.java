@@ -529,7 +529,7 @@ public final class ShardStageInputs {
                 Wait.FOR_RETRY,
                 LOSE_REQUESTS,
                 ofGroup2);
-        HandoverCases.withPendingDeletion().forEach(each -> add(each.situation(), each.steps()));
+        HandoverCases.theConfigurationChangesDuringADeletion().forEach(each -> add(each.situation(), each.steps()));
         addRandom(6, new KeepOnly(1), SETTLE, ofGroup2, ofGroup3);
         add(
                 HandoverCases.ONE_SERVER,

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.shard.HandoverMessages;
 import io.multiraft.grader.lab2.spec.GroupMember;
-import io.multiraft.grader.lab2.spec.ServiceModelTest;
+import io.multiraft.grader.lab2.spec.ServiceInputs;
 import io.multiraft.grader.lab2.spec.ServiceRequest;
 import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.load.Implementations;
@@ -45,8 +45,8 @@ class StorePairsTest {
         for (ServiceTestProfile profile : ServiceTestProfile.values()) {
             for (long seed = 0; seed < 256; seed++) {
                 Stream.concat(
-                                Stream.of(ServiceModelTest.random(profile, CODE, seed)),
-                                ServiceModelTest.cases(profile, CODE, seed))
+                                Stream.of(ServiceInputs.random(profile, CODE, seed)),
+                                ServiceInputs.cases(profile, CODE, seed))
                         .forEach(steps -> PairTable.run(steps, (input, member) -> count(input, (GroupMember) member)));
             }
         }

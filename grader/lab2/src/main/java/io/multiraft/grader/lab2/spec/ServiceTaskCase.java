@@ -14,10 +14,10 @@ import io.multiraft.kv.rpc.Operation;
 import java.util.List;
 
 /**
- * The first tasks of step 2A. Each has fixed steps for a {@link ServiceModelTest}, which need none of the methods that
- * the handout introduces later.
+ * The cases of a {@link ServiceModelTest} that check the first tasks of step 2A. They need none of the methods that the
+ * handout introduces later.
  */
-public enum ServiceTask {
+public enum ServiceTaskCase {
     /** Raft rejects all commands. */
     REJECTIONS,
     /** Raft accepts commands, but commits none. */
@@ -26,29 +26,29 @@ public enum ServiceTask {
     EXECUTION;
 
     private static final Pick N2 = new Pick(1);
-    private static final Receiver LEADER = new Receiver(true, Pick.FIRST);
-    private static final Receiver FOLLOWER = new Receiver(false, N2);
+    private static final Receiver LEADER = new Receiver(/* prefersLeader= */ true, Pick.FIRST);
+    private static final Receiver FOLLOWER = new Receiver(/* prefersLeader= */ false, N2);
 
     List<ServiceStep> steps() {
         Write append = append(Value.UNIQUE);
         return switch (this) {
             case REJECTIONS ->
                 List.of(
-                        new Command(FOLLOWER, Pick.FIRST, 1, append, 0),
+                        command(FOLLOWER, append),
                         new Apply(N2, 0),
-                        new Command(FOLLOWER, Pick.FIRST, 1, append, 0),
+                        command(FOLLOWER, append),
                         new InternalCommand(FOLLOWER, append),
-                        new Command(LEADER, Pick.FIRST, 1, append(Value.ABOVE_RAFT_LIMIT), 0));
+                        command(LEADER, append(Value.ABOVE_RAFT_LIMIT)));
             case TIMEOUTS ->
                 List.of(
-                        new Command(LEADER, Pick.FIRST, 1, append, 0),
+                        command(LEADER, append),
                         new Wait(1_500),
                         new InternalCommand(LEADER, append),
                         new Wait(1_600),
                         new Wait(6_100));
             case EXECUTION ->
                 List.of(
-                        new Command(LEADER, Pick.FIRST, 1, append, 0),
+                        command(LEADER, append),
                         new InternalCommand(LEADER, append),
                         new Wait(6_100),
                         new Commit(2, 2),
@@ -56,7 +56,11 @@ public enum ServiceTask {
         };
     }
 
+    private static ServiceStep command(Receiver receiver, Write write) {
+        return new Command(receiver, /* client= */ Pick.FIRST, /* increment= */ 1, write, /* followUps= */ 0);
+    }
+
     private static Write append(Value value) {
-        return new Write(Operation.APPEND, new ServiceStep.Key(Pick.FIRST, false), value);
+        return new Write(Operation.APPEND, new ServiceStep.Key(Pick.FIRST, /* isTooLong= */ false), value);
     }
 }

@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The limits, options, keys and numbers with which a model-based test of the service realises a situation. */
-record ServiceSetup(Situation situation) {
+/** A {@link Situation} of lab 2, with the limits, options, keys and numbers that follow from it. */
+record ServiceSituation(Situation values) {
     /** Whether the keys are letters instead of being easily confused. Only a shrunk failure has such keys. */
     static final Dimension<Boolean> PLAIN_KEYS = Dimension.of("plainKeys", false);
 
@@ -56,15 +56,19 @@ record ServiceSetup(Situation situation) {
         return drawn.with(PLAIN_KEYS, false).with(PLAIN_IDS, false).with(EXAMPLE, false);
     }
 
+    <T> T get(Dimension<T> dimension) {
+        return values.get(dimension);
+    }
+
     /** Keys are short if values are. Otherwise, their length is at a boundary too. */
     KvLimits limits() {
-        int valueBytes = situation.get(KvDimensions.VALUE_BYTES);
+        int valueBytes = get(KvDimensions.VALUE_BYTES);
         return new KvLimits(valueBytes < 128 ? SHORT_KEY_BYTES : Math.min(valueBytes, 256), valueBytes);
     }
 
     /** The keys of the clients. */
     List<ByteString> keys() {
-        if (situation.get(PLAIN_KEYS)) {
+        if (get(PLAIN_KEYS)) {
             return hasScopes() ? SCOPED_KEYS : LETTERS;
         }
         ByteString filler = ByteString.copyFromUtf8(".".repeat(limits().maxKeyBytes() - SHORT_KEY_BYTES));
@@ -76,15 +80,15 @@ record ServiceSetup(Situation situation) {
     }
 
     boolean hasScopes() {
-        return situation.get(KvDimensions.SCOPES);
+        return get(KvDimensions.SCOPES);
     }
 
     /** Scopes that are easily confused: 1 is a decimal prefix of 10, and 1 and 257 have the same last byte. */
     List<Long> scopes() {
-        long rollover = situation.get(KvDimensions.ROLLOVER);
+        long rollover = get(KvDimensions.ROLLOVER);
         if (!hasScopes()) {
             return List.of(0L);
-        } else if (situation.get(PLAIN_IDS)) {
+        } else if (get(PLAIN_IDS)) {
             return List.of(1L, 2L, 3L);
         }
         return rollover == 0 ? List.of(1L, 10L, 257L) : List.of(rollover - 1, rollover, 0L);
@@ -92,10 +96,10 @@ record ServiceSetup(Situation situation) {
 
     /** Ids that are easily confused. */
     List<Long> clientIds() {
-        if (situation.get(PLAIN_IDS)) {
+        if (get(PLAIN_IDS)) {
             return List.of(1L, 2L, 3L, 4L);
         }
-        long rollover = situation.get(KvDimensions.ROLLOVER);
+        long rollover = get(KvDimensions.ROLLOVER);
         return rollover == 0 ? List.of(1L, (1L << 32) + 1, -1L, 0L) : List.of(rollover - 1, rollover, -rollover, 0L);
     }
 
@@ -106,7 +110,7 @@ record ServiceSetup(Situation situation) {
     /** A single command can fill a short log. The limit of a long one is small if it is cast to an int. */
     ServiceOptions options(Duration requestTimeout) {
         long shortLogBytes = (long) limits().maxValueBytes() + limits().maxKeyBytes() - 8;
-        long compactAfterBytes = switch (situation.get(KvDimensions.LOG)) {
+        long compactAfterBytes = switch (get(KvDimensions.LOG)) {
             case SHORT -> shortLogBytes;
             case MEDIUM -> 4 * shortLogBytes;
             case LONG -> (1L << 32) + shortLogBytes;
@@ -126,7 +130,7 @@ record ServiceSetup(Situation situation) {
 
     /** How many commands with the longest value are more than a server may keep in its log; 0 if too many. */
     int commandsThatOverfillLog() {
-        return switch (situation.get(KvDimensions.LOG)) {
+        return switch (get(KvDimensions.LOG)) {
             case SHORT -> (int) ServiceJudge.MAX_LOG_RATIO + 1;
             case MEDIUM -> 4 * (int) ServiceJudge.MAX_LOG_RATIO + 1;
             case LONG, UNLIMITED -> 0;

@@ -7,14 +7,23 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Gives a component of a step a {@link Plain} value. The component may be that of a nested record.
+ * One way to simplify the input of a failed {@link ModelBasedTest}: a value in one of its steps is replaced by a plainer
+ * one. For example, "the third client sends a command with two follow-ups" may become "the first client sends…" or
+ * "…with no follow-up". The {@link StepShrinker} keeps a simplification if the test still fails.
  *
+ * <p>Steps are records, and this class reads and copies them by reflection, so that it works for all labs. It can
+ * simplify each {@link Pick} and each component that is annotated with {@link Plain}, also in nested records.
+ *
+ * @param component the name of the record component
+ * @param from its present value
+ * @param to the plainer value
  * @param phrase see {@link Plain#phrase}
  */
-record StepChange(String component, Object from, Object to, Text phrase) {
+record Simplification(String component, Object from, Object to, Text phrase) {
     private static final List<Pick> PLAIN_PICKS = List.of(Pick.FIRST, new Pick(1), new Pick(2));
 
     private static final ClassValue<List<RecordComponent>> COMPONENTS = new ClassValue<>() {
@@ -24,19 +33,20 @@ record StepChange(String component, Object from, Object to, Text phrase) {
         }
     };
 
-    /** The changes that make {@code step} plainer; for each component, the plainest first. */
-    static List<StepChange> of(Object step) {
-        List<StepChange> changes = new ArrayList<>();
+    /** All simplifications of {@code step}; for each component, the plainest first. */
+    static List<Simplification> of(Object step) {
+        List<Simplification> simplifications = new ArrayList<>();
         for (RecordComponent component : componentsOf(step)) {
             Object value = read(component, step);
             Plain plain = component.getAnnotation(Plain.class);
             Text phrase = plain == null || plain.phrase().isEmpty() ? Text.EMPTY : Text.of(plain.phrase());
             plainValues(plain, value)
                     .takeWhile(other -> !other.equals(value) && !isGreater(other, value))
-                    .forEach(other -> changes.add(new StepChange(component.getName(), value, other, phrase)));
-            changes.addAll(of(value));
+                    .forEach(other ->
+                            simplifications.add(new Simplification(component.getName(), value, other, phrase)));
+            simplifications.addAll(of(value));
         }
-        return changes;
+        return simplifications;
     }
 
     private static Stream<?> plainValues(Plain plain, Object value) {
@@ -62,26 +72,37 @@ record StepChange(String component, Object from, Object to, Text phrase) {
         return value instanceof Number number && number.doubleValue() > Math.abs(((Number) other).doubleValue());
     }
 
-    /** A copy of {@code step} with this change; all other picks of the same name change too if {@code allPicks}. */
-    @SuppressWarnings("unchecked") // the copy has the class of the step
-    <S> S applyTo(S step, boolean allPicks) {
+    /** A copy of {@code step} in which the component has the plainer value. */
+    <S> S applyTo(S step) {
+        return replace(step, from::equals);
+    }
+
+    /** A copy of {@code step} in which each pick of this name has the plainer value, whatever it was before. */
+    <S> S applyToAllPicks(S step) {
+        return replace(step, Pick.class::isInstance);
+    }
+
+    private <S> S replace(S step, Predicate<Object> isReplaced) {
         List<RecordComponent> components = componentsOf(step);
         List<Object> values = components.stream().map(each -> read(each, step)).toList();
         List<Object> changed = new ArrayList<>();
         for (int i = 0; i < values.size(); i++) {
             Object value = values.get(i);
-            boolean matches = allPicks ? value instanceof Pick : from.equals(value);
-            changed.add(matches && components.get(i).getName().equals(component) ? to : applyTo(value, allPicks));
+            boolean matches = components.get(i).getName().equals(component) && isReplaced.test(value);
+            changed.add(matches ? to : replace(value, isReplaced));
         }
-        if (changed.equals(values)) {
-            return step;
-        }
+        return changed.equals(values) ? step : copyWith(step, changed);
+    }
+
+    @SuppressWarnings("unchecked") // the copy has the class of the step
+    private <S> S copyWith(S step, List<Object> values) {
         try {
             Constructor<?> canonical = step.getClass()
-                    .getDeclaredConstructor(
-                            components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new));
+                    .getDeclaredConstructor(componentsOf(step).stream()
+                            .map(RecordComponent::getType)
+                            .toArray(Class<?>[]::new));
             canonical.setAccessible(true);
-            return (S) canonical.newInstance(changed.toArray());
+            return (S) canonical.newInstance(values.toArray());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot change " + component + " of " + step, e);
         }
