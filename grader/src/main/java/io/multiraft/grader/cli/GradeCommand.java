@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
@@ -17,21 +16,23 @@ import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.JUnitXml;
 import io.multiraft.grader.report.PrimaryFailure;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.GradingProgress;
+import io.multiraft.grader.run.GradingRequest;
 import io.multiraft.grader.run.ProgressLine;
 import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.run.SubmissionFolder;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -78,59 +79,57 @@ final class GradeCommand extends Subcommand {
             throw new IllegalArgumentException(Text.format("cli.schedules-or-jobs-not-positive"));
         }
         GradedWork work = selectedWork();
-        List<TestCase> tests = work.tests();
-        int workers = jobs != null ? jobs : Runtime.getRuntime().availableProcessors();
-        ProgressLine progress = new ProgressLine(err());
         long startNanos = System.nanoTime();
         isolation.decideFor(layers.choice(), LabHome.path());
         Stream.of(json, junitXml).forEach(isolation::requireOtherThanSecret);
         Duration timeLimit = isolation.timeLimit();
-        Optional<Sandbox> sandbox = isolation.sandbox(err());
-        if (sandbox.isPresent() && tests.stream().anyMatch(TestCase::isScenario)) {
-            throw new IllegalArgumentException(Text.format("cli.scenario-isolated"));
-        }
-        Grading grading = new Grading(
-                LabHome.path(),
-                layers.choice(),
-                isolation.seeds(Optional.ofNullable(seed)),
-                sandbox,
-                workers,
-                progress);
-        // a brief report of another folder is that of a submission, and in a hunt, the task would give away the bug
-        if (sandbox.isEmpty()
-                && !LabHome.isHunt(LabHome.path())
-                && (!brief || layers.choice().defaultImplementation().equals("mine"))) {
-            grading.findTasksIn(wholeSteps(work));
-            grading.describeFailuresOf(namedTasks(work));
-            if (hasOnlyChecks(work)) {
-                grading.gradeOnlyChecks();
-            }
-        }
-        grading.findFirstMistake();
+        GradingRequest request = requestFor(work);
         ProgressFile savedProgress = new ProgressFile(LabHome.path());
-        Supplier<GradeReport> grade = () -> grade(work, grading);
-        Optional<GradeReport> report =
+        ProgressLine progress = new ProgressLine(err());
+        Supplier<Grading.Result> grade = () -> grade(work, request, progress);
+        Optional<Sandbox> sandbox = request.isolation();
+        Optional<Grading.Result> result =
                 sandbox.isPresent() ? sandbox.get().callWithin(timeLimit, grade) : Optional.of(grade.get());
         progress.clear();
-        if (report.isEmpty()) {
+        if (result.isEmpty()) {
             err().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
             return ExitCode.INTERNAL_ERROR;
         }
         if (SubmissionFolder.current().isEmpty()) {
-            saveProgress(savedProgress, report.get(), work, grading, sandbox.isPresent());
+            saveProgress(savedProgress, result.get(), work, sandbox.isPresent());
         }
-        return publish(work, report.get(), (System.nanoTime() - startNanos) / 1e9);
+        return publish(work, result.get().report(), (System.nanoTime() - startNanos) / 1e9);
     }
 
-    private void saveProgress(
-            ProgressFile savedProgress, GradeReport report, GradedWork work, Grading grading, boolean isIsolated) {
-        GradeReport ofCode = report.filterTests(test -> !PuzzleGrading.namesOnlyPuzzles(test.step()));
+    private GradingRequest requestFor(GradedWork work) {
+        Optional<Sandbox> sandbox = isolation.sandbox(err());
+        if (sandbox.isPresent() && work.tests().stream().anyMatch(TestCase::isScenario)) {
+            throw new IllegalArgumentException(Text.format("cli.scenario-isolated"));
+        }
+        Selection selection = Selection.in(work.catalogue(), work.tests(), namedTasks(work))
+                .withRandomRuns(schedules == null ? 0 : schedules);
+        return GradingRequest.of(LabHome.path(), purpose(sandbox.isPresent()), layers.choice(), selection)
+                .with(isolation.seeds(Optional.ofNullable(seed)))
+                .with(brief ? GradingRequest.Detail.FIRST_MISTAKE : GradingRequest.Detail.FULL)
+                .runWith(sandbox, jobs != null ? jobs : Runtime.getRuntime().availableProcessors());
+    }
+
+    /** Whoever isolates code, or asks only for the points of another folder, grades a submission. */
+    private Purpose purpose(boolean isIsolated) {
+        Purpose ofFolder = Purpose.of(LabHome.path());
+        boolean isHandedIn =
+                isIsolated || (brief && !layers.choice().defaultImplementation().equals("mine"));
+        return ofFolder == Purpose.PRACTICE && isHandedIn ? Purpose.SUBMISSION : ofFolder;
+    }
+
+    private void saveProgress(ProgressFile savedProgress, Grading.Result result, GradedWork work, boolean isIsolated) {
+        GradeReport ofCode = result.report().filterTests(test -> !PuzzleGrading.namesOnlyPuzzles(test.step()));
         // A failure of isolated code is not recorded, because ./lab replay would run that code without isolation.
         if (!isIsolated && !work.tests().isEmpty()) {
             savedProgress.recordFailure(
                     ofCode,
                     PrimaryFailure.of(ofCode)
-                            .map(test -> grading.requestFor(test.name()))
+                            .map(test -> result.changedCode().get(test.name()))
                             .orElse(layers.choice()));
         }
         // With --schedules, a test may have passed only for lack of runs. The checks of tasks count if they are not
@@ -148,13 +147,9 @@ final class GradeCommand extends Subcommand {
         }
     }
 
-    private GradeReport grade(GradedWork work, Grading grading) {
+    private Grading.Result grade(GradedWork work, GradingRequest request, GradingProgress progress) {
         try {
-            return work.grade(
-                    grading,
-                    schedules == null ? 0 : schedules,
-                    brief,
-                    layers.choice().defaultImplementation());
+            return work.grade(request, progress);
         } catch (ImplementationException e) {
             if (e.kind() == ImplementationException.Kind.CODE) {
                 SubmissionFolder.current()
@@ -167,24 +162,6 @@ final class GradeCommand extends Subcommand {
             Text result = Text.verbatim(TextReport.resultOfChecks(namedTasks(work), List.of()));
             throw new ImplementationException(e.kind(), Text.join("text.join.lines", List.of(e.text(), result)));
         }
-    }
-
-    /** The steps that are selected as a whole. A task or a test that is named runs alone. */
-    private Set<String> wholeSteps(GradedWork work) {
-        Set<String> steps = new HashSet<>(LabStep.namesOf(LabStep.REQUIRED));
-        work.catalogue().all().stream()
-                .filter(test -> !work.tests().contains(test))
-                .map(TestCase::step)
-                .forEach(steps::remove);
-        return steps;
-    }
-
-    private boolean hasOnlyChecks(GradedWork work) {
-        List<LabTask> tasks = namedTasks(work);
-        return !tasks.isEmpty()
-                && work.tests().stream()
-                        .allMatch(test ->
-                                tasks.stream().anyMatch(task -> task.tests().contains(test.name())));
     }
 
     private List<LabTask> namedTasks(GradedWork work) {

@@ -17,8 +17,9 @@ import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.run.CodeRequest;
-import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.Replay;
 import io.multiraft.grader.run.RunInput;
 import io.multiraft.grader.run.RunOutcome;
 import io.multiraft.grader.run.StoredSchedule;
@@ -84,18 +85,17 @@ final class ReplayCommand extends Subcommand {
         RunInput input = stored == null
                 ? new RunInput.Seed(Optional.ofNullable(seed).orElseGet(testCase::firstSeed))
                 : new RunInput.WithSchedule(stored.schedule());
-        int jobs = 1;
-        Grading grading = new Grading(LabHome.path(), choice, input.seed(), jobs, (completed, total, events) -> {});
+        Replay replay = Replay.of(LabHome.path(), choice, testCase);
         try (TemporaryFolder folder = new TemporaryFolder("lab-replay")) {
             Path trace = folder.path().resolve("run.trace.txt");
-            RunOutcome outcome = grading.replay(testCase, input, trace, debuggerOptions(), codeRequest(choice));
+            RunOutcome outcome = replay.run(input, trace, debuggerOptions(), codeRequest(choice));
             if (event == null) {
                 print(testCase, input.seed(), trace, outcome);
             } else {
                 printEvent(testCase, input.seed(), trace, outcome);
             }
             if (html != null) {
-                writePage(grading, testCase, outcome, trace);
+                writePage(replay, outcome, trace);
             }
             return outcome.hasPassed()
                     ? ExitCode.OK
@@ -107,7 +107,8 @@ final class ReplayCommand extends Subcommand {
         if (html == null && event == null) {
             return CodeRequest.NONE;
         }
-        return CodeRequest.of(ShownSource.of(choice), event == null ? CodeRequest.MARKED_EVENTS : event);
+        return CodeRequest.of(
+                ShownSource.of(choice), event == null ? CodeRequest.MARKED_EVENTS : event, Purpose.of(LabHome.path()));
     }
 
     private int replay(OpenRun run) {
@@ -126,11 +127,11 @@ final class ReplayCommand extends Subcommand {
         }
     }
 
-    private void writePage(Grading grading, TestCase testCase, RunOutcome outcome, Path trace) {
+    private void writePage(Replay replay, RunOutcome outcome, Path trace) {
         String command = "./lab "
                 + String.join(
                         " ", spec.commandLine().getParent().getParseResult().originalArgs());
-        boolean isWritten = grading.writePage(html, testCase, outcome, trace, command);
+        boolean isWritten = replay.writePage(html, outcome, trace, command);
         printLine(
                 isWritten
                         ? Text.format("cli.replay-page", html.toAbsolutePath().toUri())
@@ -159,7 +160,7 @@ final class ReplayCommand extends Subcommand {
         err().println(Text.format("cli.waiting-for-debugger", debugPort));
         return List.of(
                 "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:" + debugPort,
-                Grading.NO_TIMEOUTS);
+                Replay.NO_TIMEOUTS);
     }
 
     private StoredSchedule readSchedule() {

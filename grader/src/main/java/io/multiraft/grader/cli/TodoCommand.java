@@ -15,6 +15,7 @@ import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.progress.OwnDesign;
 import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
@@ -42,7 +43,7 @@ final class TodoCommand extends Subcommand {
                 .files()
                 .isEmpty()) {
             printLine(SourceTree.emptyPackage(step.lab()).shown());
-        } else if (!step.isWarmUp() && !LabHome.isHunt(LabHome.path()) && hasOwnDesign(step)) {
+        } else if (!step.isWarmUp() && Purpose.of(LabHome.path()).namesPlaces() && hasOwnDesign(step)) {
             printTasks(step, methodsToWrite(step));
         } else {
             printGaps(step, methodsToWrite(step));
@@ -103,7 +104,7 @@ final class TodoCommand extends Subcommand {
                 .filter(task -> task.number() > progress.lastPassedNumber())
                 .isPresent();
         // once its gaps are filled, only a failed check shows that a task is open
-        boolean showsTasks = !LabHome.isHunt(LabHome.path())
+        boolean showsTasks = Purpose.of(LabHome.path()).namesPlaces()
                 && current.isPresent()
                 && (!open.isEmpty()
                         || nextHasNoGaps

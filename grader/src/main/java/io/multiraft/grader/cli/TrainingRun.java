@@ -10,8 +10,11 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.GradingProgress;
+import io.multiraft.grader.run.GradingRequest;
+import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.host.transport.Routes;
@@ -52,11 +55,9 @@ final class TrainingRun {
 
     private static void grade(ImplementationChoice choice) {
         List<TestCase> tests = new TestCatalogue().select(List.of("1A"));
-        long seed = 1;
-        int jobs = 1;
-        Grading grading = new Grading(LabHome.path(), choice, seed, jobs, (completed, total, events) -> {});
-        GradeReport report = grading.grade(tests, /* randomRuns= */ 1, /* brief= */ true);
-        Json.toIndentedText(report);
+        GradingRequest request = GradingRequest.of(
+                LabHome.path(), Purpose.PRACTICE, choice, Selection.of(tests).withRandomRuns(1));
+        Json.toIndentedText(Grading.execute(request, GradingProgress.NONE).report());
     }
 
     private static void useCluster(ImplementationChoice choice, Path folder) {

@@ -8,12 +8,14 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,8 +94,9 @@ class CumulativeStepsTest {
         }
         List<TestCase> tests = TestCase.withRandomRuns(new TestCatalogue().select(targets), schedules(lastStep));
 
-        return new Grading(HOME, choice, 1, 1, (completed, total, events) -> {})
-                .grade(tests, true, WORKERS, CROSS_CHECK);
+        GradingRequest request = GradingRequest.of(HOME, Purpose.PRACTICE, choice, Selection.of(tests));
+        return new PiecewiseGrading(request.runWith(Optional.empty(), 1), GradingProgress.NONE)
+                .grade(tests, new Processes(WORKERS, CROSS_CHECK));
     }
 
     private void assertPointsUpTo(String lastStep, String lab) {

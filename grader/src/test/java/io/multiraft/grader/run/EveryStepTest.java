@@ -8,8 +8,10 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Named;
@@ -88,7 +90,8 @@ class EveryStepTest {
     }
 
     private static GradeReport grade(ImplementationChoice choice, List<TestCase> tests) {
-        return new Grading(HOME, choice, 1, 1, (completed, total, events) -> {})
-                .grade(tests, true, WORKERS, CROSS_CHECK);
+        GradingRequest request = GradingRequest.of(HOME, Purpose.PRACTICE, choice, Selection.of(tests));
+        return new PiecewiseGrading(request.runWith(Optional.empty(), 1), GradingProgress.NONE)
+                .grade(tests, new Processes(WORKERS, CROSS_CHECK));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -48,8 +49,11 @@ class FailureReporterTest {
     void noMoreTracesAreWrittenAfter200Megabytes(@TempDir Path home) {
         ImplementationChoice mine = ImplementationChoice.all("mine");
         Workers workers = new WorkersWithLargeTraces();
-        FailureReporter reporter =
-                new FailureReporter(home, mine, new FaultyLayerFinder(null, workers, RunSeeds.from(1)), workers);
+        FailureReporter reporter = new FailureReporter(
+                GradingRequest.of(home, Purpose.PRACTICE, mine, Selection.of(List.of())),
+                Map.of(),
+                new FaultyLayerFinder(null, workers, RunSeeds.from(1)),
+                workers);
         TestCase test = new TestCatalogue().select(List.of("1A")).get(0);
         PlannedTest planned = new PlannedTest(test, mine, new CompiledLayers(Map.of()), Optional.empty());
 

@@ -17,6 +17,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.testing.PatchFixture;
@@ -24,6 +25,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -75,7 +77,11 @@ final class PlantedBug {
             @Override
             public void close() {}
         };
-        reporter = new FailureReporter(home, mine, new FaultyLayerFinder(null, workers, RunSeeds.from(1)), workers);
+        reporter = new FailureReporter(
+                GradingRequest.of(home, Purpose.PRACTICE, mine, Selection.of(List.of())),
+                Map.of(),
+                new FaultyLayerFinder(null, workers, RunSeeds.from(1)),
+                workers);
         planned = new PlannedTest(test, reference.with(layer, "mine"), classes, Optional.empty());
         outcome = (RunOutcome.FailedInRun) runner.execute(
                 new RunRequest.Runs(test.method(), classes, RunSeeds.from(1).of(test.method(), 0, test.runs())));
@@ -167,12 +173,12 @@ final class PlantedBug {
                 outcome.run().input(),
                 trace.toString(),
                 0,
-                CodeRequest.of(ShownSource.STUDENT, event)));
+                CodeRequest.of(ShownSource.STUDENT, event, Purpose.PRACTICE)));
         return String.join("\n", new CodeText(CodeSummary.readBeside(trace).orElseThrow()).linesOf(event));
     }
 
     String report() {
-        Grading.Tally tally = new Grading.Tally(planned);
+        Tally tally = new Tally(planned);
         tally.add(0, outcome);
         GradeReport report = new GradeReportBuilder(1, (any, failed) -> failure, new LayerCompiler(home))
                 .build(List.of(tally), List.of());

@@ -15,6 +15,7 @@ import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.mutants.PatchedReference;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -86,7 +87,7 @@ class RareBugsTest {
 
     private GradeReport grade(String target, long runs, ImplementationChoice code, long seed) {
         violated.clear();
-        Grading.Progress progress = new Grading.Progress() {
+        GradingProgress progress = new GradingProgress() {
             @Override
             public void advanced(long completed, long total, long events) {}
 
@@ -95,8 +96,10 @@ class RareBugsTest {
                 violated.add(finding.property());
             }
         };
-        return new Grading(home, code, seed, /* jobs= */ 2, progress)
-                .grade(RunFixture.CATALOGUE.select(List.of(target)), runs, /* brief= */ true);
+        Selection selection =
+                Selection.of(RunFixture.CATALOGUE.select(List.of(target))).withRandomRuns(runs);
+        GradingRequest request = GradingRequest.of(home, Purpose.PRACTICE, code, selection);
+        return Grading.execute(request.with(RunSeeds.from(seed)), progress).report();
     }
 
     private void apply(PatchFile.Kind kind, String id) throws BadPatchException {

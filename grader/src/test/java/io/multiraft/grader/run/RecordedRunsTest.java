@@ -24,6 +24,7 @@ import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.TimelinePage;
@@ -78,7 +79,7 @@ class RecordedRunsTest {
                 new RunInput.Seed(1),
                 trace().toString(),
                 Long.MAX_VALUE,
-                CodeRequest.of(source, CodeRequest.MARKED_EVENTS));
+                CodeRequest.of(source, CodeRequest.MARKED_EVENTS, Purpose.PRACTICE));
     }
 
     private Listing listing() {
@@ -178,7 +179,11 @@ class RecordedRunsTest {
     private GradeReport.Failure failureOf(UnaryOperator<String> edit, List<String> jvmOptions) {
         CompiledLayers classes = new CompiledLayers(Map.of(Layer.RAFT, studentsCode(Layer.RAFT, edit)));
         try (Workers workers = new WorkerPool(1, jvmOptions)) {
-            return new FailureReporter(home, MINE, new FaultyLayerFinder(null, workers, RunSeeds.from(1)), workers)
+            return new FailureReporter(
+                            GradingRequest.of(home, Purpose.PRACTICE, MINE, Selection.of(List.of())),
+                            Map.of(),
+                            new FaultyLayerFinder(null, workers, RunSeeds.from(1)),
+                            workers)
                     .analyse(
                             new PlannedTest(VOTE_TEST, MINE, classes, Optional.empty()),
                             workers.execute(RunFixture.request(VOTE_TEST.method(), classes)));

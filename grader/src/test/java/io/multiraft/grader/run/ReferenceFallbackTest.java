@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport.Status;
-import io.multiraft.grader.run.Grading.Tally;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
@@ -52,9 +51,10 @@ class ReferenceFallbackTest {
 
     private List<ReferenceFallback.Result> grade(Function<Run, RunOutcome> code, String... names) {
         if (planner == null) {
-            LayerCompiler compiler = new LayerCompiler(LabHome.path());
-            EarlierLabResults earlier = new EarlierLabResults(TestCatalogue::new, compiler, seeds, false, null);
-            planner = new TestPlanner(Course.of(LabHome.path()), requested, compiler, earlier, HuntLayers.NONE);
+            planner = new TestPlanner(
+                    GradingRequest.of(LabHome.path(), Purpose.PRACTICE, requested, Selection.of(List.of()))
+                            .with(seeds),
+                    GradingProgress.NONE);
         }
         List<Tally> own = Stream.of(names)
                 .map(name -> new PlannedTest(test(name), requested, new CompiledLayers(Map.of()), Optional.empty()))

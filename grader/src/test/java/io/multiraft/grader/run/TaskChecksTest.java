@@ -16,6 +16,7 @@ import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.mutants.TaskStages;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.PrimaryFailure;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TestKind;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.text.Text;
@@ -26,7 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -327,7 +328,7 @@ class TaskChecksTest {
         List<LabTask> tasks = Stream.of(targets)
                 .flatMap(target -> LabTask.named(target).stream())
                 .toList();
-        Grading grading = new Grading(HOME, choice, 1, 1, new Grading.Progress() {
+        GradingProgress progress = new GradingProgress() {
             @Override
             public void advanced(long completed, long total, long events) {}
 
@@ -335,11 +336,14 @@ class TaskChecksTest {
             public void failed(TestCase test, Finding finding) {
                 failedTests.add(test);
             }
-        });
-        grading.findTasksIn(targets[0].equals(step.name()) ? Set.of(step.name()) : Set.of());
-        grading.describeFailuresOf(tasks);
+        };
+        Selection selection =
+                Selection.in(RunFixture.CATALOGUE, tests, tasks).withRandomRuns(targets[0].equals(step.name()) ? 1 : 0);
+        GradingRequest request = GradingRequest.of(HOME, Purpose.PRACTICE, choice, selection)
+                .with(brief ? GradingRequest.Detail.VERDICT : GradingRequest.Detail.FULL)
+                .runWith(Optional.empty(), 1);
         StringWriter screen = new StringWriter();
-        GradeReport report = grading.grade(tests, targets[0].equals(step.name()) ? 1 : 0, brief);
+        GradeReport report = Grading.execute(request, progress).report();
         new TextReport(new PrintWriter(screen), HOME, false)
                 .withChecks(tasks, /* hasOtherTargets= */ false)
                 .print(report, 1);

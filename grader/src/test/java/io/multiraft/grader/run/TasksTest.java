@@ -11,11 +11,13 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.mutants.TaskStages;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TextReport;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
@@ -131,7 +133,8 @@ class TasksTest {
                 choice = choice.with(layer, repository.toString());
             }
         }
-        return new Grading(HOME, choice, 1, 1, (completed, total, events) -> {})
-                .grade(tests, true, WORKERS, CROSS_CHECK);
+        GradingRequest request = GradingRequest.of(HOME, Purpose.PRACTICE, choice, Selection.of(tests));
+        return new PiecewiseGrading(request.runWith(Optional.empty(), 1), GradingProgress.NONE)
+                .grade(tests, new Processes(WORKERS, CROSS_CHECK));
     }
 }

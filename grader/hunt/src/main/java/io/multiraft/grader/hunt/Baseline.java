@@ -8,17 +8,25 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.TestNames;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.GraderVersion;
+import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.JavaTokens;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TestKind;
 import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.GradingProgress;
+import io.multiraft.grader.run.GradingRequest;
+import io.multiraft.grader.run.Sandbox;
+import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -47,10 +55,16 @@ public record Baseline(
      * count, because they may have had other seeds or layers. Optional steps take part if the course or the hunt needs
      * them.
      *
-     * @param grading a new grading of {@code code}, with the default seed
+     * @param original the folder that contains {@code code}, or {@code mine}
      */
     public static Baseline measure(
-            TestCatalogue catalogue, LabStep step, Grading grading, SortedMap<String, byte[]> code) {
+            Path home,
+            LabStep step,
+            String original,
+            SortedMap<String, byte[]> code,
+            Optional<Sandbox> isolation,
+            GradingProgress progress) {
+        TestCatalogue catalogue = new TestCatalogue(home);
         Map<String, TestCase> tests = new LinkedHashMap<>();
         for (TestCase test : catalogue.all()) {
             boolean isNeeded = !test.optional()
@@ -60,15 +74,18 @@ public record Baseline(
                 tests.put(test.name(), shortened(test));
             }
         }
-        grading.disableFallback();
-        GradeReport report = grading.grade(List.copyOf(tests.values()), 0, /* brief= */ true);
+        GradingRequest request = GradingRequest.of(
+                home, Purpose.HUNT, ImplementationChoice.all(original), Selection.of(List.copyOf(tests.values())));
+        Grading.Result graded =
+                Grading.execute(request.runWith(isolation, isolation.isPresent() ? 1 : request.jobs()), progress);
         SortedMap<String, Integer> runs = new TreeMap<>();
         SortedMap<String, List<Layer>> layers = new TreeMap<>();
-        for (GradeReport.Test result : report.allTests().toList()) {
+        for (GradeReport.Test result : graded.report().allTests().toList()) {
             TestCase test = tests.get(result.name());
             if (result.status() == GradeReport.Status.PASSED) {
                 runs.put(test.name(), test.runs());
-                layers.computeIfAbsent(test.step(), any -> grading.referenceLayersOf(test));
+                layers.computeIfAbsent(
+                        test.step(), any -> graded.referenceLayers().get(test.name()));
             }
         }
         return new Baseline(runs, layers, GraderVersion.current().forStudents(), hashOf(code));

@@ -8,10 +8,11 @@ import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.GradingProgress;
+import io.multiraft.grader.run.GradingRequest;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -79,26 +80,25 @@ public record GradedWork(TestCatalogue catalogue, List<TestCase> tests, PuzzleGr
     }
 
     /**
-     * Runs the tests, and checks the answers in {@code implementation}. With a course file, a lab that is missing or does not
-     * compile costs only its own points.
+     * Executes {@code request}, which selects the tests of this work, and checks the answers to the puzzles. With a course
+     * file, a lab that is missing or does not compile costs only its own points.
      *
      * @throws ImplementationException if there is such a lab, and nothing else earns points
      */
-    public GradeReport grade(Grading grading, long schedules, boolean brief, String implementation) {
-        List<ImplementationException> problems = new ArrayList<>();
-        if (!catalogue.course().goesLabByLab()) {
-            grading.skipBrokenLabs(problems::add);
-        }
-        GradeReport ofCode = grading.grade(tests, schedules, brief)
-                .mapTests(test -> catalogue.course().isBonus(test.step()) ? test.asBonus() : test);
-        GradeReport report = puzzles.addTo(ofCode, implementation);
+    public Grading.Result grade(GradingRequest request, GradingProgress progress) {
+        Course course = catalogue.course();
+        Grading.Result ofCode =
+                Grading.execute(course.goesLabByLab() ? request : request.skippingBrokenLabs(), progress);
+        GradeReport report = puzzles.addTo(
+                ofCode.report().mapTests(test -> course.isBonus(test.step()) ? test.asBonus() : test),
+                request.code().defaultImplementation());
         boolean ranNothing = report.allSteps().allMatch(step -> step.status() == GradeReport.Status.INCONCLUSIVE);
-        for (ImplementationException problem : problems) {
+        for (ImplementationException problem : ofCode.brokenLabs()) {
             if (report.score() == 0 && (ranNothing || problem.kind() == ImplementationException.Kind.CODE)) {
                 throw problem;
             }
         }
-        return report;
+        return ofCode.with(report);
     }
 
     /**

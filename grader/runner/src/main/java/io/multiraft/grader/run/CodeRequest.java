@@ -7,6 +7,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.ProbedCode;
 import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.probe.CallRecorder;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 
@@ -21,7 +22,7 @@ public record CodeRequest(ShownSource source, long event, Attempt attempt, Strin
     public static final long MARKED_EVENTS = Long.MAX_VALUE;
 
     /** No lines. */
-    public static final CodeRequest NONE = of(ShownSource.NONE, MARKED_EVENTS);
+    public static final CodeRequest NONE = of(ShownSource.NONE, MARKED_EVENTS, Purpose.PRACTICE);
 
     /** What earlier executions of the run have shown. */
     public enum Attempt {
@@ -32,23 +33,18 @@ public record CodeRequest(ShownSource source, long event, Attempt attempt, Strin
         AFTER_FAILED_RECORDING
     }
 
-    public static CodeRequest of(ShownSource source, long event) {
+    public static CodeRequest of(ShownSource source, long event, Purpose purpose) {
         return new CodeRequest(
                 source,
                 event,
                 Attempt.FIRST,
                 LabHome.repositoryOf(LabHome.path()).toString(),
-                !LabHome.isHunt(LabHome.path()));
+                purpose.namesPlaces());
     }
 
     /** The same request for another attempt. */
     public CodeRequest as(Attempt other) {
         return new CodeRequest(source, event, other, repository, showsTask);
-    }
-
-    /** The same request as in a hunt. */
-    CodeRequest withoutTask() {
-        return new CodeRequest(source, event, attempt, repository, /* showsTask= */ false);
     }
 
     public GivenCode given() {

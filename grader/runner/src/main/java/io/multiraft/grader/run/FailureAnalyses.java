@@ -25,15 +25,15 @@ final class FailureAnalyses {
 
     /** Returns the analysis of each test that has failed in {@code brief}, the report without analyses. */
     static BiFunction<PlannedTest, RunOutcome, Failure> of(
-            Collection<Grading.Tally> tallies, GradeReport brief, FailureReporter reporter, int jobs) {
-        List<Grading.Tally> failed = tallies.stream()
+            Collection<Tally> tallies, GradeReport brief, FailureReporter reporter, int jobs) {
+        List<Tally> failed = tallies.stream()
                 .filter(tally -> tally.lastOutcome() instanceof RunOutcome.FailedInRun)
                 .toList();
         String primary = PrimaryFailure.of(brief).map(GradeReport.Test::name).orElse("");
         Map<TestCase, Future<Failure>> analyses = new HashMap<>();
         ExecutorService threads = Executors.newFixedThreadPool(Math.min(jobs, MAX_THREADS));
         try {
-            for (Grading.Tally tally : failed) {
+            for (Tally tally : failed) {
                 ReportBudget budget = tally.test().name().equals(primary)
                         ? ReportBudget.PRIMARY
                         : ReportBudget.sharedBy(failed.size());

@@ -9,6 +9,7 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.report.FailureText;
 import io.multiraft.grader.report.GradeReport.Failure;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.ScheduleText;
@@ -19,7 +20,6 @@ import io.multiraft.grader.timeline.OmittedEvents;
 import io.multiraft.grader.timeline.TimelinePage;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,30 +40,31 @@ final class FailureReporter {
     private static final long EVENTS_WITH_FIELDS = 600;
 
     private final AtomicLong traceBytes = new AtomicLong();
-    private final Map<TestCase, ImplementationChoice> changedRequests = new HashMap<>();
     private final Path home;
+    private final Purpose purpose;
     private final ImplementationChoice requested;
+    private final Map<TestCase, ImplementationChoice> changedCode;
     private final FaultyLayerFinder faultyLayerFinder;
     private final Workers workers;
 
     /**
-     * Creates a reporter for one grading.
+     * Creates a reporter for one grading. It writes schedules and traces to {@code .lab/failures} in the request's home.
      *
-     * @param home root of the repository; schedules and traces are written to {@code .lab/failures} in it
-     * @param requested implementation under test
+     * @param changedCode lets the commands that repeat these tests choose other implementations than the request has
      * @param faultyLayerFinder the search for the layer that causes a failure
      * @param workers the workers that run the code under test again
      */
-    FailureReporter(Path home, ImplementationChoice requested, FaultyLayerFinder faultyLayerFinder, Workers workers) {
-        this.home = home;
-        this.requested = requested;
+    FailureReporter(
+            GradingRequest request,
+            Map<TestCase, ImplementationChoice> changedCode,
+            FaultyLayerFinder faultyLayerFinder,
+            Workers workers) {
+        this.home = request.home();
+        this.purpose = request.purpose();
+        this.requested = request.code();
+        this.changedCode = changedCode;
         this.faultyLayerFinder = faultyLayerFinder;
         this.workers = workers;
-    }
-
-    /** Lets the commands that repeat these tests choose other implementations than the user has. */
-    void replayWith(Map<TestCase, ImplementationChoice> requests) {
-        changedRequests.putAll(requests);
     }
 
     /** Describes the failure as it occurred, without running anything again. */
@@ -112,7 +113,8 @@ final class FailureReporter {
         folder.toFile().mkdirs();
         Path trace = folder.resolve(name + ".trace.txt");
         Path page = folder.resolve(name + ".html");
-        CodeRequest code = CodeRequest.of(source, CodeRequest.MARKED_EVENTS).as(CodeRequest.Attempt.AFTER_ENDLESS_LOOP);
+        CodeRequest code =
+                CodeRequest.of(source, CodeRequest.MARKED_EVENTS, purpose).as(CodeRequest.Attempt.AFTER_ENDLESS_LOOP);
         RunOutcome outcome = workers.execute(new RunRequest.TracedRun(
                 test.method(), planned.classes(), failed.endlessRun(), trace.toString(), 0, code));
         traceBytes.addAndGet(trace.toFile().length());
@@ -324,7 +326,7 @@ final class FailureReporter {
                 shortestInput(planned.test(), run),
                 file.toAbsolutePath().toString(),
                 run.events() - EVENTS_WITH_FIELDS,
-                CodeRequest.of(ShownSource.of(requested), CodeRequest.MARKED_EVENTS),
+                CodeRequest.of(ShownSource.of(requested), CodeRequest.MARKED_EVENTS, purpose),
                 omitted);
         return RecordedRuns.repeat(workers, request, failed);
     }
@@ -341,7 +343,7 @@ final class FailureReporter {
 
     private String replayCommand(TestCase test, long seed, Path schedule) {
         String run = schedule == null ? "--test " + test.name() + " --seed " + seed : relativePath(schedule);
-        return "./lab replay " + run + optionsFor(changedRequests.getOrDefault(test, requested));
+        return "./lab replay " + run + optionsFor(changedCode.getOrDefault(test, requested));
     }
 
     /** The options that choose these implementations, each with a blank before it. */

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 record GradeReportBuilder(
         long seed, BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain, LayerCompiler compiler) {
-    GradeReport build(Collection<Grading.Tally> tallies, List<Text> notesOnLayers) {
+    GradeReport build(Collection<Tally> tallies, List<Text> notesOnLayers) {
         List<GradeReport.Lab> labs =
                 groups(tallies, TestCase::lab).map(this::lab).toList();
         List<Text> notes = new ArrayList<>(notesOnLayers);
@@ -52,11 +52,11 @@ record GradeReportBuilder(
     }
 
     /** The tallies whose tests have the same {@code key}, in their order. */
-    static Stream<List<Grading.Tally>> groups(Collection<Grading.Tally> tallies, Function<TestCase, String> key) {
+    static Stream<List<Tally>> groups(Collection<Tally> tallies, Function<TestCase, String> key) {
         return Multimaps.asMap(Multimaps.index(tallies, tally -> key.apply(tally.test()))).values().stream();
     }
 
-    private GradeReport.Lab lab(List<Grading.Tally> tallies) {
+    private GradeReport.Lab lab(List<Tally> tallies) {
         PlannedTest first = tallies.get(0).planned();
         List<GradeReport.Step> steps =
                 groups(tallies, TestCase::step).map(this::step).toList();
@@ -68,7 +68,7 @@ record GradeReportBuilder(
                 steps);
     }
 
-    private GradeReport.Step step(List<Grading.Tally> tallies) {
+    private GradeReport.Step step(List<Tally> tallies) {
         PlannedTest first = tallies.get(0).planned();
         String name = first.test().step();
         List<GradeReport.Test> tests = tallies.stream().map(this::test).toList();
@@ -85,7 +85,7 @@ record GradeReportBuilder(
                 open);
     }
 
-    GradeReport.Test test(Grading.Tally tally) {
+    GradeReport.Test test(Tally tally) {
         List<RunOutcome> outcomes = tally.outcomes();
 
         long events = 0;

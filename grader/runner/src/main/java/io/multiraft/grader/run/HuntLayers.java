@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.multiraft.grader.files.Json;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +30,6 @@ public record HuntLayers(Map<String, List<Layer>> referenceLayers) {
 
     static HuntLayers of(Path home) {
         Path file = home.resolve(FILE);
-        return LabHome.isHunt(home) && Files.exists(file) ? Json.read(file, HuntLayers.class) : NONE;
+        return Files.exists(file) ? Json.read(file, HuntLayers.class) : NONE;
     }
 }

@@ -58,6 +58,12 @@ final class IsolatedWorkers implements Workers {
         this.verifier = new IncarnationVerifier(sandbox);
     }
 
+    /** Two processes work on each request at the same time: one runs it, the other judges it. */
+    @Override
+    public int requestsAtATime(int jobs) {
+        return (jobs + 1) / 2;
+    }
+
     @Override
     public RunOutcome execute(RunRequest request) {
         Optional<Text> reasonNotRun = scanResults.reasonNotRun(request.classes());

@@ -3,6 +3,8 @@ package io.multiraft.grader.run;
 
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.load.Layer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -13,4 +15,11 @@ import java.util.Optional;
  * @param outcomeWithoutRun the outcome of a test that cannot be run; empty if it can be run
  */
 record PlannedTest(
-        TestCase test, ImplementationChoice choice, CompiledLayers classes, Optional<RunOutcome> outcomeWithoutRun) {}
+        TestCase test, ImplementationChoice choice, CompiledLayers classes, Optional<RunOutcome> outcomeWithoutRun) {
+    /** The layers for which the reference stands in. */
+    List<Layer> referenceLayers() {
+        return test.layers().stream()
+                .filter(layer -> choice.of(layer).equals("reference"))
+                .toList();
+    }
+}

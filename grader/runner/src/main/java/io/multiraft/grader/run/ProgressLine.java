@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /** Shows the progress of a grading in one line of a terminal. Any other output only learns of earlier labs. */
-public final class ProgressLine implements Grading.Progress {
+public final class ProgressLine implements GradingProgress {
     private static final long UPDATE_INTERVAL_NANOS = 150_000_000L;
 
     /** Longer titles are shortened, so that the line does not wrap. */

@@ -11,6 +11,7 @@ import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ShownSource;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,15 +43,14 @@ public final class QuickRuns implements AutoCloseable {
                 isolation
                         .<LayerCompiler.Compilation>map(SubmissionCompiler::new)
                         .orElse(LayerCompiler::compileInThisProcess));
-        original = new Grading(home, choice, SEEDS, isolation, 2, (completed, total, events) -> {}).classesFor(test);
+        GradingRequest request = GradingRequest.of(home, Purpose.HUNT, choice, Selection.of(List.of(test)));
+        original = new Replay(request.runWith(isolation, request.jobs())).classes();
         workers = newWorkers();
         workers.warmUp(test.method());
     }
 
     private Workers newWorkers() {
-        return isolation.isPresent()
-                ? new IsolatedWorkers(isolation.get(), OPTIONS)
-                : new WorkerPool(Runtime.getRuntime().availableProcessors(), OPTIONS);
+        return Workers.of(isolation, Runtime.getRuntime().availableProcessors(), OPTIONS);
     }
 
     /** The layers without any change. */
@@ -92,7 +92,7 @@ public final class QuickRuns implements AutoCloseable {
                     input,
                     trace.toString(),
                     Long.MAX_VALUE,
-                    CodeRequest.of(source, CodeRequest.MARKED_EVENTS).withoutTask()));
+                    CodeRequest.of(source, CodeRequest.MARKED_EVENTS, Purpose.HUNT)));
             return new Recording(
                     Files.exists(trace) ? TextFile.read(trace) : "",
                     CodeSummary.readBeside(trace).filter(code -> code.listing().problem() == null));
@@ -103,7 +103,7 @@ public final class QuickRuns implements AutoCloseable {
     public Optional<Failure> failure(TestCase test, long runs, CompiledLayers layers) {
         RunOutcome outcome = workers.execute(
                 new RunRequest.Runs(test.method(), layers, SEEDS.of(test.method(), 0, Math.min(runs, test.runs()))));
-        Grading.Tally tally = new Grading.Tally(new PlannedTest(test, choice, layers, Optional.empty()));
+        Tally tally = new Tally(new PlannedTest(test, choice, layers, Optional.empty()));
         tally.add(0, outcome);
         GradeReportBuilder builder = new GradeReportBuilder(
                 SEEDS.base(),

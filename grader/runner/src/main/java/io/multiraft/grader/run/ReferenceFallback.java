@@ -7,7 +7,6 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
-import io.multiraft.grader.run.Grading.Tally;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,8 +5,10 @@ import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A test that has failed on a patched copy of the reference, outside of a {@link Grading}. */
@@ -33,11 +35,11 @@ public record SingleFailure(TestCase test, CompiledLayers classes, RunOutcome.Fa
         ImplementationChoice choice = ImplementationChoice.all("reference");
         LayerCompiler compiler = new LayerCompiler(folder);
         FailureReporter reporter = new FailureReporter(
-                folder,
-                choice,
+                GradingRequest.of(folder, Purpose.PRACTICE, choice, Selection.of(List.of(test))),
+                Map.of(),
                 new FaultyLayerFinder(compiler, workers, RunSeeds.from(1)),
                 shrinks ? workers : withoutShrinking(workers));
-        Grading.Tally tally = new Grading.Tally(new PlannedTest(test, choice, classes, Optional.empty()));
+        Tally tally = new Tally(new PlannedTest(test, choice, classes, Optional.empty()));
         tally.add(0, outcome);
         return new GradeReportBuilder(1, brief ? reporter::describeBriefly : reporter::analyse, compiler)
                 .build(List.of(tally), List.of());

@@ -11,6 +11,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +30,9 @@ final class TaskChecks {
      * @param run runs one test
      * @return the new results
      */
-    static List<Grading.Tally> complete(
-            List<Grading.Tally> ofStep, TestCatalogue catalogue, Function<TestCase, Grading.Tally> run) {
+    static List<Tally> complete(List<Tally> ofStep, TestCatalogue catalogue, Function<TestCase, Tally> run) {
         TaskProgress progress = progressOf(ofStep);
-        List<Grading.Tally> added = new ArrayList<>();
+        List<Tally> added = new ArrayList<>();
         for (LabTask task : LabTask.of(progress.step())) {
             if (progress.statusOf(task) != GradeReport.Status.PASSED) {
                 break;
@@ -55,7 +55,11 @@ final class TaskChecks {
      * @param named the tasks that the student has asked for. Their code may be in other methods than their stubs, so
      *     only a {@code TodoException} shows that one is not written
      */
-    static void classify(List<Grading.Tally> ofStep, List<LabTask> named, LayerCompiler compiler) {
+    static void classifySteps(Collection<Tally> tallies, List<LabTask> named, LayerCompiler compiler) {
+        GradeReportBuilder.groups(tallies, TestCase::step).forEach(ofStep -> classify(ofStep, named, compiler));
+    }
+
+    private static void classify(List<Tally> ofStep, List<LabTask> named, LayerCompiler compiler) {
         PlannedTest first = ofStep.get(0).planned();
         if (first.outcomeWithoutRun().isEmpty()
                 && progressOf(ofStep).firstUnfinished().isPresent()) {
@@ -82,7 +86,7 @@ final class TaskChecks {
      * A task may have to add the first call of its own stubs. Until then, no used code has a gap, and its check stalls
      * or finds that nothing is saved.
      */
-    private static boolean lacksFirstCall(LabTask task, List<Grading.Tally> ofStep) {
+    private static boolean lacksFirstCall(LabTask task, List<Tally> ofStep) {
         return !(task.withoutGap().isEmpty() && task.addsCalls().isEmpty())
                 && ofStep.stream()
                         .anyMatch(tally -> tally.test().name().equals(task.check())
@@ -95,18 +99,18 @@ final class TaskChecks {
      * because of them the same result as that exception would.
      */
     private static void markUnwritten(
-            List<Grading.Tally> ofStep, List<UnwrittenMethod> open, List<UnwrittenMethod> inUsedFiles) {
+            List<Tally> ofStep, List<UnwrittenMethod> open, List<UnwrittenMethod> inUsedFiles) {
 
         TaskProgress progress = progressOf(ofStep);
         Optional<LabTask> unwritten = progress.firstUnfinished()
                 .filter(task -> task.isStillStub(open, inUsedFiles)
                         || (progress.statusOf(task) == GradeReport.Status.NOT_STARTED
                                 && !task.gapsAmong(open).isEmpty()));
-        List<Grading.Tally> failed = ofStep.stream()
+        List<Tally> failed = ofStep.stream()
                 .filter(tally ->
                         TaskProgress.canBeCausedByStub(tally.lastOutcome().finding()))
                 .toList();
-        for (Grading.Tally tally : failed) {
+        for (Tally tally : failed) {
             RunOutcome failure = tally.lastOutcome();
             LabTask.checkedBy(tally.test().name())
                     .filter(task -> task.isStillStub(open, inUsedFiles))
@@ -119,7 +123,7 @@ final class TaskChecks {
     }
 
     /** A gap of an earlier step comes first, if a test has reached one. */
-    private static Text toDo(UnwrittenMethod gap, List<Grading.Tally> ofStep) {
+    private static Text toDo(UnwrittenMethod gap, List<Tally> ofStep) {
         return ofStep.stream()
                 .map(tally -> tally.lastOutcome().facts())
                 .filter(facts -> facts.has("run.to-do")
@@ -134,7 +138,7 @@ final class TaskChecks {
         return Text.of("run.to-do", gap.step(), gap.step() + ": " + gap.instruction());
     }
 
-    private static TaskProgress progressOf(List<Grading.Tally> ofStep) {
+    private static TaskProgress progressOf(List<Tally> ofStep) {
         Map<String, GradeReport.Status> results = new HashMap<>();
         ofStep.forEach(tally -> results.put(tally.test().name(), tally.status()));
         return new TaskProgress(ofStep.get(0).test().step(), results);

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import com.google.common.base.Suppliers;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -18,61 +22,82 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Decides which implementation of each layer a test runs on. Layers of the test's own lab come from the requested
+ * The first stage of a {@link Grading}: decides which implementation of each layer a test runs on. Layers of the test's own lab come from the requested
  * implementation. Layers of earlier labs also come from it, if they pass the steps that the test depends on. Otherwise
  * the reference replaces them, so that students can work on a later lab although an earlier one still has bugs.
  */
 final class TestPlanner {
     private static final String REFERENCE = "reference";
 
+    /** Total number of random runs that decide whether a student's earlier lab is correct enough to build on. */
+    private static final long EARLIER_LAB_RUNS = 300;
+
+    private record Sources(ImplementationChoice choice, List<Layer> layers) {}
+
+    private final GradingRequest request;
+    private final GradingProgress progress;
     private final Course course;
     private final ImplementationChoice requested;
     private final LayerCompiler compiler;
+    private final Supplier<TestCatalogue> catalogue;
     private final EarlierLabResults earlierLabs;
     private final HuntLayers huntLayers;
+
+    /** Checks give no points, and a student runs them after each edit. So they wait for no grading of an earlier lab. */
+    private final boolean isForChecks;
+
     private final Set<Text> notes = new LinkedHashSet<>();
-
     private final Set<String> replacedLabs = new TreeSet<>();
-    private boolean isForChecks;
-
-    private record Sources(ImplementationChoice choice, List<Layer> layers) {}
+    private final List<ImplementationException> brokenLabs = new ArrayList<>();
 
     /** Even for cached classes, the compiler reads all sources. */
     private final Map<Sources, CompiledLayers> compiled = new HashMap<>();
 
     private final Map<Sources, RunOutcome> broken = new HashMap<>();
-    private Consumer<ImplementationException> onBrokenLab = problem -> {
-        throw problem;
-    };
 
-    /**
-     * Creates a planner.
-     *
-     * @param requested the user's choice; layers that it names individually are never replaced
-     */
-    TestPlanner(
-            Course course,
-            ImplementationChoice requested,
-            LayerCompiler compiler,
-            EarlierLabResults earlierLabs,
-            HuntLayers huntLayers) {
-        this.course = course;
-        this.requested = requested;
-        this.compiler = compiler;
-        this.earlierLabs = earlierLabs;
-        this.huntLayers = huntLayers;
+    TestPlanner(GradingRequest request, GradingProgress progress) {
+        this.request = request;
+        this.progress = progress;
+        course = Course.of(request.home());
+        requested = request.code();
+        compiler = request.newCompiler();
+        catalogue = Suppliers.memoize(() -> new TestCatalogue(request.home()));
+        earlierLabs = new EarlierLabResults(
+                catalogue,
+                compiler,
+                request.earlierLabSeeds(),
+                request.isolation().isPresent(),
+                this::gradeEarlierLab);
+        huntLayers = HuntLayers.of(request.home());
+        isForChecks = request.purpose().runsChecks() && request.selection().hasOnlyChecks();
     }
 
-    /** Plans only the checks of tasks. They give no points, and a student runs them after each edit. */
-    void planChecks() {
-        isForChecks = true;
+    private GradeReport gradeEarlierLab(String lab, ImplementationChoice choice) {
+        progress.gradingEarlierLab(lab);
+        List<TestCase> tests = TestCase.withRandomRuns(catalogue().ofLab(lab, ""), EARLIER_LAB_RUNS);
+        return Grading.execute(request.forEarlierLab(choice, tests), GradingProgress.NONE)
+                .report();
     }
 
-    void skipBrokenLabs(Consumer<ImplementationException> onProblem) {
-        onBrokenLab = onProblem;
+    LayerCompiler compiler() {
+        return compiler;
+    }
+
+    TestCatalogue catalogue() {
+        return catalogue.get();
+    }
+
+    /** The tasks whose failures are reported even if stubs remain. */
+    List<LabTask> namedTasks() {
+        return request.purpose().runsChecks() ? request.selection().namedTasks() : List.of();
+    }
+
+    /** Why labs were skipped, in the order of their tests. */
+    List<ImplementationException> brokenLabs() {
+        return List.copyOf(brokenLabs);
     }
 
     /** Decisions that users may not expect, one sentence each. */
@@ -85,6 +110,10 @@ final class TestPlanner {
     private void noteReference(TestCase test, Layer layer, Text reason) {
         replacedLabs.add(layer.lab());
         notes.add(Text.of("run.graded-with-reference", test.lab(), layer.label(), reason));
+    }
+
+    List<PlannedTest> plan(List<TestCase> tests) {
+        return tests.stream().map(this::plan).toList();
     }
 
     /**
@@ -104,7 +133,10 @@ final class TestPlanner {
             try {
                 return plan(test, choice);
             } catch (ImplementationException e) {
-                onBrokenLab.accept(e);
+                if (!request.skipsBrokenLabs()) {
+                    throw e;
+                }
+                brokenLabs.add(e);
                 broken.put(
                         sources,
                         new RunOutcome.NotRun(

@@ -1,8 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import java.util.List;
+import java.util.Optional;
+
 /** Processes that run the code under test. */
 public interface Workers extends AutoCloseable {
+
+    /** Workers that use at most {@code jobs} processors, and whose JVMs have these additional {@code options}. */
+    static Workers of(Optional<Sandbox> isolation, int jobs, List<String> options) {
+        return isolation.isPresent() ? new IsolatedWorkers(isolation.get(), options) : new WorkerPool(jobs, options);
+    }
+
+    /** The number of requests that keep {@code jobs} processors busy. */
+    default int requestsAtATime(int jobs) {
+        return jobs;
+    }
 
     /** Prepares for requests like those of {@code test}, if this is possible before the code is compiled. Does not wait. */
     default void warmUp(TestMethod test) {}

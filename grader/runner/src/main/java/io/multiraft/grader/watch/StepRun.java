@@ -10,7 +10,11 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.report.Purpose;
+import io.multiraft.grader.run.GradingProgress;
+import io.multiraft.grader.run.GradingRequest;
+import io.multiraft.grader.run.PiecewiseGrading;
+import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.WorkerPool;
 import io.multiraft.grader.text.Text;
@@ -27,8 +31,6 @@ import java.util.concurrent.Executor;
 final class StepRun {
     private static final ImplementationChoice OWN_CODE = ImplementationChoice.all("mine");
 
-    private static final long SEED = 1;
-
     private static final Object COMPILER_LOCK = new Object();
 
     /** A test with more runs than this is long: even after it is cancelled, it may keep its worker process busy. */
@@ -40,7 +42,7 @@ final class StepRun {
     private final WorkersWithSpare workers;
     private final WatchScreen screen;
     private final Executor screenThread;
-    private Grading grading;
+    private PiecewiseGrading grading;
     private volatile boolean cancelled;
     private boolean isLongTestRunning;
 
@@ -88,7 +90,7 @@ final class StepRun {
         ProgressFile progress = new ProgressFile(home);
         List<GradeReport.Status> statuses = new ArrayList<>();
         Map<TestCase, GradeReport> failed = new TreeMap<>(Comparator.comparing(screen.tests()::indexOf));
-        Grading ofAllTests = newGrading(showingFailures());
+        PiecewiseGrading ofAllTests = newGrading(GradingRequest.Detail.FULL, showingFailures());
         for (TestCase test : tests) {
             if (isLong(test)) {
                 workers.prepareSpare(this::warmUp);
@@ -114,7 +116,7 @@ final class StepRun {
         }
     }
 
-    private void repeatEarlierChecks(Grading ofAllTests, ProgressFile progress) {
+    private void repeatEarlierChecks(PiecewiseGrading ofAllTests, ProgressFile progress) {
         for (TestCase check : earlierChecks) {
             GradeReport report = run(ofAllTests, check);
             if (resultOf(report).status() == GradeReport.Status.FAILED) {
@@ -150,11 +152,11 @@ final class StepRun {
 
     /** Runs the first test in the spare process, only to load the classes that all tests need. */
     private void warmUp(WorkerPool spare) {
-        newGrading((completed, total, events) -> {}).grade(tests.subList(0, 1), true, spare);
+        newGrading(GradingRequest.Detail.VERDICT, GradingProgress.NONE).grade(tests.subList(0, 1), spare);
     }
 
-    private Grading.Progress showingFailures() {
-        return new Grading.Progress() {
+    private GradingProgress showingFailures() {
+        return new GradingProgress() {
             @Override
             public void advanced(long completed, long total, long events) {
                 // the number of finished tests is enough
@@ -172,18 +174,19 @@ final class StepRun {
         };
     }
 
-    private GradeReport run(Grading next, TestCase test) {
+    private GradeReport run(PiecewiseGrading next, TestCase test) {
         begin(next, test);
-        GradeReport report = next.grade(List.of(test), false, workers.current());
+        GradeReport report = next.grade(List.of(test), workers.current());
         end();
         return report;
     }
 
-    private Grading newGrading(Grading.Progress progress) {
-        return new Grading(home, OWN_CODE, SEED, Runtime.getRuntime().availableProcessors(), progress);
+    private PiecewiseGrading newGrading(GradingRequest.Detail detail, GradingProgress progress) {
+        GradingRequest request = GradingRequest.of(home, Purpose.of(home), OWN_CODE, Selection.of(tests));
+        return new PiecewiseGrading(request.with(detail), progress);
     }
 
-    private synchronized void begin(Grading next, TestCase test) {
+    private synchronized void begin(PiecewiseGrading next, TestCase test) {
         throwIfCancelled();
         grading = next;
         isLongTestRunning = isLong(test);

@@ -3,8 +3,8 @@ package io.multiraft.grader.watch;
 
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.progress.ProgressFile;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import java.io.UncheckedIOException;
@@ -27,6 +27,7 @@ public final class Watch {
     private static final long POLL_INTERVAL_MILLIS = 100;
 
     private final Path home;
+    private final Purpose purpose;
     private final TestCatalogue catalogue;
     private final UnaryOperator<List<TestCase>> selection;
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
@@ -45,6 +46,7 @@ public final class Watch {
      */
     public Watch(Path home, TestCatalogue catalogue, LabStep step, UnaryOperator<List<TestCase>> selection) {
         this.home = home;
+        this.purpose = Purpose.of(home);
         this.catalogue = catalogue;
         this.selection = selection;
         this.step = step;
@@ -123,7 +125,7 @@ public final class Watch {
      * the tasks follow, because they tell what to write next: first those of the current task and of the next one.
      */
     private void startTests(Optional<TestCase> failedBefore) {
-        boolean hasTasks = !LabHome.isHunt(home) && !LabTask.of(step.name()).isEmpty();
+        boolean hasTasks = purpose.runsChecks() && !LabTask.of(step.name()).isEmpty();
         List<TestCase> tests = selection.apply(catalogue.allWithChecks().stream()
                 .filter(test -> test.step().equals(step.name()) && (hasTasks || !test.isOnlyInCheck()))
                 .toList());
@@ -169,7 +171,7 @@ public final class Watch {
 
     private void goToNextStep() {
         Optional<LabStep> next = catalogue.stepAfter(step);
-        if (screen.isStepComplete() && next.isPresent() && !LabHome.isHunt(home)) {
+        if (screen.isStepComplete() && next.isPresent() && purpose != Purpose.HUNT) {
             step = next.get();
             sourcesHash = ProgressFile.sourceHash(home, step.lab());
             restart(Optional.empty());

@@ -9,7 +9,6 @@ import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.FailureOrigin;
@@ -18,6 +17,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.Paragraphs;
 import io.multiraft.grader.report.PrintedLines;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TaskProgress;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
@@ -59,6 +59,7 @@ final class WatchScreen {
             Path page) {}
 
     private final Path home;
+    private final Purpose purpose;
     private final TestCatalogue catalogue;
     private final LabStep step;
     private final StepStart start;
@@ -87,6 +88,7 @@ final class WatchScreen {
             Optional<TestCase> failedBefore,
             StepStart start) {
         this.home = home;
+        this.purpose = Purpose.of(home);
         this.catalogue = catalogue;
         this.step = step;
         this.tests = tests;
@@ -213,7 +215,7 @@ final class WatchScreen {
     }
 
     private boolean isLastStep() {
-        return LabHome.isHunt(home) || catalogue.stepAfter(step).isEmpty();
+        return purpose == Purpose.HUNT || catalogue.stepAfter(step).isEmpty();
     }
 
     private boolean hasPassed(TestCase test) {
@@ -236,7 +238,7 @@ final class WatchScreen {
         if (catalogue.course().leavesOut(step.name())) {
             out.println(Text.format("course.left-out", step.name()));
         }
-        if (!LabHome.isHunt(home)) {
+        if (purpose.namesPlaces()) {
             tasks().firstUnfinished().ifPresent(task -> out.println(Text.format("tasks.current", task.heading())));
         }
         out.println();
@@ -310,7 +312,7 @@ final class WatchScreen {
                 out.println("  " + Text.format("watch.not-started"));
             }
             printTask(paragraphs, withoutResult.get());
-        } else if (isStepComplete() && LabHome.isHunt(home)) {
+        } else if (isStepComplete() && purpose == Purpose.HUNT) {
             out.println("  " + Text.format("watch.hunt-step-passes"));
         } else if (isStepComplete()) {
             out.println("  " + (isLastStep() ? Text.format("watch.all-passed") : Text.format("watch.all-passed-next")));
@@ -332,7 +334,7 @@ final class WatchScreen {
         // the tasks of the warm-up begin as failures, so that students see their diagrams
         paragraphs.print(step.isWarmUp() ? Text.format("watch.to-do") : Text.format("watch.failed"), shown.title());
         Optional<CodeSummary> code = Optional.ofNullable(shown.page()).flatMap(CodeSummary::readBeside);
-        if (!LabHome.isHunt(home)) {
+        if (purpose.namesPlaces()) {
             brokenTask
                     .map(task -> Text.of("tasks.checked-in-step", task.step().name(), task.heading()))
                     .or(() -> new FailureOrigin(step, shown.test(), tasks().firstUnfinished())
@@ -359,8 +361,7 @@ final class WatchScreen {
                     shown.test(),
                     Text.verbatim(shown.title()),
                     finding.property());
-            // in a hunt, finding the place is the exercise
-            String place = LabHome.isHunt(home) ? null : hint.place().orElse(null);
+            String place = hint.place().filter(any -> purpose.namesPlaces()).orElse(null);
             finding.frame()
                     .flatMap(frame -> SourceMethods.locateFrame(home, frame))
                     .ifPresentOrElse(

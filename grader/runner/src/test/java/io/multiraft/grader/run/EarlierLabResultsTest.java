@@ -4,10 +4,12 @@ package io.multiraft.grader.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.run.EarlierLabResults.LabResult;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
@@ -34,7 +36,10 @@ class EarlierLabResultsTest {
     private boolean triggersGrading(long seed, boolean isIsolated) {
         AtomicBoolean isGraded = new AtomicBoolean();
         LayerCompiler compiler = new LayerCompiler(home, (tree, classPath, target) -> {});
-        RunSeeds seeds = Grading.earlierLabSeeds(RunSeeds.from(seed));
+        RunSeeds seeds = GradingRequest.of(
+                        Path.of(""), Purpose.PRACTICE, ImplementationChoice.all("mine"), Selection.of(List.of()))
+                .with(RunSeeds.from(seed))
+                .earlierLabSeeds();
         EarlierLabResults results =
                 new EarlierLabResults(TestCatalogue::new, compiler, seeds, isIsolated, (lab, choice) -> {
                     isGraded.set(true);

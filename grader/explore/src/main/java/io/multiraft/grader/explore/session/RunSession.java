@@ -23,8 +23,9 @@ import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleCode;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.run.CodeRequest;
-import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.Replay;
 import io.multiraft.grader.run.RunInput;
 import io.multiraft.grader.run.StoredSchedule;
 import io.multiraft.grader.run.TestCase;
@@ -153,7 +154,7 @@ public final class RunSession {
         return player.record(
                 shown == null ? start(draft.open()) : shown.start(),
                 draft.performed(),
-                CodeRequest.of(ShownSource.of(choice), event).as(attempt));
+                CodeRequest.of(ShownSource.of(choice), event, Purpose.of(home)).as(attempt));
     }
 
     private Shown play(Draft state) {
@@ -212,7 +213,7 @@ public final class RunSession {
                 .orElseGet(() ->
                         new RunInput.WithSchedule(open.schedule().orElseThrow().schedule()));
         return new Start(
-                new Grading(home, choice, 1, 1, (completed, total, events) -> {}).classesFor(test),
+                Replay.of(home, choice, test).classes(),
                 RunFile.of(SystemKind.of(test.lab(), test.step()).orElseThrow()),
                 new Start.Fork(test.method(), input, run.firstEvent().orElseThrow()),
                 null,

@@ -7,8 +7,12 @@ import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.report.TextReport;
+import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.GradingRequest;
 import io.multiraft.grader.run.ProgressLine;
+import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
@@ -132,7 +136,10 @@ public record CurrentHunt(HuntFolder hunt) {
     private GradeReport grade(List<TestCase> tests, PrintWriter err) {
         ProgressFile progress = new ProgressFile(hunt.path());
         ProgressLine line = new ProgressLine(err);
-        GradeReport report = HuntCommand.gradingOf(hunt.path(), line).grade(tests, 0, /* brief= */ false);
+        GradingRequest request =
+                GradingRequest.of(hunt.path(), Purpose.HUNT, HuntCommand.OWN_CODE, Selection.of(tests));
+        GradeReport report =
+                Grading.execute(request.with(GradingRequest.Detail.FULL), line).report();
         line.clear();
         progress.recordFailure(report, HuntCommand.OWN_CODE);
         progress.recordResults(report);

@@ -13,7 +13,6 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.options.Subcommand;
-import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.ProgressLine;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
@@ -127,7 +126,7 @@ public final class HuntCommand extends Subcommand {
     private int plant(LabStep step) {
         TestCatalogue catalogue = new TestCatalogue();
         List<TestCase> ofStep = catalogue.select(List.of(step.name()));
-        Baseline baseline = measureBaseline(catalogue, step);
+        Baseline baseline = measureBaseline(step);
         if (baseline.among(ofStep).isEmpty()) {
             printNotice(Text.format("hunt.not-passed", step.name()));
             return ExitCode.FAILURE;
@@ -183,21 +182,12 @@ public final class HuntCommand extends Subcommand {
     }
 
     /** The progress stays as it is. */
-    private Baseline measureBaseline(TestCatalogue catalogue, LabStep step) {
+    private Baseline measureBaseline(LabStep step) {
         printLine(Text.format("hunt.checking", step.lab()));
         ProgressLine line = new ProgressLine(err());
-        Baseline baseline = Baseline.measure(catalogue, step, gradingOf(home, line), HuntFolder.codeIn(home));
+        Baseline baseline = Baseline.measure(home, step, "mine", HuntFolder.codeIn(home), Optional.empty(), line);
         line.clear();
         return baseline;
-    }
-
-    /** A grading of the student's code in {@code folder}, with the default seed. */
-    static Grading gradingOf(Path folder, Grading.Progress progress) {
-        return gradingOf(folder, OWN_CODE, progress);
-    }
-
-    static Grading gradingOf(Path folder, ImplementationChoice code, Grading.Progress progress) {
-        return new Grading(folder, code, 1, Runtime.getRuntime().availableProcessors(), progress);
     }
 
     private void printInstructions(HuntFolder hunt) {

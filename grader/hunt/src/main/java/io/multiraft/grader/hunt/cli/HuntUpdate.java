@@ -8,10 +8,7 @@ import io.multiraft.grader.hunt.HuntFolder;
 import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.hunt.search.BugSearch;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.ProgressLine;
-import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -54,9 +51,8 @@ record HuntUpdate(HuntFolder hunt, PrintWriter err) {
         try (TemporaryFolder folder = new TemporaryFolder("lab-hunt")) {
             FileAccess.writeAll(folder.path(), original);
             ProgressLine line = new ProgressLine(err);
-            Grading grading = HuntCommand.gradingOf(
-                    home, ImplementationChoice.all(folder.path().toString()), line);
-            Baseline baseline = Baseline.measure(new TestCatalogue(), hunt.step(), grading, original);
+            Baseline baseline =
+                    Baseline.measure(home, hunt.step(), folder.path().toString(), original, Optional.empty(), line);
             line.clear();
             // the student may have edited other files of the copy, so a known hash of the original stays
             String hash = hunt.baseline().map(Baseline::original).orElse(baseline.original());

@@ -15,12 +15,10 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
-import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.run.GradingProgress;
 import io.multiraft.grader.run.QuickRuns;
-import io.multiraft.grader.run.RunSeeds;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
@@ -55,14 +53,7 @@ public final class BugSearch implements AutoCloseable {
         code = HuntFolder.codeIn(submission);
         Baseline baseline = request.baseline();
         if (baseline == null) {
-            Grading grading = new Grading(
-                    home,
-                    ImplementationChoice.all(submission.toString()),
-                    RunSeeds.from(1),
-                    isolation,
-                    /* jobs= */ 1,
-                    (completed, total, events) -> {});
-            baseline = Baseline.measure(catalogue, step, grading, code);
+            baseline = Baseline.measure(home, step, submission.toString(), code, isolation, GradingProgress.NONE);
         }
         StepCode stepCode = new StepCode(step, code, Skeleton.allFiles(home));
         runs = new QuickRuns(

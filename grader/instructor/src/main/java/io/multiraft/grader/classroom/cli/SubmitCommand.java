@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import io.multiraft.grader.classroom.LabOptions;
 import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
 import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.classroom.submission.StudentCode;
@@ -25,7 +24,10 @@ import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Step;
-import io.multiraft.grader.run.Grading;
+import io.multiraft.grader.report.Purpose;
+import io.multiraft.grader.run.GradingProgress;
+import io.multiraft.grader.run.GradingRequest;
+import io.multiraft.grader.run.Selection;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,16 +148,13 @@ public final class SubmitCommand extends Subcommand {
 
     private int grade(String chosen, GradedWork work, Path code, Path archive) {
         printLine(Text.format("feedback.grading-archive"));
-        LabOptions options = LabOptions.defaults(work.classSchedules());
+        Selection selection =
+                Selection.of(work.tests()).withRandomRuns(schedules == null ? work.classSchedules() : schedules);
+        GradingRequest request =
+                GradingRequest.of(home, Purpose.SUBMISSION, ImplementationChoice.all(code.toString()), selection);
         GradeReport report;
         try {
-            Grading grading = new Grading(
-                    home,
-                    ImplementationChoice.all(code.toString()),
-                    options.seed(),
-                    Runtime.getRuntime().availableProcessors(),
-                    (completed, total, events) -> {});
-            report = work.grade(grading, schedules == null ? options.schedules() : schedules, true, code.toString());
+            report = work.grade(request, GradingProgress.NONE).report();
         } catch (ImplementationException e) {
             err().println(e.text().shown());
             printLine(Text.format("feedback.archive-gets-no-points", archive));

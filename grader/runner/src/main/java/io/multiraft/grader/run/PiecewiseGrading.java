@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import io.multiraft.grader.report.GradeReport;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Grades the tests of a request in pieces, on workers that outlast the grading. It has the stages of a {@link Grading},
+ * but runs no further tests after a failure, so that the failure is reported at once.
+ */
+public final class PiecewiseGrading {
+    private final GradingRequest request;
+    private final TestPlanner planner;
+    private final Scheduler scheduler;
+
+    /** Nothing is compiled or run before the first piece. */
+    public PiecewiseGrading(GradingRequest request, GradingProgress progress) {
+        this.request = request;
+        this.planner = new TestPlanner(request, progress);
+        this.scheduler = new Scheduler(request, progress);
+    }
+
+    /**
+     * Grades some of the tests.
+     *
+     * @throws ImplementationException if the code is missing or does not compile
+     * @throws CancellationException if {@link #cancel} was called
+     */
+    public GradeReport grade(List<TestCase> tests, Workers workers) {
+        try (CrossProcessCheck crossCheck = new CrossProcessCheck()) {
+            return grade(tests, new Processes(workers, crossCheck));
+        }
+    }
+
+    GradeReport grade(List<TestCase> tests, Processes processes) {
+        List<Tally> tallies = scheduler.run(planner.plan(tests), request.seeds(), processes);
+        TaskChecks.classifySteps(tallies, planner.namedTasks(), planner.compiler());
+        return new Reporter(request, planner.compiler(), processes.workers())
+                .report(tallies, planner.notes(), Map.of());
+    }
+
+    /** Ends the grading as soon as possible. Any thread may call this. */
+    public void cancel() {
+        scheduler.cancel();
+    }
+}

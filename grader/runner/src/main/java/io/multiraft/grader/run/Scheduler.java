@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.run;
+
+import com.google.common.primitives.Longs;
+import io.multiraft.grader.campaign.FutureResults;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * The second stage of a {@link Grading}: divides the runs of each planned test into slices, lets workers run the slices,
+ * and collects their outcomes.
+ */
+final class Scheduler {
+    /** Bounds for the number of runs in one request to a worker. The last slice of a test can be smaller. */
+    private static final long MIN_RUNS_PER_SLICE = 20;
+
+    private static final long MAX_RUNS_PER_SLICE = 50;
+
+    private record Slice(Tally tally, RunSeeds seeds, long firstRun, long endRunExclusive) {
+
+        /** Wrong code mostly fails in the first slice of a test, and then the other slices are not needed. */
+        boolean awaitsFirstSlice() {
+            return firstRun > 0 && tally.outcomeOf(0).isEmpty();
+        }
+    }
+
+    private final GradingRequest request;
+    private final GradingProgress progress;
+    private RepeatedCrashes repeatedCrashes = new RepeatedCrashes();
+    private volatile boolean cancelled;
+    private long runsDone;
+    private long runsPlanned;
+    private long events;
+
+    Scheduler(GradingRequest request, GradingProgress progress) {
+        this.request = request;
+        this.progress = progress;
+    }
+
+    /**
+     * Returns a tally for each test, in their order.
+     *
+     * @throws CancellationException if {@link #cancel} was called, or if the sandbox was stopped
+     */
+    List<Tally> run(List<PlannedTest> tests, RunSeeds seeds, Processes processes) {
+        List<Tally> tallies = tests.stream().map(Tally::new).toList();
+        runAll(slicesOf(tallies, seeds), processes);
+        if (cancelled) {
+            throw new CancellationException();
+        }
+        tallies.forEach(tally -> confirm(tally, processes));
+        if (request.isolation().filter(Sandbox::isStopped).isPresent()) {
+            throw new CancellationException();
+        }
+        return tallies;
+    }
+
+    /** Runs tests a second time. Workers that remember a crash or a verdict of the first time are not used again. */
+    List<Tally> runAgain(List<PlannedTest> tests, RunSeeds seeds, Processes processes) {
+        repeatedCrashes = new RepeatedCrashes();
+        if (processes.workers() instanceof WorkerPool pool && !pool.hasCrashed()) {
+            return run(tests, seeds, processes);
+        }
+        try (Workers fresh = Processes.newWorkers(request)) {
+            return run(tests, seeds, new Processes(fresh, processes.crossCheck()));
+        }
+    }
+
+    /** Starts no further slice. Any thread may call this. */
+    void cancel() {
+        cancelled = true;
+    }
+
+    /** Returns all slices in the order of the tests. */
+    private Deque<Slice> slicesOf(List<Tally> tallies, RunSeeds runSeeds) {
+        Deque<Slice> slices = new ArrayDeque<>();
+        for (Tally tally : tallies) {
+            TestCase test = tally.test();
+            if (tally.planned().outcomeWithoutRun().isPresent()) {
+                tally.add(0, tally.planned().outcomeWithoutRun().get());
+                continue;
+            }
+            long runs = test.runs();
+            // the first slice of a test with random runs is the one that a second process repeats
+            long firstSliceEnd = test.hasRandomRuns() ? Math.min(runs, CrossProcessCheck.REPEATED_RUNS) : 0;
+            if (firstSliceEnd > 0) {
+                slices.add(new Slice(tally, runSeeds, 0, firstSliceEnd));
+            }
+            // a test with few runs has long ones, and isolated grading limits the input of a slice
+            long runsPerSlice = Longs.constrainToRange(runs / 4, MIN_RUNS_PER_SLICE, MAX_RUNS_PER_SLICE);
+            for (long from = firstSliceEnd; from < runs; from += runsPerSlice) {
+                slices.add(new Slice(tally, runSeeds, from, Math.min(runs, from + runsPerSlice)));
+            }
+            runsPlanned += runs;
+        }
+        return slices;
+    }
+
+    private void runAll(Deque<Slice> slices, Processes processes) {
+        int threads = processes.workers().requestsAtATime(request.jobs());
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        try {
+            List<Future<?>> running = new ArrayList<>();
+            for (int i = 0; i < threads; i++) {
+                running.add(pool.submit(() -> runSlices(slices, processes)));
+            }
+            running.forEach(FutureResults::await);
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    /**
+     * Confirms a test that has passed: without isolation by its runs in a second process; with isolation by the workers,
+     * which may notice only now that a server cheats.
+     */
+    private static void confirm(Tally tally, Processes processes) {
+        CrossProcessCheck crossCheck = processes.crossCheck();
+        if (tally.failedSlice().isEmpty()) {
+            RunOutcome checked =
+                    crossCheck.verify(tally.test(), tally.outcomeOf(0).orElseThrow());
+            tally.add(0, processes.workers().confirm(tally.test(), checked));
+        }
+        long slice = tally.failedSlice().orElse(0);
+        tally.add(
+                slice,
+                crossCheck.explain(tally.planned(), tally.outcomeOf(slice).orElseThrow(), processes.workers()));
+    }
+
+    private void runSlices(Deque<Slice> slices, Processes processes) {
+        for (Slice slice = nextSlice(slices); slice != null; slice = nextSlice(slices)) {
+            PlannedTest planned = slice.tally().planned();
+            RunRequest.Runs runs = new RunRequest.Runs(
+                    planned.test().method(),
+                    planned.classes(),
+                    slice.seeds().of(planned.test().method(), slice.firstRun(), slice.endRunExclusive()));
+            RunOutcome outcome = repeatedCrashes
+                    .outcomeIfSkipped(planned.test())
+                    .orElseGet(() -> processes.workers().execute(runs));
+            if (request.isolation().isEmpty()) { // isolated workers repeat each server themselves
+                processes.crossCheck().repeat(planned.test(), runs, slice.firstRun() == 0, outcome);
+            }
+            completeSlice(slice, outcome);
+        }
+    }
+
+    private synchronized Slice nextSlice(Deque<Slice> slices) {
+        while (!slices.isEmpty() && !cancelled) {
+            Slice slice = slices.stream()
+                    .filter(each -> !each.awaitsFirstSlice())
+                    .findFirst()
+                    .orElseGet(slices::element);
+            slices.remove(slice);
+            if (slice.tally().isNeeded(slice.firstRun())) {
+                return slice;
+            }
+            runsPlanned -= slice.endRunExclusive() - slice.firstRun();
+        }
+        return null;
+    }
+
+    private synchronized void completeSlice(Slice slice, RunOutcome outcome) {
+        slice.tally().add(slice.firstRun(), outcome);
+        repeatedCrashes.add(slice.tally().test(), outcome);
+        runsDone += slice.endRunExclusive() - slice.firstRun();
+        events += outcome.totals().events();
+        if (outcome instanceof RunOutcome.Failure failure) {
+            progress.failed(slice.tally().test(), failure.finding());
+        }
+        progress.advanced(runsDone, runsPlanned, events);
+    }
+}
