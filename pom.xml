@@ -38,10 +38,11 @@
     <module>grader/system</module>
     <module>grader/clusterpage</module>
     <module>grader/bench</module>
-    <module>grader/instructor</module>
     <module>grader/mutants</module>
     <module>grader/hunt</module>
     <module>grader/explore</module>
+    <module>grader/submission</module>
+    <module>grader/instructor</module>
     <module>grader</module>
     <!-- end -->
   </modules>

@@ -40,10 +40,6 @@
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
-      <artifactId>commons-compress</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.commons</groupId>
       <artifactId>commons-csv</artifactId>
     </dependency>
     <dependency>
@@ -72,7 +68,7 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>grader-explore</artifactId>
+      <artifactId>grader-submission</artifactId>
       <version>${project.version}</version>
     </dependency>
   </dependencies>

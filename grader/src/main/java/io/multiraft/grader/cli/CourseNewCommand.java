@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.classroom.submission.Scope;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
@@ -16,6 +15,7 @@ import io.multiraft.grader.publish.StudentRepository;
 import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.Start;
+import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.text.Language;
 import java.nio.file.Files;
 import java.nio.file.Path;

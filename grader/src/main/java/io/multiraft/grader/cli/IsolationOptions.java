@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -56,7 +55,7 @@ final class IsolationOptions {
         }
         Path code = FileAccess.unchecked(() -> Path.of(implementation).toRealPath());
         Path root = FileAccess.unchecked(home::toRealPath);
-        return !code.startsWith(root) || code.startsWith(root.resolve(ResultFolder.DEFAULT_NAME));
+        return !code.startsWith(root) || code.startsWith(root.resolve(LabHome.CLASS_RESULTS));
     }
 
     /** Refuses to write a {@code report}, which may be null, over the secret. */

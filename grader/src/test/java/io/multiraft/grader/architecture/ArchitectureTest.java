@@ -14,11 +14,13 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The rules for dependencies between packages that the Maven modules do not enforce. */
 class ArchitectureTest {
+    private static final String EXTRAS = "bench|client|clusterpage|instructor|system";
     private static final JavaClasses EVERYTHING = importEverything();
 
     private static JavaClasses importEverything() {
@@ -120,13 +122,45 @@ class ArchitectureTest {
     /** {@code .ci/release} does not repeat the mutants after a change of these modules. */
     @Test
     void mutantsAreGradedWithoutTheModulesOfOtherCommands() {
-        String others = ".*/(grader/|lib/(grader-)?)(bench|client|clusterpage|explore|instructor|system)[/-].*";
-        assertThat(EVERYTHING.get("io.multiraft.grader.cli.MutantsCommand").getDirectDependenciesFromSelf().stream()
-                        .map(dependency -> dependency.getTargetClass())
-                        .filter(type -> type.getSource().stream()
-                                .anyMatch(source -> source.getUri().toString().matches(others)))
-                        .map(type -> type.getSimpleName()))
-                .containsOnly("Quantity");
+        assertThat(usedBy(
+                        Stream.of(EVERYTHING.get("io.multiraft.grader.cli.MutantsCommand")),
+                        EXTRAS + "|explore|submission"))
+                .isEmpty();
+    }
+
+    @Test
+    void theCoreNeedsNoExtra() {
+        Set<String> commandsOfExtras = Set.of(
+                "Lab",
+                "TrainingRun",
+                "ClusterCommand",
+                "ClusterUpCommand",
+                "LiveCommand",
+                "LiveRunner",
+                "CourseCommand",
+                "CourseNewCommand",
+                "CourseUpdateCommand",
+                "CheckCommand");
+        Stream<JavaClass> core = EVERYTHING.stream()
+                .filter(type -> !isIn(EXTRAS, type))
+                .filter(type ->
+                        !commandsOfExtras.contains(type.getName().replaceAll("^io.multiraft.grader.cli.|\\$.*", "")));
+        assertThat(usedBy(core, EXTRAS)).isEmpty();
+        assertThat(usedBy(Stream.of(EVERYTHING.get("io.multiraft.grader.cli.Lab")), EXTRAS))
+                .isNotEmpty();
+    }
+
+    /** The dependencies of {@code users} on classes in the modules whose names match {@code modules}. */
+    private static Stream<String> usedBy(Stream<JavaClass> users, String modules) {
+        return users.flatMap(user -> user.getDirectDependenciesFromSelf().stream())
+                .filter(dependency -> isIn(modules, dependency.getTargetClass()))
+                .map(dependency -> dependency.getDescription());
+    }
+
+    private static boolean isIn(String modules, JavaClass type) {
+        String location = ".*/(grader/|lib/(grader-)?)(" + modules + ")[/-].*";
+        return type.getSource().stream()
+                .anyMatch(source -> source.getUri().toString().matches(location));
     }
 
     /** The system's clock goes on while a grading is suspended, so a limit must use {@code RunningTime}. */
@@ -135,8 +169,10 @@ class ArchitectureTest {
         String usesClock = "java.lang.System.(nanoTime|currentTimeMillis)\\(.*|.*Stopwatch.create.*"
                 + "|.*CompletableFuture.delayedExecutor.*|(java|com.google)\\..*\\(.*long, java.util.concurrent.TimeUnit\\)";
         assertThat(EVERYTHING.stream()
-                        .filter(type -> type.getPackageName()
-                                .matches("io.multiraft.grader.(classroom.*|run|isolation|load|hunt.search|puzzle)"))
+                        .filter(
+                                type -> type.getPackageName()
+                                        .matches(
+                                                "io.multiraft.grader.(classroom.*|submission|run|isolation|load|hunt.search|puzzle)"))
                         .flatMap(type -> type.getMethodCallsFromSelf().stream())
                         .filter(call -> call.getTarget().getFullName().matches(usesClock))
                         .map(call -> call.getOriginOwner().getSimpleName() + " " + call.getName()))

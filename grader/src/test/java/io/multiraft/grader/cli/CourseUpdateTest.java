@@ -4,11 +4,11 @@ package io.multiraft.grader.cli;
 import static io.multiraft.grader.testing.SampleFiles.LAB1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.classroom.submission.DownloadArchive;
-import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.submission.DownloadArchive;
+import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.Map;

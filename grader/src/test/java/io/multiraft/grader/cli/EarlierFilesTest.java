@@ -4,7 +4,6 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
@@ -12,6 +11,7 @@ import io.multiraft.grader.run.StoredSchedule;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
+import io.multiraft.grader.submission.DownloadArchive;
 import io.multiraft.grader.testing.Releases;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.Points;
@@ -13,6 +12,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.mutants.TaskStages;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.SkeletonFolder;
+import io.multiraft.grader.submission.DownloadArchive;
 import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Language;
 import java.io.IOException;

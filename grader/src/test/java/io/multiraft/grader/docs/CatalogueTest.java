@@ -44,8 +44,8 @@ class CatalogueTest {
     /** Code whose output only instructors and maintainers read, and GraderBuild, which runs before there is a jar. */
     private static final Pattern NOT_FOR_STUDENTS = Pattern.compile(".*/grader/("
             + "(skeleton|live|bench|mutants(/generated)?|publish|classroom/(roster|similarity|download))/\\w+"
-            + "|classroom/(cli/|table/)?(?!SubmissionResult|SubmitCommand|LabGrade)\\w+"
-            + "|classroom/\\w+/(DownloadArchive|Submission|Classroom50Result)"
+            + "|classroom/(cli/|table/)?(?!SubmissionResult|LabGrade)\\w+"
+            + "|classroom/export/Classroom50Result|submission/(DownloadArchive|Submission)"
             + "|cli/(Course\\w*|Live\\w*|MutantsCommand|RebasePatchesCommand|Main)"
             + "|options/Part|launcher/GraderBuild)\\.java");
 

@@ -4,11 +4,11 @@ package io.multiraft.grader.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.mutants.BadPatchException;
 import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchedReference;
+import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;

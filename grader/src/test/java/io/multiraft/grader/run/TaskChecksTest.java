@@ -41,6 +41,7 @@ class TaskChecksTest {
     private Path repository;
 
     private final List<TestCase> failedTests = new ArrayList<>();
+    private final List<String> earlierLabs = new ArrayList<>();
 
     @Test
     void aTaskSelectsItsCheckWhoseOwnTestsAreInNoWholeGrading() {
@@ -293,6 +294,23 @@ class TaskChecksTest {
                 .contains("total 1/1");
     }
 
+    @Test
+    void aCheckOfStep2DDoesNotGradeLab1ButATestWithPointsDoes() {
+        // the name of the folder makes the code new, so that no result of lab 1 is in the cache
+        write(
+                "2D",
+                2,
+                "PendingReads",
+                "class PendingReads",
+                "/* " + repository.getFileName() + " */ class PendingReads");
+
+        assertThat(grade("2Dtask1")).contains("next is task 2");
+        assertThat(earlierLabs).isEmpty();
+
+        grade(RunFixture.CATALOGUE.select(List.of("2D")).get(0).name());
+        assertThat(earlierLabs).containsExactly("lab1");
+    }
+
     private void write(String step, int done, String type, String correct, String wrong) {
         new TaskStages(HOME, LabStep.named(step)).write(done, repository);
         edit(type, correct, wrong);
@@ -331,6 +349,11 @@ class TaskChecksTest {
         GradingProgress progress = new GradingProgress() {
             @Override
             public void advanced(long completed, long total, long events) {}
+
+            @Override
+            public void gradingEarlierLab(String lab) {
+                earlierLabs.add(lab);
+            }
 
             @Override
             public void failed(TestCase test, Finding finding) {

@@ -8,7 +8,7 @@ import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
-import io.multiraft.grader.classroom.submission.UploadDetails;
+import io.multiraft.grader.submission.UploadDetails;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.download.Origin;
-import io.multiraft.grader.classroom.submission.Submission;
+import io.multiraft.grader.submission.Submission;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;

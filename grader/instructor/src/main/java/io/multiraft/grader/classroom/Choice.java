@@ -6,7 +6,7 @@ import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
-import io.multiraft.grader.classroom.submission.UploadDetails;
+import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Release;
+import io.multiraft.grader.submission.StudentCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.multiraft.grader.classroom.roster.MoodleStatus;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
-import io.multiraft.grader.classroom.submission.Scope;
+import io.multiraft.grader.submission.Scope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,10 +2,10 @@
 package io.multiraft.grader.classroom;
 
 import io.multiraft.grader.classroom.roster.MarkSheets;
-import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.hunt.Baseline;
 import io.multiraft.grader.hunt.PlantedBug;
+import io.multiraft.grader.submission.FileNames;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.PrivateFiles;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.report.ShellWords;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -50,9 +51,6 @@ public record ResultFolder(Path root) {
     /** The name of the file with the instructor's rules. */
     public static final String RULES = "class.toml";
 
-    /** The name of the folder unless the instructor chooses one. */
-    public static final String DEFAULT_NAME = "results";
-
     private static final String ORDER = "assignments.json";
     private static final String INPUTS = "inputs.json";
 
@@ -89,7 +87,8 @@ public record ResultFolder(Path root) {
 
     /** The command {@code ./lab class} with these {@code words}, for this folder. */
     public String command(String words) {
-        return "./lab class " + words + (root.equals(Path.of(DEFAULT_NAME)) ? "" : " --results " + quoted(root));
+        return "./lab class " + words
+                + (root.equals(Path.of(LabHome.CLASS_RESULTS)) ? "" : " --results " + quoted(root));
     }
 
     /**

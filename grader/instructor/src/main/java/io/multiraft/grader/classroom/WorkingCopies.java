@@ -2,8 +2,8 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Iterables;
-import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.submission.StudentCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -13,6 +13,7 @@ import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.skeleton.Skeleton;
+import io.multiraft.grader.submission.GradedWork;
 import io.multiraft.grader.text.Columns;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;

@@ -2,20 +2,18 @@
 package io.multiraft.grader.publish;
 
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.ZipArchives;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import java.util.zip.ZipOutputStream;
 
 /**
  * The content of a jar.
@@ -79,22 +77,6 @@ public record Jar(SortedMap<String, byte[]> entries) {
                 all.put(name.substring(0, slash + 1), new byte[0]);
             }
         }
-        return zip(all, TIME);
-    }
-
-    /** A zip archive with exactly these entries, which all have the given {@code time}. */
-    public static byte[] zip(SortedMap<String, byte[]> all, LocalDateTime time) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ZipOutputStream jar = new ZipOutputStream(bytes)) {
-            for (Map.Entry<String, byte[]> entry : all.entrySet()) {
-                ZipEntry header = new ZipEntry(entry.getKey());
-                header.setTimeLocal(time);
-                jar.putNextEntry(header);
-                jar.write(entry.getValue());
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
+        return ZipArchives.of(all, TIME);
     }
 }

@@ -8,6 +8,7 @@ import io.multiraft.grader.course.Publication;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.ReferenceJar;
+import io.multiraft.grader.submission.ReleasedFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,6 +5,9 @@ import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.Points;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.submission.GivenSources;
+import io.multiraft.grader.submission.ReleasedFiles;
+import io.multiraft.grader.text.Quantity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -94,7 +97,7 @@ public final class RepositoryUpdate {
         Stream.concat(Stream.of("grader/lib"), modules.stream().sorted().map(module -> module + "/src/main"))
                 .flatMap(place -> FileAccess.filesIn(folder.resolve(place)).stream())
                 .map(file -> FileAccess.relativePath(folder, file))
-                .filter(name -> name.startsWith("grader/lib/") || GivenFiles.isGivenSource(name))
+                .filter(name -> name.startsWith("grader/lib/") || GivenSources.isGivenSource(name))
                 .forEach(this::removeIfObsolete);
         Stream.of(Course.PATH, Points.PROPERTIES, "grader/classes.txt").forEach(this::removeIfObsolete);
         published.keySet().stream()
@@ -116,7 +119,7 @@ public final class RepositoryUpdate {
 
     private void update(String name, byte[] content) {
         boolean exists = Files.exists(folder.resolve(name));
-        boolean isRequired = PROGRAM.matcher(name).matches() || GivenFiles.isGivenSource(name);
+        boolean isRequired = PROGRAM.matcher(name).matches() || GivenSources.isGivenSource(name);
         if (exists && isSame(name, content)) {
             return;
         } else if (isRequired || (exists ? isAsPublished(name) : !published.containsKey(name))) {

@@ -13,6 +13,7 @@ import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.run.Scenarios;
+import io.multiraft.grader.run.ScenariosPom;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.run.TestSources;
 import io.multiraft.grader.skeleton.Skeleton;

@@ -3,8 +3,8 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.classroom.submission.StudentCode;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,6 @@ package io.multiraft.grader.classroom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.classroom.export.ExportFormat;
-import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.classroom.table.LabGrade;
 import io.multiraft.grader.classroom.table.Numbers;
 import io.multiraft.grader.course.Course;
@@ -14,6 +13,7 @@ import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.puzzle.PuzzleGrading;
+import io.multiraft.grader.submission.DownloadArchive;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.time.Instant;

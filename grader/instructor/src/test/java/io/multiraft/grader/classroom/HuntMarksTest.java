@@ -3,8 +3,8 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.classroom.submission.DownloadArchive;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.submission.DownloadArchive;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.grader.classroom.submission.DownloadArchive;
+import io.multiraft.grader.submission.DownloadArchive;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -148,6 +148,7 @@ class PageNavigationTest {
     void theAddressHasTheNumbersOfTheReportAndBackReturns() throws Exception {
         events.get(20).number = 595; // the test acts after event 595
         events.get(20).kind = EventKind.STEP;
+        events.get(20).lane = null;
         URI page = open(99);
         browser.open(URI.create(page + "#event=595"));
         assertThat(browser.text("#panel h2")).isEqualTo("n5: timer tick");

@@ -11,6 +11,9 @@ public final class LabHome {
     /** Marks the folder of a bug hunt, and names its step. */
     public static final String HUNT_FILE = "hunt-step.txt";
 
+    /** The folder in which the commands of a class keep their results, unless the user names another one. */
+    public static final String CLASS_RESULTS = "results";
+
     private LabHome() {}
 
     /** Root folder of the repository; or the folder of a bug hunt, if its launcher has started the command. */

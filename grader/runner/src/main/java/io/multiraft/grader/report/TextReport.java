@@ -8,7 +8,6 @@ import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
@@ -152,9 +151,8 @@ public final class TextReport {
         lines.forEach(line -> out.println("      " + line));
     }
 
-    /** In a hunt, the name of a task would give away the place of the bug. */
     private boolean namesTasksOf(GradeReport.Lab lab) {
-        return !LabHome.isHunt(home) && !lab.layers().values().stream().allMatch("reference"::equals);
+        return Purpose.of(home).namesPlaces() && !lab.layers().values().stream().allMatch("reference"::equals);
     }
 
     private static String describe(GradeReport.Step step) {
@@ -271,7 +269,7 @@ public final class TextReport {
         // in a hunt, finding the place is the exercise, and the rule is revealed at its end
         Optional<FailureOrigin> origin = Optional.ofNullable(test.step())
                 .flatMap(LabStep::find)
-                .filter(step -> !LabHome.isHunt(home) && failure.property() != null)
+                .filter(step -> Purpose.of(home).namesPlaces() && failure.property() != null)
                 .map(step -> new FailureOrigin(
                         step,
                         test.name(),

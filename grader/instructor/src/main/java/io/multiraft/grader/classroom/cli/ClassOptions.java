@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.cli;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
+import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.run.TestCatalogue;
 import java.nio.file.Path;
 import java.util.Set;
@@ -11,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /** What the commands that evaluate the results of a class have in common. */
 final class ClassOptions {
-    static final String DEFAULT_RESULTS = ResultFolder.DEFAULT_NAME;
+    static final String DEFAULT_RESULTS = LabHome.CLASS_RESULTS;
 
     @Option(names = "--results", paramLabel = "DIR", defaultValue = DEFAULT_RESULTS)
     private Path folder;

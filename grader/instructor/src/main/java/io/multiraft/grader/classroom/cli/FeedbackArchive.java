@@ -10,10 +10,10 @@ import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.publish.Jar;
+import io.multiraft.grader.files.ZipArchives;
+import io.multiraft.grader.submission.FileNames;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
@@ -201,7 +201,7 @@ final class FeedbackArchive {
     }
 
     synchronized byte[] bytes() {
-        return Jar.zip(files, TIME_OF_ENTRIES);
+        return ZipArchives.of(files, TIME_OF_ENTRIES);
     }
 
     /** What the instructor should know. */

@@ -6,7 +6,7 @@ import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.table.GradeTable;
-import io.multiraft.grader.publish.Quantity;
+import io.multiraft.grader.text.Quantity;
 import java.util.ArrayList;
 import java.util.List;
 

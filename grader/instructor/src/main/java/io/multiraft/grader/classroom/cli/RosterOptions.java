@@ -9,7 +9,7 @@ import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.publish.Quantity;
+import io.multiraft.grader.text.Quantity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@
 package io.multiraft.grader.classroom.download;
 
 import com.google.common.base.Splitter;
-import io.multiraft.grader.classroom.submission.Scope;
-import io.multiraft.grader.classroom.submission.StudentCode;
-import io.multiraft.grader.classroom.submission.Submission;
 import io.multiraft.grader.course.Assignment;
+import io.multiraft.grader.submission.Scope;
+import io.multiraft.grader.submission.StudentCode;
+import io.multiraft.grader.submission.Submission;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

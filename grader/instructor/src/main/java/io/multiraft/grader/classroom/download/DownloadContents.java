@@ -4,7 +4,7 @@ package io.multiraft.grader.classroom.download;
 import io.multiraft.grader.classroom.roster.Match;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.Submission;
+import io.multiraft.grader.submission.Submission;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
-import io.multiraft.grader.classroom.submission.StudentCode;
-import io.multiraft.grader.classroom.submission.UploadDetails;
+import io.multiraft.grader.submission.RejectedSubmissionException;
+import io.multiraft.grader.submission.StudentCode;
+import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.Optional;
 

@@ -3,7 +3,7 @@ package io.multiraft.grader.classroom.download;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Iterables;
-import io.multiraft.grader.classroom.submission.Commit;
+import io.multiraft.grader.submission.Commit;
 import java.util.List;
 import java.util.Map;
 

@@ -2,7 +2,7 @@
 package io.multiraft.grader.classroom.download;
 
 import io.multiraft.grader.classroom.roster.Match;
-import io.multiraft.grader.classroom.submission.Submission;
+import io.multiraft.grader.submission.Submission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
-import io.multiraft.grader.classroom.submission.RejectedSubmissionException;
-import io.multiraft.grader.classroom.submission.Scope;
-import io.multiraft.grader.classroom.submission.StudentCode;
+import io.multiraft.grader.submission.RejectedSubmissionException;
+import io.multiraft.grader.submission.Scope;
+import io.multiraft.grader.submission.StudentCode;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;

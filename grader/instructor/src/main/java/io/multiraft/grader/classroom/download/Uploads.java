@@ -4,7 +4,7 @@ package io.multiraft.grader.classroom.download;
 import io.multiraft.grader.classroom.roster.Match;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
-import io.multiraft.grader.classroom.submission.DownloadArchive;
+import io.multiraft.grader.submission.DownloadArchive;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.roster;
 
-import io.multiraft.grader.classroom.submission.FileNames;
+import io.multiraft.grader.submission.FileNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

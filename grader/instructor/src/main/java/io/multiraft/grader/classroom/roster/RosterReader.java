@@ -2,8 +2,8 @@
 package io.multiraft.grader.classroom.roster;
 
 import io.multiraft.grader.classroom.roster.Sheet.Row;
-import io.multiraft.grader.classroom.submission.FileNames;
 import io.multiraft.grader.sim.UntrustedText;
+import io.multiraft.grader.submission.FileNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

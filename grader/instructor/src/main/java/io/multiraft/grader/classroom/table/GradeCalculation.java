@@ -14,7 +14,7 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.course.Course;
-import io.multiraft.grader.publish.Quantity;
+import io.multiraft.grader.text.Quantity;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.util.ArrayList;
