@@ -11,12 +11,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ./lab mutants --hints} in Chinese: on a sample; {@code .ci/release} runs it on all mutants. */
+/** {@code ./lab mutants --hints} on samples; {@code .ci/release} runs it on all mutants, in Chinese. */
 @Tag("ci")
 class AdviceForMutantsTest {
     @AfterEach
     void selectEnglish() {
         Language.ENGLISH.select();
+    }
+
+    /** In these reports, a peer's reply, a snapshot, a repetition or a client's last request decides what is listed. */
+    @Test
+    void theListedAndTheMarkedEventsAreAboutTheFailure() {
+        LabCommand command = LabCommand.run(
+                "mutants",
+                "--hints",
+                "--seed",
+                "1",
+                "rs-04-snapshot-keeps-conflicting-suffix",
+                "mc-25-removed-leader-stays",
+                "pv-29-old-replies-count-for-quorum",
+                "rs-62-closed-snapshot-used",
+                "cl-41-deadline-timer-left-running",
+                "kl-93-commits-postpone-timeouts",
+                "book-decimal-keys");
+
+        assertThat(command.out()).contains("lists of events: checked 7, incomplete 0");
     }
 
     @Test

@@ -68,7 +68,7 @@ class OtherDesignsTest {
                 .run("theStorageDoesNotGrowHoweverOftenBucketsMove", 1, 1);
 
         assertThat(outcome.message())
-                .contains("still stores \"", "last sent a chunk")
+                .contains("still stores \"", "has sent a Push request")
                 .doesNotContain("Delete request");
     }
 

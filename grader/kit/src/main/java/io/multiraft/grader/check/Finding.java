@@ -84,11 +84,13 @@ public record Finding(Property property, Text facts) {
         return Stream.concat(values, commands).toList();
     }
 
-    /** Finding the types is slow, so the value comes first. An address is the same in every role. */
+    /** An address is the same in every role. Finding the types is slow, so the value comes first. */
     private static boolean names(Text sentence, Argument.Type type, Object value) {
+        if (value instanceof String name) {
+            return sentence.contains(name) || (type != Argument.Type.KEY && sentence.mentions(name));
+        }
         return sentence.contains(value)
-                && (value instanceof String
-                        || new Finding(null, sentence).valuesOf(type).anyMatch(value::equals));
+                && new Finding(null, sentence).valuesOf(type).anyMatch(value::equals);
     }
 
     /** The innermost frame of the code under test that the finding names, such as that of an exception. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.check;
 
 import io.multiraft.grader.sim.BudgetExceeded;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
@@ -87,6 +88,13 @@ public final class RunAnalysis implements RunRecorder, RunAnalyzer.Recorder {
             return new Finding(Property.RPC_BUDGET, exceeded.facts());
         }
         return thrown instanceof Violation violation ? violation.finding() : new Finding(Property.CRASH, Text.EMPTY);
+    }
+
+    /** Facts that name the {@linkplain Finding#subjects subjects} of a failure, also those of an exception in a node. */
+    public static Text subjectsOf(Throwable thrown) {
+        return thrown instanceof NodeFailure crash
+                ? Text.of("sim.node-threw", crash.node(), Text.EMPTY, crash.activityText())
+                : findingOf(thrown).facts();
     }
 
     public Optional<Diagnosis> explain(Finding finding) {

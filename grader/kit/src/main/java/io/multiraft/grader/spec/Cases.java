@@ -64,7 +64,7 @@ public final class Cases {
 
     /**
      * Repeats {@code traffic} as long as {@code continues} accepts the number of rounds so far. The transcript keeps the
-     * first round as one event, and the one in which the traffic itself fails.
+     * first and the last complete round as one event each, and the round in which the traffic itself fails.
      *
      * @param pause lets {@code millis} ms pass
      */
@@ -79,10 +79,15 @@ public final class Cases {
         firstRound.clear();
         sentences.add(event);
         int end = sentences.size();
+        List<Text> lastRound = List.of();
         pause.run();
         for (int rounds = 1; continues.test(rounds); rounds++) {
+            int startOfRound = sentences.size();
             traffic.run();
+            Text round = Text.sentences(sentences.subList(startOfRound, sentences.size()));
+            lastRound = round.isEmpty() ? lastRound : List.of(Text.of("spec.after-similar", round));
             sentences.subList(end, sentences.size()).clear();
+            sentences.addAll(lastRound);
             pause.run();
         }
     }

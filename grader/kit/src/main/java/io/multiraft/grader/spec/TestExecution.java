@@ -2,6 +2,7 @@
 package io.multiraft.grader.spec;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.TodoException;
@@ -56,8 +57,6 @@ public record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optio
     /** The events as the report lists them. */
     List<Text> story() {
         return test.folding()
-                .apply(
-                        test.sentences(),
-                        violation().map(found -> found.finding().facts()).orElse(Text.EMPTY));
+                .apply(test.sentences(), failure.map(RunAnalysis::subjectsOf).orElse(Text.EMPTY));
     }
 }

@@ -42,6 +42,7 @@ final class ScriptStory implements Observer {
     /** For each peer, the sentence about the last entries that it was sent, until it replies. */
     private final Map<Address, Text> unanswered = new HashMap<>();
 
+    private Address senderOfSnapshot;
     private boolean isShortened;
 
     ScriptStory(Simulation simulation) {
@@ -100,6 +101,7 @@ final class ScriptStory implements Observer {
 
     @Override
     public void onBoot(SimNode node) {
+        senderOfSnapshot = node.address(); // until it gets a snapshot, it can only install one that it has stored
         if (node.incarnation() > 1 && !sentences.isEmpty()) {
             repeatable.clear();
             add(Text.of("raft.story.restarts", node.address()));
@@ -112,7 +114,7 @@ final class ScriptStory implements Observer {
             if (report.kind().equals("compacted")) {
                 add(Text.of("raft.story.compacts", node.address(), report.number()));
             } else if (report.kind().equals("installed")) {
-                add(Text.of("raft.story.installs", node.address(), report.number()));
+                add(Text.of("raft.story.installs", node.address(), senderOfSnapshot, report.number()));
             }
         } else if (effect instanceof NodeEffect.Applied applied) {
             sentences.remove(Text.of("raft.story.applies", node.address(), applied.index() - 1));
@@ -154,6 +156,8 @@ final class ScriptStory implements Observer {
                 sentences.remove(unanswered.remove(message.from()));
             }
             describeReply(message).ifPresent(this::addOnce);
+        } else if (message.methodName().equals("InstallSnapshot")) {
+            senderOfSnapshot = message.from();
         }
     }
 

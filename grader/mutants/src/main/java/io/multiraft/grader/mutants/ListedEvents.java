@@ -79,7 +79,9 @@ final class ListedEvents {
                 sentences.stream().filter(each -> subject.isIn(each.words())).reduce((earlier, later) -> later);
         if (last.isEmpty()) {
             return Optional.of("no listed event mentions " + subject.name())
-                    .filter(gap -> hasSentMessage(subject) && listed.stream().noneMatch(subject::isIn));
+                    .filter(gap -> hasSentMessage(subject)
+                            && !isOnlyNodeUnderTest(subject)
+                            && listed.stream().noneMatch(subject::isIn));
         }
         String words = last.get().words();
         String beginning = words.substring(0, Math.min(words.length(), COMPARED_LENGTH));
@@ -88,6 +90,15 @@ final class ListedEvents {
         }
         return Optional.of("the page does not mark the last event of " + subject.name() + ": " + words)
                 .filter(gap -> last.get().isOfNode() && !last.get().isMarked());
+    }
+
+    /** Each step of the test is then about this node, even one that only lets time pass. */
+    private boolean isOnlyNodeUnderTest(Subject subject) {
+        return items(timeline, "lanes")
+                .filter(lane -> !lane.path("role").asText().equals("test"))
+                .map(lane -> lane.path("name").asText())
+                .toList()
+                .equals(List.of(subject.name()));
     }
 
     private boolean hasSentMessage(Subject subject) {

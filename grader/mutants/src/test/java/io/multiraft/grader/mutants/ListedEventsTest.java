@@ -18,7 +18,7 @@ class ListedEventsTest {
     /** The gaps in a run with the three events. n3 has sent a message too, but no sentence says so. */
     private static List<String> gaps(Type type, Object subject, List<String> listed, Integer... marked) {
         String timeline = """
-                {"lanes": [{"name": "n3"}], "messages": [{"from": 0}], "keyEvents": %s, "events": [
+                {"lanes": [{"name": "n3", "role": "test"}], "messages": [{"from": 0}], "keyEvents": %s, "events": [
                   {"lane": 0, "sentences": ["%s"]}, {"lane": 0, "sentences": ["%s"]}, {"lane": 0, "sentences": ["%s"]}]}
                 """.formatted(List.of(marked), FIRST, SECOND, THIRD);
         return new ListedEvents(listed, Json.parse(timeline, JsonNode.class))

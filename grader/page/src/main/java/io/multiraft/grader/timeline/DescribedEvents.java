@@ -39,7 +39,11 @@ final class DescribedEvents {
         Sentence sentence = new Sentence();
         sentence.text = text;
         sentence.position = events.all().size();
-        if (simulation.isInEvent() && events.current() >= 0 && events.get(events.current()).lane != null) {
+        // the test starts a node outside of any event of the simulation
+        boolean isStarting =
+                events.last().filter(last -> last.kind == EventKind.START).isPresent();
+        if (isStarting
+                || (simulation.isInEvent() && events.current() >= 0 && events.get(events.current()).lane != null)) {
             sentence.event = events.current();
         }
         sentences.add(sentence);

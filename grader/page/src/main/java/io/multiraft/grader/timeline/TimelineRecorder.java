@@ -67,6 +67,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     private final RunAnalysis analysis = new RunAnalysis();
     private LastRequests lastRequests;
     private DescribedEvents described;
+    private List<Integer> listedEvents = List.of();
     private Optional<Diagnosis> diagnosis = Optional.empty();
     private Optional<CallAnalyzer.Cause> causeAmongCalls = Optional.empty();
     private Optional<Mistake> mistake = Optional.empty();
@@ -346,9 +347,10 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
             return ofCalls;
         }
         Timeline timeline = lastSimulation.finish(thrown, simulationCount - 1);
-        if (finding.isPresent()) {
+        thrown.ifPresent(failure -> {
             described.finish();
-        }
+            listedEvents = described.lastAboutEachSubject(new Finding(null, RunAnalysis.subjectsOf(failure)));
+        });
         diagnosis = finding.flatMap(analysis::explain);
         mistake = diagnosis.flatMap(found -> analysis.mistakeIn(found, finding.get(), wasThrownByEvent(thrown.get())));
         return timeline;
@@ -381,18 +383,12 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
                         ? general.followedBy(task, run, found)
                         : general.focusedOn(task, run, found, wrongEvent, cause)))
                 .orElse(general);
-        return code.finish(run, focused.alsoMarking(listedEvents()));
+        return code.finish(run, focused.alsoMarking(listedEvents));
     }
 
     /** The finished {@code timeline} for a page that shows no code. */
     public Timeline withoutCode(Timeline timeline) {
-        return Explanation.plain(timeline).alsoMarking(listedEvents()).timeline();
-    }
-
-    private List<Integer> listedEvents() {
-        return finding.filter(any -> !isDirect)
-                .map(found -> described.lastAboutEachSubject(found))
-                .orElse(List.of());
+        return Explanation.plain(timeline).alsoMarking(listedEvents).timeline();
     }
 
     /** A first mistake explains a stall better than its consequences do. */

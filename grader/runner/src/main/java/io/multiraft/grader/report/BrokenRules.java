@@ -27,14 +27,24 @@ final class BrokenRules {
     static List<String> of(GradeReport.Failure failure, LabStep step, Map<String, String> layers) {
         UnaryOperator<List<String>> cited = rules -> ifFew(ofFaultyLayer(
                 rules.stream().filter(rule -> isOfOwnCode(rule, step, layers)).toList(), failure, step));
-        List<String> ofFinding = cited.apply(failure.rules());
+        List<String> ofFinding = preferringUpTo(step, cited.apply(failure.rules()));
         List<String> ofMistake = cited.apply(Stream.ofNullable(failure.mistake())
                 .flatMap(mistake -> mistake.rules().stream())
-                .filter(rule -> stepNameOf(rule).compareTo(step.name()) <= 0)
+                .filter(rule -> isUpTo(step, rule))
                 .toList());
         List<String> both = ifFew(
                 Stream.concat(ofMistake.stream(), ofFinding.stream()).distinct().toList());
         return both.isEmpty() ? ofFinding : both;
+    }
+
+    /** A test does not need what later steps add, such as compaction, so their rules are no alternative to its own. */
+    private static List<String> preferringUpTo(LabStep step, List<String> rules) {
+        List<String> known = rules.stream().filter(rule -> isUpTo(step, rule)).toList();
+        return known.isEmpty() ? rules : known;
+    }
+
+    private static boolean isUpTo(LabStep step, String rule) {
+        return stepNameOf(rule).compareTo(step.name()) <= 0;
     }
 
     /** The run has no code of a later lab, and the reference breaks no rule where it stands in for an earlier one. */

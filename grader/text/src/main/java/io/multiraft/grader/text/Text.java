@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,7 @@ public final class Text {
     static final String CAPITALIZED = "text.capitalized";
     private static final String OWN_KEYS = "text.";
     private static final String PAGES = "docs/";
+    private static final Pattern BETWEEN_WORDS = Pattern.compile("[^\\w-]+");
 
     /** No words at all. Joined texts leave it out. */
     public static final Text EMPTY = concat();
@@ -147,6 +149,19 @@ public final class Text {
     public boolean contains(Object wanted) {
         return values.stream()
                 .anyMatch(value -> value.equals(wanted) || (value instanceof Text text && text.contains(wanted)));
+    }
+
+    /** Whether {@code address} is a word of this text. The catalogue spells out some, such as that of the only server. */
+    public boolean mentions(String address) {
+        return (!key.startsWith(OWN_KEYS) && hasWord(Catalogue.entry(key).pattern(), address))
+                || values.stream()
+                        .anyMatch(value -> value instanceof Text text
+                                ? text.mentions(address)
+                                : value instanceof String string && hasWord(string, address));
+    }
+
+    private static boolean hasWord(String words, String word) {
+        return words.contains(word) && Arrays.asList(BETWEEN_WORDS.split(words)).contains(word);
     }
 
     /** The value of the parameter {@code name}; empty if this message has no such parameter. */

@@ -5,12 +5,14 @@ import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
 import io.multiraft.grader.lab1.spec.RaftStep.CommandSize;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
@@ -209,8 +211,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             }
             steps.forEach(this::execute);
             finalChecks().examine(extraChecks);
-        } catch (Violation e) {
-            followers.correctTranscript(e.finding().facts());
+        } catch (Violation | NodeFailure e) {
+            followers.correctTranscript(RunAnalysis.subjectsOf(e));
             throw e;
         }
     }

@@ -95,7 +95,7 @@ final class ScriptedRaftFollowers implements Observer {
     }
 
     /**
-     * After a violation, makes the transcript say which replies the server has handled. Of the omitted ones, it gets the
+     * After a failure, makes the transcript say which replies the server has handled. Of the omitted ones, it gets the
      * very last one, and the last one of each peer that the {@code finding} names.
      */
     void correctTranscript(Text finding) {

@@ -8,37 +8,36 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.DeleteReply;
-import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
  * Remembers the last request and the last reply of each handover, to explain why a group waits for a bucket or has not
- * deleted one.
+ * deleted one. A finding gets only the outcome, by which hints are chosen; the line {@code stuck} has the details.
  */
 public final class LastHandoverMessages implements Observer {
     private static final Set<String> METHODS = Set.of("Pull", "Push", "Delete");
 
-    /** A server that has sent a request within this time is assumed to be still waiting for its result. */
+    /** An older request or reply says nothing about what the servers are doing now. */
     private static final long RECENT_MICROS = 1_000_000;
 
     private static final class Messages {
         Message lastRequest;
 
-        /** The reply to {@code lastRequest}; null if none has arrived. */
+        /** The reply to {@code lastRequest}, or else the latest one to an earlier request; null if there is none. */
         Message reply;
 
         boolean isReplyIgnored;
 
-        /** The latest reply to an earlier request; null if there is none. */
-        Message previousReply;
+        boolean hasReplyToLastRequest() {
+            return reply != null && reply.request().id() == lastRequest.id();
+        }
     }
 
     private final Map<Handover, Messages> messagesByHandover = new HashMap<>();
@@ -56,8 +55,6 @@ public final class LastHandoverMessages implements Observer {
         if (!message.isReply() && METHODS.contains(message.methodName())) {
             Messages messages = messagesOf(message);
             messages.lastRequest = message;
-            messages.previousReply = messages.reply == null ? messages.previousReply : messages.reply;
-            messages.reply = null;
             if (message.methodName().equals("Push")) {
                 pushesByBucket.put(HandoverMessages.handoverOf(message).bucket(), messages);
             }
@@ -68,9 +65,7 @@ public final class LastHandoverMessages implements Observer {
     public void onDeliver(Message message) {
         if (message.isReply() && METHODS.contains(message.methodName())) {
             Messages messages = messagesOf(message.request());
-            if (message.request().id() != messages.lastRequest.id()) {
-                messages.previousReply = message;
-            } else if (messages.reply == null) {
+            if (!messages.hasReplyToLastRequest()) {
                 messages.reply = message;
                 messages.isReplyIgnored = simulation.isIgnored(message);
             }
@@ -92,7 +87,7 @@ public final class LastHandoverMessages implements Observer {
     /** The latest reply to a Pull or Push request of {@code transfer}; empty if none has arrived. */
     public Optional<TransferError> lastReply(Transfer transfer) {
         return Optional.ofNullable(messagesByHandover.get(transfer.handover()))
-                .map(messages -> messages.reply != null ? messages.reply : messages.previousReply)
+                .map(messages -> messages.reply)
                 .map(LastHandoverMessages::errorOf);
     }
 
@@ -109,45 +104,28 @@ public final class LastHandoverMessages implements Observer {
                 .map(other -> Text.of(
                         "shard.other-version-requested",
                         transfer.fromGid(),
-                        other.getKey().version(),
-                        describe(other.getValue())))
+                        other.getKey().version()))
                 .orElse(Text.of("shard.not-requested", transfer.fromGid()));
     }
 
-    /** Describes the last Delete request for {@code bucket}, or else its last Push, and the reply, in a sentence. */
+    /** Says in a sentence what has become of the last Delete request for {@code bucket}, or else of its last Push. */
     public Text describeLastDelete(int bucket) {
         Messages messages = deletesByBucket.getOrDefault(bucket, pushesByBucket.get(bucket));
         return messages == null
                 ? Text.of("shard.no-delete-sent")
-                : describe(messages).asSentence();
+                : Text.of("shard.deletion-requested", messages.lastRequest.methodName(), describe(messages));
     }
 
+    /** An old reply to an earlier request does not explain the wait. */
     private Text describe(Messages messages) {
-        Message request = messages.lastRequest;
-        String time = String.format(Locale.ROOT, "%.3f", request.sentMicros() / 1e6);
-        Text sent = switch (request.methodName()) {
-            case "Pull" -> Text.of("shard.last-pull", request.from(), request.to(), time, request.sentEvent());
-            case "Push" -> Text.of("shard.last-push", request.from(), request.to(), time, request.sentEvent());
-            default -> {
-                long version = request.parse(DeleteRequest.parser()).getVersion();
-                yield Text.of("shard.last-delete", request.from(), request.to(), time, request.sentEvent(), version);
-            }
-        };
-        if (messages.reply != null) {
-            return messages.isReplyIgnored
-                    ? Text.of("shard.reply-too-late", sent)
-                    : Text.of("shard.reply-was", sent, errorOf(messages.reply));
-        } else if (simulation.node(request.from()).incarnation() != request.senderIncarnation()) {
-            return Text.of("shard.restarted-before-reply", sent);
-        }
-        long millis = (simulation.nowMicros() - request.sentMicros()) / 1_000;
-        Message previous = messages.previousReply;
-        if (previous == null) {
-            return Text.of("shard.no-reply", sent, millis);
-        }
-        return previous.sentMicros() > simulation.nowMicros() - RECENT_MICROS
-                ? Text.of("shard.recent-reply", sent, previous.from(), errorOf(previous))
-                : Text.of("shard.only-earlier-reply", sent, millis, previous.from(), errorOf(previous));
+        boolean isAnswered = messages.reply != null
+                && !messages.isReplyIgnored
+                && (messages.hasReplyToLastRequest()
+                        || messages.reply.sentMicros() > simulation.nowMicros() - RECENT_MICROS);
+        long event = messages.lastRequest.sentEvent();
+        return isAnswered
+                ? Text.of("shard.reply-was", event, errorOf(messages.reply))
+                : Text.of("shard.no-reply", event);
     }
 
     private static TransferError errorOf(Message reply) {

@@ -54,10 +54,9 @@ class LastHandoverMessagesTest {
             context.call(OLD_OWNER, ShardKvServiceGrpc.getPullMethod(), request, CallOptions.DEFAULT, reply -> {});
         });
         assertThat(lastMessages.explainDelay(waitingFor(0)))
-                .hasToString("g1-1 last asked g2-1 at 0.000 s, and no reply has arrived in the 0 ms since");
+                .hasToString("the sender of the last request has got no reply");
         simulation.runUntil(1_000_000);
-        assertThat(lastMessages.explainDelay(waitingFor(0)))
-                .hasToString("g1-1 last asked g2-1 at 0.000 s, and the reply was NOT_YET");
+        assertThat(lastMessages.explainDelay(waitingFor(0))).hasToString("the last reply was NOT_YET");
         assertThat(lastMessages.explainDelay(waitingFor(5)))
                 .hasToString("no server has sent a Pull or Push request for this handover");
     }
