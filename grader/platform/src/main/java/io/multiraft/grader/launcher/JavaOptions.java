@@ -22,7 +22,8 @@ public final class JavaOptions {
 
     /**
      * The options of each JVM that simulates many runs. A grading is short and executes a lot of different code: with
-     * the usual thresholds and inlining, the optimising compiler would take half of its time.
+     * the usual thresholds and inlining, the optimising compiler would take half of its time. Few objects outlive their
+     * run, and those that do stay for long, so they are copied only once.
      */
     public static final List<String> FOR_SIMULATIONS = List.of(
             "-XX:FreqInlineSize=100",
@@ -30,7 +31,12 @@ public final class JavaOptions {
             "-XX:Tier4InvocationThreshold=20000",
             "-XX:Tier4MinInvocationThreshold=2400",
             "-XX:Tier4CompileThreshold=60000",
+            "-XX:MaxInlineLevel=7",
             "-XX:LoopOptsCount=5",
+            "-XX:LoopUnrollLimit=0",
+            "-XX:-UseLoopPredicate",
+            "-Xmn128m",
+            "-XX:MaxTenuringThreshold=1",
             "-XX:MetaspaceSize=128m");
 
     /** What a command demands of the JVM. The script {@code lab} passes the name. */

@@ -7,6 +7,7 @@ import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.report.PrimaryFailure;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,10 @@ final class FailureAnalyses {
     /** Each recording takes memory in the same worker process. */
     private static final int MAX_THREADS = 3;
 
+    /** Otherwise, the longest analysis would often run alone at the end. */
+    private static final Comparator<Tally> LONGEST_RUN_FIRST = Comparator.comparingLong(
+            tally -> -tally.lastOutcome().lastRun().orElseThrow().events());
+
     private FailureAnalyses() {}
 
     /** Returns the analysis of each test that has failed in {@code brief}, the report without analyses. */
@@ -28,6 +33,7 @@ final class FailureAnalyses {
             Collection<Tally> tallies, GradeReport brief, FailureReporter reporter, int jobs) {
         List<Tally> failed = tallies.stream()
                 .filter(tally -> tally.lastOutcome() instanceof RunOutcome.FailedInRun)
+                .sorted(LONGEST_RUN_FIRST)
                 .toList();
         String primary = PrimaryFailure.of(brief).map(GradeReport.Test::name).orElse("");
         Map<TestCase, Future<Failure>> analyses = new HashMap<>();

@@ -75,6 +75,7 @@ public final class Grading {
         if (request.purpose().fallsBackOnReference()) {
             fallBackOnReference();
         }
+        processes.crossCheck().close(); // it may still repeat runs of a test that has failed since
         notes.addAll(planner.notes());
         GradeReport report = new Reporter(request, planner.compiler(), processes.workers())
                 .report(tallies.values(), notes, changedCode);

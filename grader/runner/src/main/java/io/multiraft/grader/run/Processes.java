@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.report.Purpose;
 import java.util.List;
 
 /** The processes of a grading: the workers that run its tests, and the second process that repeats some of the runs. */
 record Processes(Workers workers, CrossProcessCheck crossCheck) implements AutoCloseable {
-    /** With fewer runs than this, the optimising JIT compiler costs more time than it saves. */
+    /** With fewer runs than this, the optimising JIT compiler costs more time than it saves. So it does in a hunt. */
     private static final long SHORT_GRADING_RUNS = 500;
 
     /** Starts the workers, so that they get ready while the code is compiled. */
@@ -21,7 +22,9 @@ record Processes(Workers workers, CrossProcessCheck crossCheck) implements AutoC
         return Workers.of(
                 request.isolation(),
                 request.jobs(),
-                runs < SHORT_GRADING_RUNS ? WorkerPool.FAST_START_OPTIONS : List.of());
+                runs < SHORT_GRADING_RUNS || request.purpose() == Purpose.HUNT
+                        ? WorkerPool.FAST_START_OPTIONS
+                        : List.of());
     }
 
     @Override

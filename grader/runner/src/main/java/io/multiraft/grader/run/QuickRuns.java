@@ -58,13 +58,16 @@ public final class QuickRuns implements AutoCloseable {
         return original;
     }
 
-    /** The layers with this {@code version} of one package; empty if it does not compile. */
-    public Optional<CompiledLayers> compile(SourceTree version) {
-        // isolated workers keep a process for each version
+    /** Must be called before the runs of each version: isolated workers keep a process for each, and a crash slows others. */
+    public void beginVersion() {
         if (!(workers instanceof WorkerPool pool) || pool.hasCrashed()) {
             workers.close();
             workers = newWorkers();
         }
+    }
+
+    /** The layers with this {@code version} of one package; empty if it does not compile. Any thread may call this. */
+    public Optional<CompiledLayers> compile(SourceTree version) {
         try {
             return Optional.of(original.with(compiler.compile(version)));
         } catch (ImplementationException e) {

@@ -60,12 +60,8 @@ final class WorkerProcess implements AutoCloseable {
 
     /** The JVM options of each process that runs tests, followed by {@code more}. */
     static List<String> jvmOptions(List<String> more) {
-        List<String> options = new ArrayList<>(List.of(
-                "-Xmx1g",
-                "-Xmn128m",
-                "-XX:MaxTenuringThreshold=1",
-                "-Djqwik.database=",
-                Timeouts.current().jvmOption()));
+        List<String> options = new ArrayList<>(
+                List.of("-Xmx1g", "-Djqwik.database=", Timeouts.current().jvmOption()));
         options.addAll(JavaOptions.FOR_SIMULATIONS);
         options.addAll(more);
         return options;

@@ -2,6 +2,8 @@
 package io.multiraft.grader.hunt.search;
 
 import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.multiraft.grader.campaign.FutureResults;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
@@ -27,10 +29,15 @@ import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Tries the {@link Candidates} in a student's code until a {@link BugTrial} finds a good bug. */
 public final class BugSearch implements AutoCloseable {
@@ -43,6 +50,8 @@ public final class BugSearch implements AutoCloseable {
 
     private final BugTrial.Context context;
     private final long startNanos;
+    private final ExecutorService compiler = Executors.newSingleThreadExecutor();
+    private final Map<Edit, Future<Optional<CompiledLayers>>> compilations = new HashMap<>();
 
     /** Prepares the search in the repository {@code submission}, with the tests and the skeleton of {@code home}. */
     public BugSearch(Path home, Path submission, PlantedBug.Request request) {
@@ -132,17 +141,28 @@ public final class BugSearch implements AutoCloseable {
     private Optional<PlantedBug> tryNext(Candidates candidates) {
         Candidates.Candidate candidate = candidates.next();
         Edit change = candidate.change();
-        Optional<CompiledLayers> layers = compile(change.file().path(), change.content());
+        Future<Optional<CompiledLayers>> compilation = startCompiling(change);
+        if (!candidates.isEmpty()) {
+            // compiling takes as long as a trial, which leaves a processor idle most of the time
+            Future<?> unused = startCompiling(candidates.peek().change());
+        }
+        Optional<CompiledLayers> layers = FutureResults.await(compilation);
         if (layers.isEmpty()) {
             candidates.discard(change);
             return Optional.empty();
         }
+        runs.beginVersion();
         BugTrial trial = new BugTrial(context, change, layers.get());
         Optional<PlantedBug> bug = trial.run(candidate.effort());
         if (trial.hasFailure()) {
             candidates.discard(change);
         }
         return bug;
+    }
+
+    private Future<Optional<CompiledLayers>> startCompiling(Edit change) {
+        return compilations.computeIfAbsent(
+                change, any -> compiler.submit(() -> compile(change.file().path(), change.content())));
     }
 
     private Optional<CompiledLayers> compile(String file, byte[] content) {
@@ -156,6 +176,8 @@ public final class BugSearch implements AutoCloseable {
 
     @Override
     public void close() {
+        compiler.shutdown();
+        Uninterruptibles.awaitTerminationUninterruptibly(compiler); // it writes into a folder that is deleted next
         runs.close();
     }
 }

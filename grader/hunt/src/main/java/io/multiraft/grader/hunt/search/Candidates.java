@@ -62,8 +62,13 @@ final class Candidates {
         return remaining.isEmpty();
     }
 
+    /** The candidate that {@link #next} returns, unless it is discarded before. */
+    Candidate peek() {
+        return Collections.min(remaining, Comparator.comparingDouble(this::delayedPosition));
+    }
+
     Candidate next() {
-        Candidate next = Collections.min(remaining, Comparator.comparingDouble(this::delayedPosition));
+        Candidate next = peek();
         remaining.remove(next);
         triedMethods.add(next.change().method());
         return next;
