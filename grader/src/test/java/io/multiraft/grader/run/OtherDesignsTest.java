@@ -3,6 +3,7 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.testing.PatchFixture;
@@ -59,6 +60,19 @@ class OtherDesignsTest {
                 "aPreviousOwnerDeletesItsFrozenCopyOnRequest",
                 "frozenCopiesAreDeletedWhenTheNextOwnerHasThem",
                 "theStorageDoesNotGrowHoweverOftenBucketsMove");
+    }
+
+    @Tag("ci")
+    @Test
+    void aPushWithoutAReplyHasItsOwnHint() {
+        String test = "bucketsMoveCompletelyInEveryOrderOfEvents";
+        RunOutcome outcome = Design.named("tikv")
+                .with("SnapManager", "receiving.remove(id)", "receiving.get(id)")
+                .compileIn(home)
+                .run(test, 1, Integer.MAX_VALUE);
+
+        assertThat(Hints.forFinding(outcome.finding(), "4B", test).question().toString())
+                .contains("where should it get its reply");
     }
 
     @Test

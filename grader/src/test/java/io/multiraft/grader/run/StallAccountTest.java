@@ -32,6 +32,16 @@ class StallAccountTest {
     }
 
     @Test
+    void aFollowerThatRepliesComesBeforeASilentOne() {
+        assertThat(reportOf(
+                        "aFollowerThatLacksDiscardedEntriesGetsASnapshot",
+                        "RaftNode",
+                        "follower.recordMatch\\(chunk.getLastIncludedIndex\\(\\)\\);",
+                        "$0 follower.remove();"))
+                .containsPattern("stuck n3 has confirmed .* n2 has confirmed");
+    }
+
+    @Test
     void aLeaderThatStopsPollingHasLostItsLeadershipSinceItsLastQuery() {
         assertThat(reportOf(
                         "aLeaderKeepsPollingAfterEachFailure",

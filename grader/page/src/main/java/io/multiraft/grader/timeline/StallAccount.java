@@ -31,6 +31,8 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
     /** A younger request, or its reply, may still be on its way. */
     private static final long TRAVEL_MICROS = 100_000;
 
+    private static final long SILENCE_MICROS = 1_000_000;
+
     private record Wait(Awaited awaited, Optional<Exchange> exchange) {}
 
     /** A line for each wait, beginning with those for which a request was sent. The lab knows {@code ofGroups}. */
@@ -56,7 +58,7 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
 
     /**
      * Those that lag. If none does in lab 1, the leader may not have sent what they lack, so all are listed. A fault
-     * explains a follower that it cuts off.
+     * explains a follower that it cuts off, and a silent one comes last, because the leader cannot help it.
      */
     private Stream<Awaited> followers(Finding finding) {
         List<Object> named = finding.valuesOf(Argument.Type.SERVER).toList();
@@ -67,6 +69,7 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
         boolean someLag = ofInterest.stream().anyMatch(requests::lags);
         return ofInterest.stream()
                 .filter(follower -> someLag ? requests.lags(follower) : run.lab() <= 1)
+                .sorted(Comparator.comparing(this::isSilent))
                 .map(follower -> new Awaited(
                         Text.of(
                                 follower.confirmedIndex() == 0 ? "stall.nothing-confirmed" : "stall.confirmed",
@@ -74,6 +77,12 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
                                 follower.confirmedIndex(),
                                 follower.term()),
                         new Awaited.Replication(follower.address())));
+    }
+
+    private boolean isSilent(Follower follower) {
+        return Stream.of(new Awaited.Heartbeats(follower.address()), new Awaited.Replication(follower.address()))
+                .flatMap(purpose -> requests.of(purpose).flatMap(Exchange::reply).stream())
+                .allMatch(reply -> simulation.nowMicros() - reply.sentMicros() > SILENCE_MICROS);
     }
 
     private boolean isReachableByLeader(Follower follower) {
