@@ -85,13 +85,17 @@ class WatchScreenTest {
     @Test
     void onlyAHuntKeepsThePlaceToItself(@TempDir Path folder) {
         FileAccess.writeAll(folder, SampleFiles.below(SampleFiles.LAB1, SampleFiles.skeleton()));
+        assertThat(linesAfterFailureIn(folder)).anyMatch(line -> line.contains("RaftNode"));
+
+        FileAccess.write(folder.resolve(LabHome.HUNT_FILE), "1A");
+        assertThat(linesAfterFailureIn(folder)).noneMatch(line -> line.contains("RaftNode"));
+    }
+
+    private List<String> linesAfterFailureIn(Path folder) {
         WatchScreen inFolder = new WatchScreen(
                 folder, new TestCatalogue(), LabStep.named("1A"), TESTS, Optional.empty(), StepStart.WITHOUT_GAPS);
         inFolder.finished(failed(voteTest(), "n1 voted twice"));
-        assertThat(inFolder.lines(100)).anyMatch(line -> line.contains("RaftNode"));
-
-        FileAccess.write(folder.resolve(LabHome.HUNT_FILE), "1A");
-        assertThat(inFolder.lines(100)).noneMatch(line -> line.contains("RaftNode"));
+        return inFolder.lines(100);
     }
 
     @Test

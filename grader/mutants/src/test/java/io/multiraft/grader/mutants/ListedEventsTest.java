@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.text.Argument;
-import io.multiraft.grader.text.Argument.Type;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +15,7 @@ class ListedEventsTest {
     private static final String THIRD = "n20 puts the key k, which has the value 1.";
 
     /** The gaps in a run with the three events. n3 has sent a message too, but no sentence says so. */
-    private static List<String> gaps(Type type, Object subject, List<String> listed, Integer... marked) {
+    private static List<String> gaps(Argument.Type type, Object subject, List<String> listed, Integer... marked) {
         String timeline = """
                 {"lanes": [{"name": "n3", "role": "test"}], "messages": [{"from": 0}], "keyEvents": %s, "events": [
                   {"lane": 0, "sentences": ["%s"]}, {"lane": 0, "sentences": ["%s"]}, {"lane": 0, "sentences": ["%s"]}]}
@@ -28,30 +27,30 @@ class ListedEventsTest {
 
     @Test
     void theLastEventOfASubjectIsEnough() {
-        assertThat(gaps(Type.SERVER, "n2", List.of("1. " + SECOND), 1)).isEmpty();
-        assertThat(gaps(Type.BUCKET, 1, List.of("1. " + SECOND), 1)).isEmpty();
-        assertThat(gaps(Type.KEY, "k", List.of("1. " + THIRD), 2)).isEmpty();
+        assertThat(gaps(Argument.Type.SERVER, "n2", List.of("1. " + SECOND), 1)).isEmpty();
+        assertThat(gaps(Argument.Type.BUCKET, 1, List.of("1. " + SECOND), 1)).isEmpty();
+        assertThat(gaps(Argument.Type.KEY, "k", List.of("1. " + THIRD), 2)).isEmpty();
     }
 
     @Test
     void anEarlierEventOfTheSubjectIsNotEnough() {
-        assertThat(gaps(Type.SERVER, "n2", List.of(FIRST, THIRD), 0, 1, 2))
+        assertThat(gaps(Argument.Type.SERVER, "n2", List.of(FIRST, THIRD), 0, 1, 2))
                 .containsExactly("the list lacks the last event of n2: " + SECOND);
-        assertThat(gaps(Type.BUCKET, 1, List.of(FIRST, THIRD), 0, 1, 2))
+        assertThat(gaps(Argument.Type.BUCKET, 1, List.of(FIRST, THIRD), 0, 1, 2))
                 .containsExactly("the list lacks the last event of bucket 1: " + SECOND);
     }
 
     @Test
     void thePageMustMarkTheSameEvent() {
-        assertThat(gaps(Type.CLIENT, "n2", List.of(FIRST, SECOND, THIRD), 0, 2))
+        assertThat(gaps(Argument.Type.CLIENT, "n2", List.of(FIRST, SECOND, THIRD), 0, 2))
                 .containsExactly("the page does not mark the last event of n2: " + SECOND);
     }
 
     @Test
     void aNodeThatHasSentAMessageNeedsAnEventEvenIfTheTestHasDescribedNone() {
-        assertThat(gaps(Type.SERVER, "n3", List.of(FIRST, SECOND, THIRD), 0, 1, 2))
+        assertThat(gaps(Argument.Type.SERVER, "n3", List.of(FIRST, SECOND, THIRD), 0, 1, 2))
                 .containsExactly("no listed event mentions n3");
-        assertThat(gaps(Type.SERVER, "n4", List.of(FIRST, SECOND, THIRD), 0, 1, 2))
+        assertThat(gaps(Argument.Type.SERVER, "n4", List.of(FIRST, SECOND, THIRD), 0, 1, 2))
                 .isEmpty();
     }
 }
