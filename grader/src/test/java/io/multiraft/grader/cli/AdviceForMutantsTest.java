@@ -33,9 +33,10 @@ class AdviceForMutantsTest {
                 "rs-62-closed-snapshot-used",
                 "cl-41-deadline-timer-left-running",
                 "kl-93-commits-postpone-timeouts",
-                "book-decimal-keys");
+                "book-decimal-keys",
+                "tx-52-keys-joined-with-separator");
 
-        assertThat(command.out()).contains("lists of events: checked 7, incomplete 0");
+        assertThat(command.out()).contains("lists of events: checked 8, incomplete 0");
     }
 
     @Test

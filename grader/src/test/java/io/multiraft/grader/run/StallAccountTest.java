@@ -36,8 +36,8 @@ class StallAccountTest {
         assertThat(reportOf(
                         "aFollowerThatLacksDiscardedEntriesGetsASnapshot",
                         "RaftNode",
-                        "follower.recordMatch\\(chunk.getLastIncludedIndex\\(\\)\\);",
-                        "$0 follower.remove();"))
+                        "if \\(reply.getDone\\(\\)\\) \\{",
+                        "$0 if (true) return;"))
                 .containsPattern("stuck n3 has confirmed .* n2 has confirmed");
     }
 

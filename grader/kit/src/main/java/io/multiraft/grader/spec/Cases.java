@@ -79,15 +79,15 @@ public final class Cases {
         firstRound.clear();
         sentences.add(event);
         int end = sentences.size();
-        List<Text> lastRound = List.of();
         pause.run();
         for (int rounds = 1; continues.test(rounds); rounds++) {
             int startOfRound = sentences.size();
             traffic.run();
             Text round = Text.sentences(sentences.subList(startOfRound, sentences.size()));
-            lastRound = round.isEmpty() ? lastRound : List.of(Text.of("spec.after-similar", round));
-            sentences.subList(end, sentences.size()).clear();
-            sentences.addAll(lastRound);
+            if (!round.isEmpty()) { // otherwise, the code acts on its own, and each of its actions may matter
+                sentences.subList(end, sentences.size()).clear();
+                sentences.add(Text.of("spec.after-similar", round));
+            }
             pause.run();
         }
     }

@@ -6,6 +6,7 @@ import io.multiraft.grader.text.Argument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -21,12 +22,16 @@ final class ListedEvents {
     /** Report and page may cut a longer sentence at different places. */
     private static final int COMPARED_LENGTH = 300;
 
+    private static final Pattern SERVER_OF_GROUP = Pattern.compile("g(\\d+)-\\w+");
+
     private record Subject(String name, Pattern mention) {
         static Optional<Subject> of(Argument argument) {
             String value = argument.value().toString();
             String word = Pattern.quote(value) + "(?![\\w-])";
             return switch (argument.type()) {
-                case SERVER, CLIENT, KEY -> Optional.of(new Subject(value, Pattern.compile("(?<![\\w-])" + word)));
+                case SERVER, CLIENT -> Optional.of(new Subject(value, Pattern.compile("(?<![\\w-])" + word)));
+                case KEY ->
+                    Optional.of(new Subject(value, Pattern.compile(value.startsWith("\"") ? word : '"' + word + '"')));
                 case BUCKET ->
                     Optional.of(
                             new Subject("bucket " + value, Pattern.compile("[Bb]uckets? (\\d+(, | and ))*" + word)));
@@ -36,6 +41,15 @@ final class ListedEvents {
 
         boolean isIn(String sentence) {
             return mention.matcher(sentence).find();
+        }
+
+        /** Lab 4 tells most events for a whole group, whose servers have names like {@code g1-2}. */
+        boolean hasGroupIn(String sentence) {
+            Matcher server = SERVER_OF_GROUP.matcher(name);
+            return server.matches()
+                    && Pattern.compile("[Gg]roups? (\\[(\\d+, )*)?" + server.group(1) + "\\b")
+                            .matcher(sentence)
+                            .find();
         }
     }
 
@@ -81,7 +95,7 @@ final class ListedEvents {
             return Optional.of("no listed event mentions " + subject.name())
                     .filter(gap -> hasSentMessage(subject)
                             && !isOnlyNodeUnderTest(subject)
-                            && listed.stream().noneMatch(subject::isIn));
+                            && listed.stream().noneMatch(line -> subject.isIn(line) || subject.hasGroupIn(line)));
         }
         String words = last.get().words();
         String beginning = words.substring(0, Math.min(words.length(), COMPARED_LENGTH));

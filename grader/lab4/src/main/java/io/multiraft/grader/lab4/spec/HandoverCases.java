@@ -5,6 +5,7 @@ import static io.multiraft.grader.lab4.spec.ShardCases.ALL_LEAVE;
 import static io.multiraft.grader.lab4.spec.ShardCases.APPEND;
 import static io.multiraft.grader.lab4.spec.ShardCases.DELETE;
 import static io.multiraft.grader.lab4.spec.ShardCases.ELECT_OTHER;
+import static io.multiraft.grader.lab4.spec.ShardCases.GET;
 import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_2;
 import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_3;
 import static io.multiraft.grader.lab4.spec.ShardCases.OTHER_SERVER;
@@ -115,8 +116,16 @@ final class HandoverCases {
                         theConfigurationChangesDuringAHandover(incoming(profile), checks(profile)),
                         theConfigurationChangesDuringAHandover(outgoing(profile), checks(profile)),
                         handoversOutlastLongOutages(profile),
-                        largeHandoversEnd(profile));
+                        largeHandoversEnd(profile),
+                        List.of(aFrozenCopyAnswersNoGet(profile)));
         };
+    }
+
+    /** A Get that does not go through the log has its own check of the owner. */
+    private static Case aFrozenCopyAnswersNoGet(ShardTestProfile profile) {
+        Script script = outgoing(profile);
+        List<ShardStep> frozen = script.upTo(/* stage= */ 1, List.of(move(script.bucket(), script.toGid())));
+        return new Case(SMALL, Cases.concat(frozen, List.of(GET)));
     }
 
     /** The group adopts the version, installs a chunk, proposes the last one, installs it, and gets OK for its Delete. */

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ final class ScriptedBuckets {
     final Simulation simulation;
     final int count;
     final TxnCauseText causes = new TxnCauseText(this::nameOf);
+    final Map<Integer, TxnSender.Exchange> lastRequests = new TreeMap<>();
 
     private final Implementations code;
     private final List<TxnSender> leaders = new ArrayList<>();

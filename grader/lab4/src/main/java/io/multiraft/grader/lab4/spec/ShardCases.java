@@ -92,7 +92,7 @@ final class ShardCases {
     static final ShardStep DELETE = deleteFrom(GROUP_2);
     private static final ShardStep REPEAT_LATEST_REQUEST = new AskAgain(/* back= */ 0);
     private static final ShardStep REPEAT_EARLIER_REQUEST = new AskAgain(/* back= */ 1);
-    private static final ShardStep GET = command(Operation.GET, /* bucket= */ 0);
+    static final ShardStep GET = command(Operation.GET, /* bucket= */ 0);
     static final ShardStep APPEND = command(Operation.APPEND, /* bucket= */ 0);
 
     /** Something that the leader proposes at {@code start}, once {@code preparation} has made it possible. */

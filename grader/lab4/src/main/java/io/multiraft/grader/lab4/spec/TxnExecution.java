@@ -5,10 +5,12 @@ import static io.multiraft.grader.check.Violation.require;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.lab4.spec.TxnStep.Mishap;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.text.Text;
@@ -72,6 +74,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
     @Override
     public void execute(List<S> steps) {
         buckets.boot();
+        Text failure = Text.EMPTY;
         try {
             perform(steps);
             settle();
@@ -81,10 +84,26 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
                 requireNoRecords();
             }
         } catch (Violation e) {
-            throw buckets.causes.explain(e);
+            Violation explained = buckets.causes.explain(e);
+            failure = explained.finding().facts();
+            throw explained;
+        } catch (NodeFailure e) {
+            failure = RunAnalysis.subjectsOf(e);
+            throw e;
         } finally {
             updateStory();
+            tellLastRequestsTo(failure);
         }
+    }
+
+    /** The story leaves out the requests of an undisturbed transaction, but the failure may name their receiver. */
+    private void tellLastRequestsTo(Text failure) {
+        buckets.lastRequests.forEach((bucket, request) -> {
+            String server = ScriptedBuckets.addressOf(bucket).text();
+            if (failure.mentions(server) && sentences().stream().noneMatch(sentence -> sentence.mentions(server))) {
+                record(Text.of("txn.last-request", server, request.name()));
+            }
+        });
     }
 
     final Stream<TxnSender> senders() {

@@ -232,6 +232,7 @@ final class TxnSender implements Buckets {
         }
 
         void call(Consumer<TxnReply> then) {
+            buckets.lastRequests.put(bucket, this);
             KvCommand command = TxnCommands.wrap(TxnCommands.keyIn(bucket, buckets.count), request);
             buckets.call(node.context(), command, reply -> then.accept(TxnCommands.replyIn(reply)));
         }
