@@ -121,11 +121,14 @@ final class HandoverCases {
         };
     }
 
-    /** A Get that does not go through the log has its own check of the owner. */
+    /**
+     * A Get that does not go through the log has its own check of the owner. The write to another bucket comes first,
+     * because the Get could otherwise count as one from before the loss of the bucket.
+     */
     private static Case aFrozenCopyAnswersNoGet(ShardTestProfile profile) {
         Script script = outgoing(profile);
         List<ShardStep> frozen = script.upTo(/* stage= */ 1, List.of(move(script.bucket(), script.toGid())));
-        return new Case(SMALL, Cases.concat(frozen, List.of(GET)));
+        return new Case(ONE_SERVER, Cases.concat(frozen, List.of(USE_BUCKETS, GET)));
     }
 
     /** The group adopts the version, installs a chunk, proposes the last one, installs it, and gets OK for its Delete. */
