@@ -88,7 +88,7 @@ final class Transcript {
                 .replace(folder.toString(), "~")
                 .replace(clone.toString(), "CLONE")
                 .replaceAll("release \\S+ \\(commit \\w+\\)", "release VERSION (commit COMMIT)")
-                .replaceAll("took [\\d.,]+ s \\([\\d,]+ events/s\\)", "took TIME")
+                .replaceAll("took [\\d.,]+ s( \\([\\d,]+ events/s\\))?", "took TIME")
                 .replaceAll("\\(about [^)]+ left\\)", "(about TIME left)");
     }
 
