@@ -35,9 +35,9 @@ class StallAccountTest {
     void aFollowerThatRepliesComesBeforeASilentOne() {
         assertThat(reportOf(
                         "aFollowerThatLacksDiscardedEntriesGetsASnapshot",
-                        "RaftNode",
-                        "if \\(reply.getDone\\(\\)\\) \\{",
-                        "$0 if (true) return;"))
+                        "Progress",
+                        "(?s)(boolean isPaused\\(.*?\\{)(.*state = State.SNAPSHOT;)",
+                        "boolean stuck; $1 if (stuck && state != State.SNAPSHOT) return true; $2 stuck = true;"))
                 .containsPattern("stuck n3 has confirmed .* n2 has confirmed");
     }
 
