@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.campaign;
 
+import com.google.common.base.Throwables;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
@@ -8,7 +9,7 @@ import java.util.concurrent.Future;
 public final class FutureResults {
     private FutureResults() {}
 
-    /** The result of {@code task}. Its failure is a fault of the grader. */
+    /** The result of {@code task}. If it has thrown a runtime exception, so does this method, as if it had run here. */
     public static <T> T await(Future<T> task) {
         try {
             return task.get();
@@ -16,6 +17,7 @@ public final class FutureResults {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the grader was interrupted", e);
         } catch (ExecutionException e) {
+            Throwables.throwIfInstanceOf(e.getCause(), RuntimeException.class);
             throw new IllegalStateException("a thread of the grader failed: " + e.getCause(), e.getCause());
         }
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
+import io.multiraft.grader.campaign.FutureResults;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.report.PrimaryFailure;
@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -46,24 +45,12 @@ final class FailureAnalyses {
                 RunOutcome.FailedInRun outcome = (RunOutcome.FailedInRun) tally.lastOutcome();
                 analyses.put(tally.test(), threads.submit(() -> reporter.analyse(tally.planned(), outcome, budget)));
             }
-            Map<TestCase, Failure> results = Map.copyOf(Maps.transformValues(analyses, FailureAnalyses::resultOf));
+            Map<TestCase, Failure> results = Map.copyOf(Maps.transformValues(analyses, FutureResults::await));
             return (planned, outcome) -> results.containsKey(planned.test())
                     ? results.get(planned.test())
                     : reporter.analyse(planned, outcome);
         } finally {
             threads.shutdownNow();
-        }
-    }
-
-    private static Failure resultOf(Future<Failure> analysis) {
-        try {
-            return analysis.get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("the grading was interrupted", e);
-        } catch (ExecutionException e) {
-            Throwables.throwIfUnchecked(e.getCause());
-            throw new IllegalStateException(e.getCause());
         }
     }
 }
