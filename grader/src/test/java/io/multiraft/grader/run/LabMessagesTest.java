@@ -43,6 +43,20 @@ class LabMessagesTest {
     }
 
     @Test
+    void aBrokenSafetyRuleIsNotCalledWastedWork() {
+        PlantedBug bug = new PlantedBug(
+                home,
+                "aClientRetriesAfterEachTimeout",
+                "Client",
+                "(?s)(void finish\\(.*?)context.cancelTimer\\(ATTEMPT_TIMER\\);",
+                "$1");
+
+        assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
+                .contains("again, although it has reported its result", "(safety rule)")
+                .doesNotContain("wasted work");
+    }
+
+    @Test
     void anIncompleteSnapshotHasTheIndexWithWhichItWasInstalled() {
         assertThat(storyOf(
                         "duplicatedMissingAndForeignChunksDoNotCorruptASnapshot",

@@ -8,6 +8,7 @@ import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.course.RuleKind;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
@@ -329,7 +330,8 @@ public final class TextReport {
                         Text.format("report.label-violated"), failure.property().name());
             }
             paragraphs.printAll(Text.format("report.label-rule"), BrokenRules.lines(rules));
-            if (!rules.isEmpty() && failure.isOnlyCost()) {
+            // labs share findings, so the rule of cost may belong to another lab than the cited rules
+            if (failure.isOnlyCost() && RuleKind.isOnlyCost(failure.property(), rules)) {
                 paragraphs.print("", Text.format("report.only-cost"));
             }
             failure.faultyLayer()
