@@ -42,7 +42,9 @@ final class ScriptStory implements Observer {
     /** For each peer, the sentence about the last entries that it was sent, until it replies. */
     private final Map<Address, Text> unanswered = new HashMap<>();
 
-    private Address senderOfSnapshot;
+    /** For each server, who has last sent it a chunk of a snapshot. A restart keeps it, as it keeps the chunks. */
+    private final Map<Address, Address> snapshotSenders = new HashMap<>();
+
     private boolean isShortened;
 
     ScriptStory(Simulation simulation) {
@@ -101,7 +103,6 @@ final class ScriptStory implements Observer {
 
     @Override
     public void onBoot(SimNode node) {
-        senderOfSnapshot = node.address(); // until it gets a snapshot, it can only install one that it has stored
         if (node.incarnation() > 1 && !sentences.isEmpty()) {
             repeatable.clear();
             add(Text.of("raft.story.restarts", node.address()));
@@ -114,7 +115,11 @@ final class ScriptStory implements Observer {
             if (report.kind().equals("compacted")) {
                 add(Text.of("raft.story.compacts", node.address(), report.number()));
             } else if (report.kind().equals("installed")) {
-                add(Text.of("raft.story.installs", node.address(), senderOfSnapshot, report.number()));
+                Address sender = snapshotSenders.get(node.address());
+                add(
+                        sender == null
+                                ? Text.of("raft.story.installs-unsent", node.address(), report.number())
+                                : Text.of("raft.story.installs", node.address(), sender, report.number()));
             }
         } else if (effect instanceof NodeEffect.Applied applied) {
             sentences.remove(Text.of("raft.story.applies", node.address(), applied.index() - 1));
@@ -157,7 +162,7 @@ final class ScriptStory implements Observer {
             }
             describeReply(message).ifPresent(this::addOnce);
         } else if (message.methodName().equals("InstallSnapshot")) {
-            senderOfSnapshot = message.from();
+            snapshotSenders.put(message.to(), message.from());
         }
     }
 

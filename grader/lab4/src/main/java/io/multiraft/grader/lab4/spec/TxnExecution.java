@@ -101,7 +101,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
         buckets.lastRequests.forEach((bucket, request) -> {
             String server = ScriptedBuckets.addressOf(bucket).text();
             if (failure.mentions(server) && sentences().stream().noneMatch(sentence -> sentence.mentions(server))) {
-                record(Text.of("txn.last-request", server, request.name()));
+                record(Text.of("txn.last-request", request.name()));
             }
         });
     }

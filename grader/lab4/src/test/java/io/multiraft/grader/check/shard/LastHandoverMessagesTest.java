@@ -54,7 +54,7 @@ class LastHandoverMessagesTest {
             context.call(OLD_OWNER, ShardKvServiceGrpc.getPullMethod(), request, CallOptions.DEFAULT, reply -> {});
         });
         assertThat(lastMessages.explainDelay(waitingFor(0)))
-                .hasToString("the sender of the last request has got no reply");
+                .hasToString("the sender of the last request has got no reply in time");
         simulation.runUntil(1_000_000);
         assertThat(lastMessages.explainDelay(waitingFor(0))).hasToString("the last reply was NOT_YET");
         assertThat(lastMessages.explainDelay(waitingFor(5)))
