@@ -57,8 +57,9 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
     }
 
     /**
-     * Those that lag. If none does in lab 1, the leader may not have sent what they lack, so all are listed. A fault
-     * explains a follower that it cuts off, and a silent one comes last, because the leader cannot help it.
+     * Those that lag. If none does in lab 1, the leader may not have sent what they lack, so all are listed. A
+     * follower that a fault cuts off is left out, unless the finding names it. A follower that does not reply comes
+     * last, because its silence explains why it lags.
      */
     private Stream<Awaited> followers(Finding finding) {
         List<Object> named = finding.valuesOf(Argument.Type.SERVER).toList();

@@ -6,7 +6,10 @@ import java.util.List;
 
 /** The processes of a grading: the workers that run its tests, and the second process that repeats some of the runs. */
 record Processes(Workers workers, CrossProcessCheck crossCheck) implements AutoCloseable {
-    /** With fewer runs than this, the optimising JIT compiler costs more time than it saves. So it does in a hunt. */
+    /**
+     * With fewer runs than this, the optimising JIT compiler costs more time than it saves. A hunt does without that
+     * compiler too, however many runs it has.
+     */
     private static final long SHORT_GRADING_RUNS = 500;
 
     /** Starts the workers, so that they get ready while the code is compiled. */

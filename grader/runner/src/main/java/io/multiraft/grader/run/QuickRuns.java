@@ -58,7 +58,10 @@ public final class QuickRuns implements AutoCloseable {
         return original;
     }
 
-    /** Must be called before the runs of each version: isolated workers keep a process for each, and a crash slows others. */
+    /**
+     * Replaces the workers if earlier versions would burden the next one: isolated workers keep a process for each
+     * version, and a pool is slower after a crash.
+     */
     public void beginVersion() {
         if (!(workers instanceof WorkerPool pool) || pool.hasCrashed()) {
             workers.close();
