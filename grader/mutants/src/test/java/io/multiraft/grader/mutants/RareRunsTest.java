@@ -28,6 +28,12 @@ class RareRunsTest {
     }
 
     @Test
+    void aScriptedCandidateHasAHigherTermThanItsLastEntry() throws Exception {
+        assertThat(run("validates-messages", "aServerFollowsFigure2WhenItReplicatesEntries", 21948978456948L))
+                .isInstanceOf(RunOutcome.Passed.class);
+    }
+
+    @Test
     void aClientThatWaitsForAConfigurationIsNotIdle() throws Exception {
         RunOutcome outcome =
                 run("client-backoff-grows", "aClientFindsTheRightGroupInEveryOrderOfEvents", 148636692173322L);

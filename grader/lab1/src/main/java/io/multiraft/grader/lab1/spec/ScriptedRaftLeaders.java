@@ -78,8 +78,8 @@ final class ScriptedRaftLeaders {
 
     void requestVote(RequestVote step) {
         ScriptedRaftPeer candidate = step.candidate().from(peers);
+        catchUp(candidate, step.missingEntries()); // it adopts the leader's term, so it must choose its own afterwards
         long term = termOf(candidate, step.termOffset());
-        catchUp(candidate, step.missingEntries());
         RequestVoteRequest request = startElection(candidate, term);
         int votes = step.reachesPeers() ? 1 + votesOfPeers(candidate, request) : 1;
         RequestVoteReply reply = requestVote(candidate, request);
