@@ -34,6 +34,12 @@ class RareRunsTest {
     }
 
     @Test
+    void aClientThatQueriesAtItsStartGetsNoConfigurationFromCrashedServers() throws Exception {
+        assertThat(run("client-queries-config-at-start", "aRoutingClientKeepsQueryingUntilTheDeadline", 1))
+                .isInstanceOf(RunOutcome.Passed.class);
+    }
+
+    @Test
     void aClientThatWaitsForAConfigurationIsNotIdle() throws Exception {
         RunOutcome outcome =
                 run("client-backoff-grows", "aClientFindsTheRightGroupInEveryOrderOfEvents", 148636692173322L);

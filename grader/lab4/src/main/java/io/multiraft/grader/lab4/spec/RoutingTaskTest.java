@@ -105,6 +105,7 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
     public void execute(List<Void> none) {
         List<Address> servers = GROUPS.values().stream().flatMap(List::stream).toList();
         ReplyingServers.addTo(simulation, servers, MILLI, this::recordAndReply);
+        configClient.setDown(task == RoutingTask.END); // before the client starts, because it may query at once
         client = ClientNode.ofStore(
                 simulation, CLIENT, () -> factory.create(configClient, KvClientOptions.DEFAULT.withDeadline(DEADLINE)));
         record(Text.of("routing-task.owner", latestVersion, BUCKET, FIRST_OWNER));
@@ -133,7 +134,6 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
      */
     private void end() {
         record(Text.of("shard-spec.config-servers-crash"));
-        configClient.setDown(true);
         int whileIdle = countQueriesWithin(4 * WAIT_MILLIS);
         submit(PUT);
         awaitDeadline();
