@@ -40,6 +40,7 @@ final class RandomSemester {
     private final SemesterModel model;
 
     private final Map<String, Integer> maxima;
+    private final Map<String, Integer> bonuses = new HashMap<>();
 
     /** The two assignments that are graded, the earlier one first. */
     private final List<String> names;
@@ -92,6 +93,7 @@ final class RandomSemester {
         List<RandomCourse> courses = RandomCourse.all();
         RandomCourse course = courses.get(random.nextInt(courses.size()));
         you.course(course.file());
+        bonuses.putAll(course.bonuses());
         return course.maxima();
     }
 
@@ -182,7 +184,7 @@ final class RandomSemester {
 
     private String grade(String name, boolean mayChangeSettings) {
         SemesterModel.Lab lab = model.labs.computeIfAbsent(name, any -> new SemesterModel.Lab());
-        lab.max = maxima.get(name);
+        lab.outOf = maxima.get(name) > 0 ? maxima.get(name) : bonuses.get(name);
         String command = "grade " + name + " " + download(name);
         if (lab.teams == null || random.nextInt(3) == 0) {
             lab.teams = IntStream.range(0, SemesterModel.STUDENTS)

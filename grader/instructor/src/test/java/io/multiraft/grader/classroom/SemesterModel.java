@@ -51,7 +51,9 @@ final class SemesterModel {
         /** The late days of the student {@link #WITHOUT_TIMES}; null until the instructor enters them. */
         Integer enteredDays;
 
-        int max;
+        /** The points that make 100%: the maximum, or the bonus of an assignment that has nothing else. */
+        int outOf;
+
         List<Integer> teams;
         int seed;
 
@@ -112,7 +114,7 @@ final class SemesterModel {
             freeDays = left;
             String cell = upload == null ? "0" : cells.size() == 1 ? Iterables.getOnlyElement(cells) : "";
             if (isSet) {
-                cell = knowsMaximum(lab) ? Numbers.text(lab.max * (double) lab.percents.get(student) / 100) : "";
+                cell = knowsMaximum(lab) ? Numbers.text(lab.outOf * (double) lab.percents.get(student) / 100) : "";
             }
             grades.put(name, new Grade(upload, cell));
         }
