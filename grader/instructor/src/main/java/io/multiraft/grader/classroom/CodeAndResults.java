@@ -84,14 +84,23 @@ public final class CodeAndResults {
         if (!result.dependsOnSettings()) {
             return Scoring.UNKNOWN;
         }
-        Scoring stored = scorings.computeIfAbsent(
-                result.settings().grader(),
-                version -> JsonFiles.read(fileOfGrader(SCORINGS, version), Scoring.class)
-                        .orElse(null));
-        if (stored != null) {
-            return stored;
-        }
-        return result.report() == null ? Scoring.UNKNOWN : Scoring.of(result.report());
+        return storedScoringOf(result)
+                .orElseGet(() -> result.report() == null ? Scoring.UNKNOWN : Scoring.of(result.report()));
+    }
+
+    /** The bonus that {@code result} could have earned. Like the maximum, it is also known without a verdict. */
+    public long bonusOf(SubmissionResult result) {
+        return result.isVerdict()
+                ? scoringOf(result).bonus()
+                : storedScoringOf(result).map(Scoring::bonus).orElse(0L);
+    }
+
+    private Optional<Scoring> storedScoringOf(SubmissionResult result) {
+        return Optional.ofNullable(result.settings())
+                .map(settings -> scorings.computeIfAbsent(
+                        settings.grader(),
+                        version -> JsonFiles.read(fileOfGrader(SCORINGS, version), Scoring.class)
+                                .orElse(null)));
     }
 
     private Path fileOfGrader(String subfolder, String version) {

@@ -5,6 +5,7 @@ import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.testing.SampleFiles;
 import java.util.stream.IntStream;
 import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -20,6 +21,12 @@ class SemesterPropertyTest {
     @Property(tries = 1, seed = "1", shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
     void aSemesterFollowsTheModel(@ForAll long seed) {
         play(seed, 16);
+    }
+
+    @Tag("ci")
+    @Example
+    void aShareOfABonusStaysSetWhileNoResultHasAVerdict() {
+        play(-8942, 20);
     }
 
     @Tag("release")

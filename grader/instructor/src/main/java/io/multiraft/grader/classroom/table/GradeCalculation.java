@@ -113,7 +113,7 @@ final class GradeCalculation {
         long max =
                 byRow.values().stream().mapToLong(SubmissionResult::max).max().orElse(0);
         long bonus = byRow.values().stream()
-                .mapToLong(result -> semester.lab(lab).store().scoringOf(result).bonus())
+                .mapToLong(semester.lab(lab).store()::bonusOf)
                 .max()
                 .orElse(0);
         PossiblePoints possible = new PossiblePoints(max, bonus);
