@@ -3,7 +3,9 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
@@ -25,8 +27,8 @@ class AttemptsTest {
         you.write("roster.csv", "ID,Name", "1001,Ada Voss", "1002,Ben Okoro");
     }
 
-    @Test
-    void aPartThatNeverRunsLeavesAnEmptyCellAndTheNextRunNamesTheOldGrade() {
+    /** Ben's second upload belongs to a part that does not run. */
+    private void openBensGrade() {
         you.put("first/1001.zip", 0);
         you.put("first/1002.zip", 0);
         you.put("second/1001.zip", 0);
@@ -34,6 +36,11 @@ class AttemptsTest {
         you.run("grade lab3 first --roster roster.csv");
         assertThat(you.run("grade lab3 second --part 1/2 --accept-changes"))
                 .contains("1002 Ben Okoro, lab3: 0 -> open");
+    }
+
+    @Test
+    void aPartThatNeverRunsLeavesAnEmptyCellAndTheNextRunNamesTheOldGrade() {
+        openBensGrade();
         assertThat(you.run(1, "merge")).contains("no result: lab3: 1002");
         assertThat(you.run("table --gradebook book.csv")).contains("lab3 is open for 1002");
         assertThat(you.lines("book.csv"))
@@ -41,6 +48,28 @@ class AttemptsTest {
         assertThat(you.path("results/lab3/results/1002.json")).doesNotExist();
         assertThat(you.run("grade lab3 first")).contains("1002 Ben Okoro, lab3: 0 -> 100 (1002.zip has other code)");
         assertThat(you.path("results/lab3/replaced/1002/1.json")).content().contains("\"score\" : 0");
+    }
+
+    @Test
+    void aGradeThatBecomesOpenIsReportedOnceAndThenWithItsNewValue() {
+        openBensGrade();
+        assertThat(you.run("grade lab3 second --dry-run")).doesNotContain("0 -> open");
+        assertThat(you.run("grade lab3 second --part 1/2"))
+                .contains("lab3 is open for 1002")
+                .doesNotContain("changed grades");
+        assertThat(you.run("grade lab3 second")).contains("1002 Ben Okoro, lab3: 0 -> 100");
+    }
+
+    @Test
+    void anEarlierReleaseHasNotStoredWhichOpenGradesItHasReported() {
+        openBensGrade();
+        Path file = you.path("results/lab3/unreported.json");
+        ObjectNode stored = Json.read(file, ObjectNode.class);
+        assertThat(stored.remove("reportedAsOpen")).isNotEmpty();
+        JsonFiles.write(file, stored);
+
+        assertThat(you.run("grade lab3 second --part 1/2")).contains("1002 Ben Okoro, lab3: 0 -> open");
+        assertThat(you.run("grade lab3 second")).contains("1002 Ben Okoro, lab3: 0 -> 100");
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,6 +54,9 @@ final class RandomSemester {
 
     /** The last grades that the instructor was told. */
     private final Map<String, String> told = new HashMap<>();
+
+    /** The grades of which the instructor was last told that they have become open. */
+    private final Set<String> toldOpen = new HashSet<>();
 
     RandomSemester(Path folder, long seed) {
         you = new Instructor(folder);
@@ -271,6 +275,7 @@ final class RandomSemester {
         names.forEach(
                 lab -> you.path("results/" + lab + "/unreported.json").toFile().delete());
         model.cells().forEach((who, cell) -> told.put(who, cell.isEmpty() ? null : cell));
+        toldOpen.clear();
     }
 
     private void writeRoster(SemesterModel.Lab lab) {
@@ -446,7 +451,10 @@ final class RandomSemester {
     private void assertChangesAreNamed(String output) {
         model.cells().forEach((who, cell) -> {
             String old = cell.isEmpty() ? told.get(who) : told.put(who, cell);
-            if (old == null || old.equals(cell)) {
+            if (!cell.isEmpty()) {
+                toldOpen.remove(who);
+            }
+            if (old == null || old.equals(cell) || (cell.isEmpty() && !toldOpen.add(who))) {
                 assertThat(output).as("%s", log).doesNotContain(who + ": ");
             } else {
                 assertThat(output)

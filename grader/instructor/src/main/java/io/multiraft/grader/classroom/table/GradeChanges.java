@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom.table;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.JsonFiles;
 import io.multiraft.grader.classroom.ResultFolder;
@@ -17,9 +18,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
@@ -61,11 +65,19 @@ public final class GradeChanges {
         }
     }
 
-    /** The earlier grades of one lab, by the key of the row. */
-    record Unreported(SortedMap<String, Basis> grades) {}
+    /**
+     * The earlier grades of one lab, by the key of the row.
+     *
+     * @param reportedAsOpen the rows whose grade has been reported as open, so that only the new grade is left to report
+     */
+    record Unreported(SortedMap<String, Basis> grades, SortedSet<String> reportedAsOpen) {
+        Unreported {
+            reportedAsOpen = Objects.requireNonNullElseGet(reportedAsOpen, TreeSet::new); // not stored before 2.0.0
+        }
+    }
 
     private final ResultFolder folder;
-    private final Map<String, SortedMap<String, Basis>> earlier = new TreeMap<>();
+    private final Map<String, Unreported> earlier = new TreeMap<>();
 
     /** Begins with the grades {@code before} a command. */
     public GradeChanges(ResultFolder folder, GradeTable before) {
@@ -75,8 +87,12 @@ public final class GradeChanges {
             before.rows().stream()
                     .filter(row -> !row.grades().get(lab).isOpen())
                     .forEach(row -> grades.put(row.name(), Basis.of(row, lab)));
-            JsonFiles.read(file(lab), Unreported.class).ifPresent(stored -> grades.putAll(stored.grades()));
-            earlier.put(lab, grades);
+            Optional<Unreported> stored = JsonFiles.read(file(lab), Unreported.class);
+            stored.map(Unreported::grades).ifPresent(grades::putAll);
+            earlier.put(
+                    lab,
+                    new Unreported(
+                            grades, stored.map(Unreported::reportedAsOpen).orElseGet(TreeSet::new)));
         }
     }
 
@@ -88,6 +104,7 @@ public final class GradeChanges {
         store(
                 now,
                 (row, lab) -> !earlier.get(lab)
+                                .grades()
                                 .get(row.name())
                                 .grade()
                                 .equals(row.grades().get(lab).text())
@@ -98,11 +115,15 @@ public final class GradeChanges {
 
     /** Forgets the earlier grades, except where the new one is not known yet. */
     public void markAsReported(GradeTable now) {
+        earlier.forEach((lab, old) -> now.rows().stream()
+                .filter(row -> row.grades().get(lab).isOpen())
+                .forEach(row -> old.reportedAsOpen().add(row.name())));
         store(now, (row, lab) -> row.grades().get(lab).isOpen());
     }
 
     private void store(GradeTable now, BiPredicate<Row, String> isKept) {
-        earlier.forEach((lab, grades) -> {
+        earlier.forEach((lab, old) -> {
+            SortedMap<String, Basis> grades = old.grades();
             SortedMap<String, Basis> kept = new TreeMap<>();
             now.rows().stream()
                     .filter(row -> grades.containsKey(row.name()) && isKept.test(row, lab))
@@ -110,7 +131,7 @@ public final class GradeChanges {
             if (kept.isEmpty()) {
                 FileAccess.runUnchecked(() -> Files.deleteIfExists(file(lab)));
             } else {
-                JsonFiles.write(file(lab), new Unreported(kept));
+                JsonFiles.write(file(lab), new Unreported(kept, Sets.filter(old.reportedAsOpen(), kept::containsKey)));
             }
         });
     }
@@ -119,11 +140,12 @@ public final class GradeChanges {
         return folder.root().resolve(lab).resolve("unreported.json");
     }
 
-    /** A line with {@code title}, and one for each grade that differs {@code now}; nothing if none does. */
+    /** A line with {@code title}, and one for each grade that differs {@code now} from its last report; nothing if none does. */
     public List<String> lines(String title, GradeTable now) {
         List<String> lines = new ArrayList<>();
         Set<String> rows = now.rows().stream().map(Row::name).collect(Collectors.toSet());
-        earlier.forEach((lab, grades) -> {
+        earlier.forEach((lab, unreported) -> {
+            SortedMap<String, Basis> grades = unreported.grades();
             Map<String, Basis> byFile = new HashMap<>(); // a roster gives other names to the submissions before it
             Maps.filterKeys(grades, name -> !rows.contains(name)).values().stream()
                     .filter(old -> !old.file().isEmpty())
@@ -131,7 +153,9 @@ public final class GradeChanges {
             for (Row row : now.rows()) {
                 Basis basis = Basis.of(row, lab);
                 Basis old = grades.getOrDefault(row.name(), byFile.get(basis.file()));
-                if (old != null && !old.grade().equals(basis.grade())) {
+                boolean isStillOpen = row.grades().get(lab).isOpen()
+                        && unreported.reportedAsOpen().contains(row.name());
+                if (old != null && !old.grade().equals(basis.grade()) && !isStillOpen) {
                     lines.add(line(old, basis, row, lab));
                 }
             }
