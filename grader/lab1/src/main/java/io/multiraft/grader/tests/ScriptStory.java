@@ -29,7 +29,7 @@ final class ScriptStory implements Observer {
 
     /** The latest of each of these stays in the story, however long ago it was. */
     private static final List<String> TURNING_POINTS =
-            List.of("raft.story.restarts", "raft.story.compacts", "raft.story.installs");
+            List.of("raft.story.restarts", "raft.story.compacts", "raft.story.installs", "raft.story.installs-unsent");
 
     private static final List<String> WITH_ENTRIES =
             List.of("raft.story.campaigns", "raft.story.sends", "raft.story.accepts", "raft.story.rejects");
