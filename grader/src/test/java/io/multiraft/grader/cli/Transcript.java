@@ -88,7 +88,8 @@ final class Transcript {
                 .replace(folder.toString(), "~")
                 .replace(clone.toString(), "CLONE")
                 .replaceAll("release \\S+ \\(commit \\w+\\)", "release VERSION (commit COMMIT)")
-                .replaceAll("took [\\d.,]+ s( \\([\\d,]+ events/s\\))?", "took TIME")
+                .replaceAll("virtual time took [\\d.,]+ s", "virtual time took TIME")
+                .replaceAll("\\([\\d,]+ events/s\\)", "(RATE events/s)")
                 .replaceAll("\\(about [^)]+ left\\)", "(about TIME left)");
     }
 
