@@ -51,7 +51,7 @@ final class SemesterModel {
         /** The late days of the student {@link #WITHOUT_TIMES}; null until the instructor enters them. */
         Integer enteredDays;
 
-        /** The points that make 100%: the maximum, or the bonus of an assignment that has nothing else. */
+        /** The points that make 100%: the maximum, or the bonus if the assignment has only a bonus. */
         int outOf;
 
         List<Integer> teams;

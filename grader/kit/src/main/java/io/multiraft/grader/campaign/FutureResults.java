@@ -9,7 +9,10 @@ import java.util.concurrent.Future;
 public final class FutureResults {
     private FutureResults() {}
 
-    /** The result of {@code task}. If it has thrown a runtime exception, so does this method, as if it had run here. */
+    /**
+     * The result of {@code task}. If it has thrown a runtime exception, so does this method, as if it had run here. An
+     * error is wrapped, so that no caller takes it for an error of the code under test.
+     */
     public static <T> T await(Future<T> task) {
         try {
             return task.get();

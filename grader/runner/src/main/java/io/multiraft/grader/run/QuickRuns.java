@@ -59,8 +59,8 @@ public final class QuickRuns implements AutoCloseable {
     }
 
     /**
-     * Replaces the workers if earlier versions would burden the next one: isolated workers keep a process for each
-     * version, and a pool is slower after a crash.
+     * Must be called before the runs of each version. It replaces isolated workers, because they keep a process for
+     * each version, and a pool in which a worker has crashed, because it is slower from then on.
      */
     public void beginVersion() {
         if (!(workers instanceof WorkerPool pool) || pool.hasCrashed()) {

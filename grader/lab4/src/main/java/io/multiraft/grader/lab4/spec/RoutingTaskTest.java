@@ -105,7 +105,9 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
     public void execute(List<Void> none) {
         List<Address> servers = GROUPS.values().stream().flatMap(List::stream).toList();
         ReplyingServers.addTo(simulation, servers, MILLI, this::recordAndReply);
-        configClient.setDown(task == RoutingTask.END); // before the client starts, because it may query at once
+        if (task == RoutingTask.END) {
+            crashConfigServers(); // before the client starts, because it may query at once
+        }
         client = ClientNode.ofStore(
                 simulation, CLIENT, () -> factory.create(configClient, KvClientOptions.DEFAULT.withDeadline(DEADLINE)));
         record(Text.of("routing-task.owner", latestVersion, BUCKET, FIRST_OWNER));
@@ -118,6 +120,11 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
             case FIND_NEW_OWNER -> findNewOwner();
             case GIVE_UP -> giveUp();
         }
+    }
+
+    private void crashConfigServers() {
+        record(Text.of("shard-spec.config-servers-crash"));
+        configClient.setDown(true);
     }
 
     private void query() {
@@ -133,7 +140,6 @@ public final class RoutingTaskTest extends ModelBasedTest<Void> {
      * it succeeds, or query at the pace that it had before the command.
      */
     private void end() {
-        record(Text.of("shard-spec.config-servers-crash"));
         int whileIdle = countQueriesWithin(4 * WAIT_MILLIS);
         submit(PUT);
         awaitDeadline();
