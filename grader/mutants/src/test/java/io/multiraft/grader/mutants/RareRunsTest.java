@@ -107,7 +107,7 @@ class RareRunsTest {
         PatchFile patch = PatchFile.read(entry.file(), PatchFile.Kind.VARIANT);
         try (PatchRunner runner = new PatchRunner(HOME, 1, 0, 1)) {
             TestCase test = new TestCatalogue()
-                    .all().stream()
+                    .allWithChecks().stream()
                             .filter(each -> each.name().equals(testName))
                             .findFirst()
                             .orElseThrow();
