@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.base.Predicates;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
@@ -88,7 +89,7 @@ public final class GradeChanges {
                     .filter(row -> !row.grades().get(lab).isOpen())
                     .forEach(row -> grades.put(row.name(), Basis.of(row, lab)));
             Optional<Unreported> stored = JsonFiles.read(file(lab), Unreported.class);
-            stored.map(Unreported::grades).ifPresent(grades::putAll);
+            stored.ifPresent(old -> grades.putAll(old.grades()));
             earlier.put(
                     lab,
                     new Unreported(
@@ -131,7 +132,8 @@ public final class GradeChanges {
             if (kept.isEmpty()) {
                 FileAccess.runUnchecked(() -> Files.deleteIfExists(file(lab)));
             } else {
-                JsonFiles.write(file(lab), new Unreported(kept, Sets.filter(old.reportedAsOpen(), kept::containsKey)));
+                SortedSet<String> reported = Sets.filter(old.reportedAsOpen(), Predicates.in(kept.keySet()));
+                JsonFiles.write(file(lab), new Unreported(kept, reported));
             }
         });
     }
