@@ -8,7 +8,7 @@
   <version>1</version>
 
   <properties>
-    <labs.version>2.0.0</labs.version>
+    <labs.version>3.0.0</labs.version>
     <maven.compiler.source>17</maven.compiler.source>
     <maven.compiler.target>17</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
