@@ -5,12 +5,12 @@ import com.google.common.base.Joiner;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.multiraft.grader.console.Console;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.text.Text;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +55,8 @@ public final class Sandbox {
     private static final String COMPILER_LIMITS =
             "ulimit -c 0; ulimit -f 50000; ulimit -n 512; ulimit -t 70; ulimit -S -t 60; exec \"$@\"";
 
+    private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+    private static final List<String> SMALL_JVM = List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:-UsePerfData");
     private static final int CLEANUP_SECONDS = 2;
 
     /**
@@ -78,7 +80,7 @@ public final class Sandbox {
     }
 
     /**
-     * Creates a sandbox. Finds out whether bubblewrap works, unless {@code mode} is {@link Mode#OFF}.
+     * Creates a sandbox. Finds out whether Java starts under bubblewrap, unless {@code mode} is {@link Mode#OFF}.
      *
      * @throws IllegalArgumentException if bubblewrap is required and does not work
      */
@@ -91,7 +93,7 @@ public final class Sandbox {
         if (mode == Mode.OFF) {
             return new Sandbox(false, null);
         }
-        Optional<String> reason = reasonNotWorking();
+        Optional<String> reason = reasonNotWorking(JAVA_HOME);
         if (reason.isPresent() && mode == Mode.REQUIRE) {
             throw new IllegalArgumentException(Text.format("run.sandbox-required", reason.get(), option));
         }
@@ -103,29 +105,42 @@ public final class Sandbox {
         return Optional.ofNullable(problem).map(reason -> Text.format("run.no-sandbox", reason));
     }
 
-    private static Optional<String> reasonNotWorking() {
+    /** Tries bubblewrap alone, and then the installation {@code java} as a grading would start it. */
+    static Optional<String> reasonNotWorking(Path java) {
         if (!System.getProperty("os.name").equals("Linux")) {
             return Optional.of(Text.format("run.sandbox-needs-linux", System.getProperty("os.name")));
         }
-        List<String> command = new ArrayList<>(bubblewrapCommand(List.of(), List.of()));
-        command.add("true");
         try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            String output = new String(process.getInputStream().readNBytes(2_000), StandardCharsets.UTF_8).strip();
-            boolean ended = RunningTime.clock().await(process::waitFor, Duration.ofSeconds(20));
-            if (ended && process.exitValue() == 0) {
-                return Optional.empty();
+            List<String> alone = bubblewrapCommand(List.of(), List.of());
+            alone.add("true");
+            Optional<String> failure = failureOf(alone);
+            if (failure.isPresent()) {
+                return Optional.of(Text.format("run.bubblewrap-fails", failure.get()));
             }
-            process.destroyForcibly();
-            return Optional.of(Text.format(
-                    "run.bubblewrap-fails", output.lines().findFirst().orElse(Text.format("run.no-message"))));
+            List<String> withJava = bubblewrapCommand(mounts(java, List.of()), List.of());
+            withJava.addAll(javaCommand(java, LIMITS, SMALL_JVM, List.of("-version")));
+            return failureOf(withJava).map(output -> Text.format("run.java-fails-in-sandbox", java.toString(), output));
         } catch (IOException e) {
             return Optional.of(Text.format("run.no-bubblewrap"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of(Text.format("run.bubblewrap-interrupted"));
+        }
+    }
+
+    /** The first line that {@code command} prints, if it fails. */
+    private static Optional<String> failureOf(List<String> command) throws IOException, InterruptedException {
+        Process process = builder(command).redirectErrorStream(true).start();
+        try {
+            if (!RunningTime.clock().await(process::waitFor, Duration.ofSeconds(20))) {
+                return Optional.of(Text.format("run.no-message"));
+            }
+            String output = new String(process.getInputStream().readNBytes(2_000), StandardCharsets.UTF_8).strip();
+            return process.exitValue() == 0
+                    ? Optional.empty()
+                    : Optional.of(output.lines().findFirst().orElse(Text.format("run.no-message")));
+        } finally {
+            end(process);
         }
     }
 
@@ -135,7 +150,8 @@ public final class Sandbox {
         for (String folder : SYSTEM_FOLDERS) {
             Path path = Path.of(folder);
             if (Files.isSymbolicLink(path)) {
-                command.addAll(List.of("--symlink", linkTarget(path), folder));
+                Path target = FileAccess.unchecked(() -> Files.readSymbolicLink(path));
+                command.addAll(List.of("--symlink", target.toString(), folder));
             } else if (Files.isDirectory(path)) {
                 command.addAll(List.of("--ro-bind", folder, folder));
             }
@@ -148,14 +164,6 @@ public final class Sandbox {
         command.addAll(List.of("--remount-ro", "/proc", "--remount-ro", "/dev"));
         command.addAll(List.of("--remount-ro", "/", "--chdir", "/"));
         return command;
-    }
-
-    private static String linkTarget(Path link) {
-        try {
-            return Files.readSymbolicLink(link).toString();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**
@@ -186,35 +194,47 @@ public final class Sandbox {
             Collection<Path> readable,
             List<String> sandboxOptions)
             throws IOException {
-        Path java = Path.of(System.getProperty("java.home"));
-        List<Path> classPath = classPath();
         List<String> command = new ArrayList<>();
         if (usesBubblewrap) {
-            command.addAll(bubblewrapCommand(
-                    Stream.of(
-                                    Stream.of(java),
-                                    configurationOf(java),
-                                    classPath.stream(),
-                                    libraries(classPath),
-                                    JavaCommand.archive().stream(),
-                                    readable.stream())
-                            .flatMap(paths -> paths)
-                            .distinct()
-                            .toList(),
-                    sandboxOptions));
+            command.addAll(bubblewrapCommand(mounts(JAVA_HOME, readable), sandboxOptions));
         }
+        command.addAll(javaCommand(JAVA_HOME, limits, options, program));
+        return start(builder(command).redirectError(ProcessBuilder.Redirect.DISCARD));
+    }
+
+    /** What a process of the installation {@code java} can read, in addition to the system's folders. */
+    private static List<Path> mounts(Path java, Collection<Path> readable) {
+        List<Path> classPath = classPath();
+        return Stream.of(
+                        Stream.of(java),
+                        configurationOf(java),
+                        classPath.stream(),
+                        libraries(classPath),
+                        JavaCommand.archive().stream(),
+                        readable.stream())
+                .flatMap(paths -> paths)
+                .distinct()
+                .toList();
+    }
+
+    private static List<String> javaCommand(Path java, String limits, List<String> options, List<String> program) {
+        List<String> command = new ArrayList<>();
         if (!Console.IS_WINDOWS && Files.isExecutable(Path.of("/bin/sh"))) {
             command.addAll(List.of("/bin/sh", "-c", limits, "sh"));
         }
-        command.add(JavaCommand.executable());
+        command.add(java.resolve("bin/java").toString());
         command.addAll(JavaCommand.inheritedOptions());
         command.addAll(options);
-        command.addAll(List.of("-cp", Joiner.on(File.pathSeparator).join(classPath)));
+        command.addAll(List.of("-cp", Joiner.on(File.pathSeparator).join(classPath())));
         command.addAll(program);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        return command;
+    }
+
+    private static ProcessBuilder builder(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(name -> !(Console.IS_WINDOWS && name.matches("(?i)SystemRoot|TE?MP")));
         builder.environment().put("LC_ALL", "C.UTF-8"); // otherwise Java cannot open files with non-ASCII names
-        return start(builder);
+        return builder;
     }
 
     private synchronized Process start(ProcessBuilder builder) throws IOException {
@@ -310,10 +330,11 @@ public final class Sandbox {
      * Java's configuration folder, if it is outside of the installation {@code java}. In some distributions, the
      * installation contains only links to the configuration.
      */
-    private static Stream<Path> configurationOf(Path java) throws IOException {
-        Path security = java.resolve("conf/security/java.security");
-        return Files.exists(security)
-                ? Stream.of(security.toRealPath().getParent().getParent()).filter(folder -> !folder.startsWith(java))
-                : Stream.empty();
+    private static Stream<Path> configurationOf(Path java) {
+        return Stream.of(java.resolve("conf/security/java.security"))
+                .filter(Files::exists)
+                .map(security ->
+                        FileAccess.unchecked(security::toRealPath).getParent().getParent())
+                .filter(folder -> !folder.startsWith(java));
     }
 }

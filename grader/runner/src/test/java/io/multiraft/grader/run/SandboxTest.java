@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The sandbox limits what a submission can do if the bytecode scanner has missed something. */
 @Tag("ci")
@@ -48,6 +49,24 @@ class SandboxTest {
         probe.getOutputStream().close();
         assertThat(probe.getInputStream()).hasContent("");
         assertThat(probe.waitFor()).isZero();
+    }
+
+    /** The kernel looks for the interpreter of a script as it does for the loader of a program. */
+    @Test
+    void aJdkWhoseLoaderIsOutsideTheSandboxIsNamedAsTheCause(@TempDir Path folder) throws Exception {
+        assumeTrue(Sandbox.create(Sandbox.Mode.AUTO).warning().isEmpty(), "bubblewrap does not work");
+        Path loader = Files.copy(Path.of("/bin/sh"), folder.resolve("loader"));
+        Path jdk = folder.resolve("jdk");
+        Path java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        assertThat(Sandbox.reasonNotWorking(jdk)).isEmpty();
+
+        Files.writeString(java, "#!" + loader + "\n");
+
+        assertThat(Sandbox.reasonNotWorking(jdk).orElseThrow())
+                .contains("the JDK in " + jdk + " cannot start in the sandbox", "JAVA_HOME")
+                .doesNotContain("AppArmor");
     }
 
     @Test
