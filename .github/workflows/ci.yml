@@ -22,8 +22,8 @@ jobs:
       image: node:22-bookworm
       options: --privileged --init # the sandbox and the test of a full disk create namespaces
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           cache: maven
@@ -33,7 +33,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run ${{ matrix.job }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: reports-${{ matrix.job }}
           path: "**/target/surefire-reports"

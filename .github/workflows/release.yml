@@ -22,8 +22,8 @@ jobs:
       image: node:22-bookworm
       options: --privileged --init # the sandbox and the test of a full disk create namespaces
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           cache: maven
@@ -32,7 +32,7 @@ jobs:
       - run: .ci/install
       - run: .ci/release --part ${{ matrix.part }}/4
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: reports-${{ matrix.part }}
           path: |
@@ -44,8 +44,8 @@ jobs:
     timeout-minutes: 300
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           cache: maven
