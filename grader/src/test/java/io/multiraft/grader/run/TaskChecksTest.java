@@ -134,6 +134,18 @@ class TaskChecksTest {
 
     @Test
     @Tag("ci")
+    void anUnwrittenMethodOfTheStudentFailsOnlyTheCheckThatTheyName() {
+        write("2B", 2, "Client", "context.cancelTimer(ATTEMPT_TIMER);", "");
+        edit("Client", "attemptTimedOut", "onTimeout");
+
+        assertThat(grade("2Btask2"))
+                .contains("Fix this first", "has reached Client.onTimeout", "handled timer attempt");
+        assertThat(grade(LabTask.named("2Btask2").orElseThrow().tests().toArray(String[]::new)))
+                .doesNotContain("Fix this first");
+    }
+
+    @Test
+    @Tag("ci")
     void aTimerThatOutlivesItsCommandFailsTheCheckOfTheTaskThatEndsCommands() {
         write("4A", 5, "RoutingClient", "context.cancelTimer(ATTEMPT_TIMER);", "");
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.check;
 import io.multiraft.grader.check.history.ExplainedHistory;
 import io.multiraft.grader.text.Text;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
 /**
@@ -67,6 +68,19 @@ public final class Violation extends RuntimeException {
     /** Like {@link #require(boolean, Property, Property, Supplier)}, with words that are not in the catalogue. */
     public static void unless(boolean holds, Property property, Property alsoViolated, Supplier<String> facts) {
         require(holds, property, alsoViolated, () -> Text.verbatim(facts.get()));
+    }
+
+    /**
+     * Decodes bytes that the code under test has sent, stored or returned. Bytes that make no sense are a violation.
+     *
+     * @param decoder must do nothing else, so that it cannot turn a bug of the grader into a verdict
+     */
+    public static <T> T decoded(Callable<T> decoder, Property property, Supplier<Text> facts) {
+        try {
+            return decoder.call();
+        } catch (Exception e) {
+            throw new Violation(property, facts.get());
+        }
     }
 
     /** What was found. */

@@ -2,6 +2,7 @@
 package io.multiraft.grader.course;
 
 import io.multiraft.grader.load.CodeUnderTest;
+import io.multiraft.grader.load.TodoTexts;
 import io.multiraft.grader.probe.LambdaNames;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.TodoException;
@@ -9,16 +10,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An unwritten method that the check of a task has reached, although it belongs to a later task. The reference passes
- * the check without this method, so the call is reported like any other failure.
+ * An unwritten method that the check of a task has reached, although it belongs to a later task, or may do so. The
+ * reference passes the check without such methods, so the call is reported like any other failure.
  *
- * @param method class and name, for example {@code Client.attemptTimedOut}
- * @param owner the task that writes it; only the step if the skeleton has no such gap
+ * @param description names the method, and its task if that is known
  * @param callers the stack below the method, the innermost frame first
  */
-public record LaterGap(String method, Text owner, List<StackTraceElement> callers) {
+public record LaterGap(Text description, List<StackTraceElement> callers) {
     /** The kind of such a finding. */
     public static final String KIND = "tasks.later-gap";
+
+    /** The kind if the method is the student's own, so that only its step is known. */
+    public static final String OWN_METHOD = "tasks.own-gap";
 
     /** Empty unless {@code thrown} or its cause comes from such a method, and {@code test} is part of a check. */
     public static Optional<LaterGap> reachedBy(String test, Throwable thrown) {
@@ -40,6 +43,13 @@ public record LaterGap(String method, Text owner, List<StackTraceElement> caller
                 .filter(each -> each.gaps().contains(method))
                 .findFirst();
         int order = todo.step().compareTo(checked.step().name());
+        if (order == 0
+                && task.isEmpty()
+                && checked.number() < LabTask.of(todo.step()).size()
+                && caller(callers).isPresent()) {
+            String instruction = TodoTexts.ofMessage(todo.getMessage()).toString();
+            return Optional.of(new LaterGap(Text.of(OWN_METHOD, method, todo.step(), instruction), callers));
+        }
         boolean isLater = order > 0
                 || (order == 0
                         && task.filter(each -> each.number() > checked.number()).isPresent());
@@ -48,7 +58,7 @@ public record LaterGap(String method, Text owner, List<StackTraceElement> caller
         }
         Text owner = task.map(each -> Text.of("tasks.of-step", todo.step(), each.heading()))
                 .orElse(Text.of("tasks.step", todo.step()));
-        return Optional.of(new LaterGap(method, owner, callers));
+        return Optional.of(new LaterGap(Text.of(KIND, method, owner), callers));
     }
 
     /** The finished service of the reference calls {@code readIndex} of a student's Raft, for example. */
@@ -70,14 +80,18 @@ public record LaterGap(String method, Text owner, List<StackTraceElement> caller
         return method.equals("<init>") ? type : type + "." + method;
     }
 
-    /** Names the method, and the line that has called it unless that is in the given code. */
-    public Text facts() {
-        List<StackTraceElement> belowTest = callers.stream()
+    /** The frame of the code under test that has made the call; empty if the given code has made it. */
+    private static Optional<StackTraceElement> caller(List<StackTraceElement> callers) {
+        return CodeUnderTest.innermostFrame(callers.stream()
                 .takeWhile(frame -> !frame.getClassName().startsWith("io.multiraft.grader."))
-                .toList();
+                .toList());
+    }
+
+    /** Names the method, and the line that has called it. */
+    public Text facts() {
         return Text.sentences(
-                Text.of(KIND, method, owner),
-                CodeUnderTest.innermostFrame(belowTest)
+                description,
+                caller(callers)
                         .map(frame -> Text.of(
                                 "tasks.gap-called",
                                 nameOf(frame) + "(" + frame.getFileName() + ":" + frame.getLineNumber() + ")"))

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.course.LaterGap;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport;
@@ -60,6 +61,11 @@ final class TaskChecks {
     }
 
     private static void classify(List<Tally> ofStep, List<LabTask> named, LayerCompiler compiler) {
+        ofStep.stream()
+                .filter(tally -> LabTask.checkedBy(tally.test().name())
+                        .filter(named::contains)
+                        .isEmpty())
+                .forEach(TaskChecks::markOwnGap);
         PlannedTest first = ofStep.get(0).planned();
         if (first.outcomeWithoutRun().isEmpty()
                 && progressOf(ofStep).firstUnfinished().isPresent()) {
@@ -80,6 +86,23 @@ final class TaskChecks {
                             : open,
                     inUsedFiles);
         }
+    }
+
+    /** Unless the student has asked for its check, a task that reaches an unwritten method of their own is not started. */
+    private static void markOwnGap(Tally tally) {
+        RunOutcome outcome = tally.lastOutcome();
+        outcome.facts()
+                .parts()
+                .filter(part -> part.key().equals(LaterGap.OWN_METHOD))
+                .findFirst()
+                .ifPresent(gap -> {
+                    Text toDo = Text.of(
+                            "run.to-do",
+                            gap.valueOf("step").orElseThrow(),
+                            gap.valueOf("instruction").orElseThrow());
+                    tally.replaceLast(new RunOutcome.NotStarted(
+                            outcome.totals(), toDo, outcome.lastRun().orElse(null)));
+                });
     }
 
     /**

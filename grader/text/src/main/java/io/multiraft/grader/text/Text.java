@@ -35,13 +35,21 @@ public final class Text {
     private final String key;
     private final List<Object> values;
 
+    /** See {@link #breaking}; empty if the catalogue decides. */
+    private final List<String> brokenRules;
+
     private Text(String key, Object[] values) {
+        this(key, values, List.of());
+    }
+
+    private Text(String key, Object[] values, List<String> brokenRules) {
         Object[] copy = new Object[values.length];
         for (int i = 0; i < copy.length; i++) {
             copy[i] = snapshotOf(values[i]);
         }
         this.key = key;
         this.values = List.of(copy);
+        this.brokenRules = brokenRules;
     }
 
     private static Object snapshotOf(Object value) {
@@ -170,9 +178,26 @@ public final class Text {
         return position < 0 ? Optional.empty() : Optional.of(values.get(position));
     }
 
-    /** The rules of the handouts that the catalogue names for this message, for example {@code 1A.9}. */
+    /** The rules of the handouts of which the code has broken at least one, for example {@code 1A.9}. */
     public List<String> rules() {
-        return Catalogue.entry(key).rules();
+        return brokenRules.isEmpty() ? Catalogue.entry(key).rules() : brokenRules;
+    }
+
+    /**
+     * This message about a result that one of these {@code rules} demands. If several rules can lead to a message, the
+     * catalogue lists them all, and the model that has expected the result says which one applies.
+     *
+     * @throws IllegalArgumentException if the catalogue does not list one of them for this message
+     */
+    public Text breaking(String... rules) {
+        if (!Catalogue.entry(key).rules().containsAll(List.of(rules))) {
+            throw new IllegalArgumentException("the catalogue does not list " + List.of(rules) + " for " + key);
+        }
+        return new Text(key, values.toArray(), List.of(rules));
+    }
+
+    private Text withValues(Stream<?> others) {
+        return new Text(key, others.toArray(), brokenRules);
     }
 
     /** The numbers and strings of all {@link #parts}. The items of a list all have the name of the list. */
@@ -199,29 +224,21 @@ public final class Text {
     public Text replace(Text part, Text replacement) {
         return equals(part)
                 ? replacement
-                : new Text(
-                        key,
-                        values.stream()
-                                .map(value -> value instanceof Text text ? text.replace(part, replacement) : value)
-                                .toArray());
+                : withValues(values.stream()
+                        .map(value -> value instanceof Text text ? text.replace(part, replacement) : value));
     }
 
     /** This text with {@code change} applied to each of its strings. */
     public Text withStrings(UnaryOperator<String> change) {
-        return new Text(
-                key,
-                values.stream()
-                        .map(value -> value instanceof String string
-                                ? change.apply(string)
-                                : value instanceof Text text ? text.withStrings(change) : value)
-                        .toArray());
+        return withValues(values.stream()
+                .map(value -> value instanceof String string
+                        ? change.apply(string)
+                        : value instanceof Text text ? text.withStrings(change) : value));
     }
 
     /** This text with no string and no list longer than {@code limit}: the code under test can make them very long. */
     public Text limitedTo(int limit) {
-        return new Text(
-                key,
-                values.stream().limit(limit).map(value -> limited(value, limit)).toArray());
+        return withValues(values.stream().limit(limit).map(value -> limited(value, limit)));
     }
 
     private static Object limited(Object value, int limit) {
@@ -231,15 +248,17 @@ public final class Text {
         return value instanceof Text text ? text.limitedTo(limit) : value;
     }
 
-    /** In JSON, a text is an array of its key and its values. */
+    /** In JSON, a text is an array of its key and its values. The rules of {@link #breaking} follow the key after blanks. */
     @JsonValue
     List<Object> toJson() {
-        return Stream.concat(Stream.of(key), values.stream()).toList();
+        String head = brokenRules.isEmpty() ? key : key + " " + String.join(" ", brokenRules);
+        return Stream.concat(Stream.of(head), values.stream()).toList();
     }
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static Text fromJson(List<?> array) {
-        String key = String.valueOf(array.get(0));
+        String[] head = String.valueOf(array.get(0)).split(" ", -1);
+        String key = head[0];
         Object[] values = array.stream()
                 .skip(1)
                 .map(value -> value instanceof List<?> inner ? fromJson(inner) : value)
@@ -247,12 +266,15 @@ public final class Text {
         if (!Catalogue.accepts(key, values.length)) {
             throw new IllegalArgumentException("the catalogue has no such message");
         }
-        return of(key, values);
+        return of(key, values).breaking(Arrays.copyOfRange(head, 1, head.length));
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Text text && key.equals(text.key) && values.equals(text.values);
+        return other instanceof Text text
+                && key.equals(text.key)
+                && values.equals(text.values)
+                && brokenRules.equals(text.brokenRules);
     }
 
     @Override

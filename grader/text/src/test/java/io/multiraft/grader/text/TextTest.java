@@ -3,6 +3,7 @@ package io.multiraft.grader.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -59,5 +60,15 @@ class TextTest {
     void longStringsAndListsCanBeCutOff() {
         assertThat(lost("abcdef", 2).asSentence().limitedTo(3)).hasToString("abc …'s log lost 2 entries.");
         assertThat(Text.list(List.of(1, 2, 3, 4)).limitedTo(3)).hasToString("1, 2, 3");
+    }
+
+    @Test
+    void theRuleThatAModelNamesSurvivesEachCopy() {
+        Text named = lost("n1", 2).breaking("1C.3");
+
+        assertThat(List.of(named, named.limitedTo(9), named.withStrings(String::strip), Text.fromJson(named.toJson())))
+                .allMatch(text ->
+                        text.rules().equals(List.of("1C.3")) && text.key().equals(named.key()));
+        assertThatThrownBy(() -> named.breaking("1A.9")).isInstanceOf(IllegalArgumentException.class);
     }
 }
