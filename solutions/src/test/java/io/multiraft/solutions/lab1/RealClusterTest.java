@@ -21,7 +21,6 @@ import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
-import io.multiraft.solutions.lab1.TinyCluster.CommandList;
 import io.multiraft.storage.Keys;
 import java.nio.file.Path;
 import java.time.Duration;
