@@ -41,9 +41,6 @@ public final class RaftHarness implements Node {
     /** Task that proposes its argument as a command. {@link #decodeProposedEntry} decodes the result. */
     public static final String PROPOSE = "propose";
 
-    /** No server of the grader handles this task; the constant remains for tests of instructors. */
-    public static final String APPLIED_INDEX = "appliedIndex";
-
     /** Task that requests a read index. {@link #decodeReadIndex} decodes the result. */
     public static final String READ_INDEX = "readIndex";
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalyzer;
@@ -87,16 +86,6 @@ public abstract class Trial {
         } finally {
             run.coverage().forEach((name, times) -> context.metrics().addCoverage(name, times));
         }
-    }
-
-    /** Registers the run's human-readable transcript. The caller may keep appending to the list during the run. */
-    protected final void recordTranscript(List<String> transcript) {
-        context.metrics().setTranscript(Lists.transform(transcript, Text::verbatim));
-    }
-
-    /** Says what the test has done in this run. The report and the page show it as the input. */
-    protected final void recordInput(Text sentence) {
-        context.metrics().setTranscript(List.of(sentence));
     }
 
     /**

@@ -442,11 +442,6 @@ public final class ShardCluster extends SystemUnderTest {
         return system.describeGroups();
     }
 
-    /** The words of {@link #state}. */
-    public String describeState() {
-        return state().toString();
-    }
-
     // ---- deletion ---------------------------------------------------------------------------------------------------
 
     /** Waits until no group stores data of buckets that it does not own; {@code why} completes "because …". */

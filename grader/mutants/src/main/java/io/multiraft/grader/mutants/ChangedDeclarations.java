@@ -6,12 +6,9 @@ import com.github.javaparser.ParserConfiguration;
 import com.github.javaparser.ast.Node;
 import com.github.javaparser.ast.body.BodyDeclaration;
 import com.github.javaparser.ast.body.Parameter;
-import com.github.javaparser.ast.body.RecordDeclaration;
 import com.github.javaparser.ast.body.VariableDeclarator;
 import com.github.javaparser.ast.expr.SimpleName;
 import com.github.javaparser.ast.expr.TypePatternExpr;
-import com.github.javaparser.ast.nodeTypes.modifiers.NodeWithPrivateModifier;
-import com.github.javaparser.ast.stmt.BlockStmt;
 import com.github.javaparser.ast.type.TypeParameter;
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.HashMultiset;
@@ -20,7 +17,6 @@ import com.google.common.collect.Multisets;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -53,20 +49,6 @@ final class ChangedDeclarations {
                 ? SourceText.of(source).code().stream().flatMap(ChangedDeclarations::generatedNames)
                 : declaredInJava(source).map(SimpleName::asString);
         return HashMultiset.create(names.toList());
-    }
-
-    /** The names of the types, methods and fields in {@code source} that other files can use. */
-    static Set<String> visibleNames(String source) {
-        return declaredInJava(source)
-                .filter(name -> name.stream(Node.TreeTraversal.PARENTS).noneMatch(ChangedDeclarations::hidesItsNames))
-                .map(SimpleName::asString)
-                .collect(Collectors.toSet());
-    }
-
-    private static boolean hidesItsNames(Node node) {
-        return node instanceof BlockStmt
-                || (node instanceof Parameter && !(node.getParentNode().orElseThrow() instanceof RecordDeclaration))
-                || (node instanceof NodeWithPrivateModifier<?> declaration && declaration.isPrivate());
     }
 
     private static Stream<SimpleName> declaredInJava(String source) {

@@ -92,16 +92,6 @@ public record ViolationDetails(
         return isExhaustive ? Text.of("history.only-values", key, values) : Text.of("history.some-values", key, values);
     }
 
-    /** The possible states in words, for example {@code x can only have been "1" or "2" at that point}. */
-    public String describePossibleStates(Object partition) {
-        return possibleStatesOf(partition).toString();
-    }
-
-    /** The words of {@link #offending}. */
-    public String offendingOperation() {
-        return offending.toString();
-    }
-
     /** The words of {@link #last}. */
     public String lastOperation() {
         return last.toString();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
-import static io.multiraft.grader.lab1.spec.Peer.N2;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
 
 import io.multiraft.grader.harness.RaftHarness;
@@ -11,7 +10,6 @@ import io.multiraft.raft.MemberChange;
 import io.multiraft.raft.RaftFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -180,43 +178,5 @@ public final class Script {
     /** The change that concerns {@code n<server>}. */
     public static MemberChange changeOf(MemberChange.Kind kind, int server) {
         return new MemberChange(kind, RaftHarness.address(server));
-    }
-
-    // ---- earlier forms, which instructors' tests may use ------------------------------------------------------------
-
-    /** Prefer {@link #waitHeartbeats}. */
-    public Script waitFor(int heartbeats) {
-        return waitHeartbeats(heartbeats);
-    }
-
-    /** Prefer {@link #receive(Peer.LeaderRequest)}. */
-    public Script follow(int commands) {
-        return receive(peer(N2).commands(commands).committed());
-    }
-
-    /** Prefer {@link #receive(Peer.LeaderRequest)}. */
-    public Script overwrite(int peer, int entries) {
-        return receive(peer(peer).commands(1).lackingLast(entries));
-    }
-
-    /** Prefer {@link #receive(Peer.LeaderRequest)}. */
-    public Script receiveChange(MemberChange.Kind kind, int server, boolean isCommitted) {
-        Peer.LeaderRequest request = peer(N2).change(kind, server);
-        return receive(isCommitted ? request.committed() : request);
-    }
-
-    /** Prefer {@link #receive(Peer.LeaderRequest)}. */
-    public Script receiveSnapshot(int lacking, Optional<MemberChange> change, int commands) {
-        return receive(new Peer.LeaderRequest(N2, lacking, change, commands, true, true));
-    }
-
-    /** Prefer {@link #receive(Peer.CandidateRequest)}. */
-    public Script ask(int peer, Ballot ballot, int termAhead, int entriesAhead) {
-        return receive(new Peer.CandidateRequest(peer(peer).termsAhead(termAhead), ballot, entriesAhead));
-    }
-
-    /** Prefer {@link #receiveTimeoutNow} or {@link #receiveStaleTimeoutNow}. */
-    public Script timeoutNow(boolean isStale) {
-        return isStale ? receiveStaleTimeoutNow() : receiveTimeoutNow();
     }
 }
