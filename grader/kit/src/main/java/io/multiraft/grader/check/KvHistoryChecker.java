@@ -42,6 +42,8 @@ public final class KvHistoryChecker {
     /** The limit of the linearizability check. A history that needs more steps is undecided and does not pass. */
     private static final long MAX_SEARCH_STEPS = 4_000_000;
 
+    private static final int MAX_SHOWN_CHARACTERS = 120;
+
     private final History<KvModel.Input, KvModel.Output> history = new History<>();
     private final Map<Integer, KvCommand> pendingCommands = new HashMap<>();
     private final Map<String, Set<String>> acknowledgedTokens = new HashMap<>();
@@ -133,11 +135,12 @@ public final class KvHistoryChecker {
             String client = token.substring(0, dot);
             Long previous = lastNumbers.put(client, number);
             if (!found.add(token)) {
-                throw exactlyOnceViolation(Text.of("history.appended-twice", token, key, clientOf(token)), value);
+                throw exactlyOnceViolation(
+                        Text.of("history.appended-twice", token, key, clientOf(token)), describe(value));
             } else if (previous != null && previous > number) {
                 throw exactlyOnceViolation(
                         Text.of("history.appends-reordered", clientOf(token), token, key, client + "." + previous),
-                        value);
+                        describe(value, token + ";", client + "." + previous + ";"));
             }
         }
     }
@@ -148,8 +151,8 @@ public final class KvHistoryChecker {
         return Objects.requireNonNullElse(Longs.tryParse(client), client);
     }
 
-    private static Violation exactlyOnceViolation(Text facts, String value) {
-        return new Violation(Property.EXACTLY_ONCE, Property.LINEARIZABILITY, Text.sentences(facts, describe(value)));
+    private static Violation exactlyOnceViolation(Text facts, Text value) {
+        return new Violation(Property.EXACTLY_ONCE, Property.LINEARIZABILITY, Text.sentences(facts, value));
     }
 
     /**
@@ -222,10 +225,8 @@ public final class KvHistoryChecker {
         return Splitter.on(';').omitEmptyStrings().splitToList(value);
     }
 
-    private static Text describe(String value) {
-        return value.length() <= 120
-                ? Text.of("history.value-is", value)
-                : Text.of("history.value-ends", value.substring(value.length() - 120));
+    private static Text describe(String value, String... namedTokens) {
+        return Text.of("history.value-is", ValueExcerpt.of(value, MAX_SHOWN_CHARACTERS, namedTokens));
     }
 
     private static KvModel.Input input(KvCommand command) {

@@ -4,6 +4,7 @@ package io.multiraft.grader.tests;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.ValueExcerpt;
 import io.multiraft.grader.lab2.campaign.KvCaller;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
@@ -133,6 +134,6 @@ public final class StoreClient {
         }
         return value.length() <= 80
                 ? Text.of("kv.value", value)
-                : Text.of("kv.long-value", value.length(), value.substring(value.length() - 80));
+                : Text.of("kv.long-value", value.length(), ValueExcerpt.of(value, 80));
     }
 }

@@ -2,6 +2,7 @@
 package io.multiraft.grader.check.history;
 
 import com.google.common.base.Strings;
+import io.multiraft.grader.check.ValueExcerpt;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
     /** The store has refused the command, for example as too large: it has no effect, now or later. */
     public record Refused(String reason) implements Output {}
 
-    /** If a value is longer than this, messages show only its end. */
+    /** If a value is longer than this, messages show only an excerpt. */
     private static final int MAX_SHOWN_CHARACTERS = 60;
 
     private static final int MAX_SHOWN_AFTER_DIFFERENCE = 30;
@@ -202,10 +203,9 @@ public final class KvModel implements Model<Optional<Rope>, KvModel.Input, KvMod
                 : Text.verbatim('"' + value.substring(from, to) + (to < value.length() ? "…\"" : "\""));
     }
 
-    /** Shows only the end of a long value, because that is what was appended last. */
     private static Text abbreviated(String value) {
         return value.length() <= MAX_SHOWN_CHARACTERS
                 ? Text.verbatim('"' + value + '"')
-                : Text.of("history.long-value", value.substring(value.length() - MAX_SHOWN_CHARACTERS), value.length());
+                : Text.of("history.long-value", ValueExcerpt.of(value, MAX_SHOWN_CHARACTERS), value.length());
     }
 }

@@ -4,6 +4,7 @@ package io.multiraft.grader.check.txn;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.ValueExcerpt;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.txn.Transaction;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /** Describes transactions and their results in one line. Long values and lists are abbreviated. */
 public final class TxnText {
@@ -72,7 +72,7 @@ public final class TxnText {
                 : value(Optional.of(key));
     }
 
-    /** Of a long value, the end is shown: that is where appends differ. */
+    /** A value in quotes, or an {@linkplain ValueExcerpt excerpt} of it. */
     public static Text value(Optional<ByteString> value) {
         if (value.isEmpty()) {
             return Text.of("txn-history.missing");
@@ -81,15 +81,13 @@ public final class TxnText {
             int rest = value.get().size() % 1024;
             return Text.verbatim("<" + value.get().size() / 1024 + " KiB" + (rest == 0 ? ">" : " + " + rest + ">"));
         }
-        int[] characters = value.get().toStringUtf8().codePoints().toArray();
-        if (!value.get().isValidUtf8() || IntStream.of(characters).anyMatch(Character::isISOControl)) {
+        String text = value.get().toStringUtf8();
+        if (!value.get().isValidUtf8() || text.codePoints().anyMatch(Character::isISOControl)) {
             return value.get().size() <= 4
                     ? Text.verbatim("0x" + HexFormat.of().formatHex(value.get().toByteArray()))
                     : Text.of("sim.bytes", value.get().size());
         }
-        int start = Math.max(0, characters.length - MAX_CHARACTERS);
-        return Text.verbatim(
-                (start > 0 ? "\"…" : "\"") + new String(characters, start, characters.length - start) + '"');
+        return Text.verbatim('"' + ValueExcerpt.of(text, MAX_CHARACTERS) + '"');
     }
 
     static Text list(List<Text> items, int limit) {

@@ -209,6 +209,6 @@ class TxnHistoryCheckerTest {
     @Test
     void longAndBinaryValuesAreAbbreviated() {
         assertThat(TxnText.of(EMPTY.put("", "\0\1").append("键", "x".repeat(99) + "y")))
-                .hasToString("put \"\" 0x0001, append 键 \"…" + "x".repeat(23) + "y\"");
+                .hasToString("put \"\" 0x0001, append 键 \"x…y\"");
     }
 }

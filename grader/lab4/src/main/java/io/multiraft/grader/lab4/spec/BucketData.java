@@ -2,6 +2,7 @@
 package io.multiraft.grader.lab4.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.ValueExcerpt;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.Operation;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,7 @@ record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessi
     static Text abbreviate(String value) {
         return value.length() <= MAX_SHOWN_CHARACTERS
                 ? Text.of("shard-spec.value", value)
-                : Text.of("shard-spec.long-value", value.substring(0, 20), value.length());
+                : Text.of("shard-spec.long-value", ValueExcerpt.of(value, MAX_SHOWN_CHARACTERS / 4), value.length());
     }
 
     /** A key as messages show it: without control characters, and without the middle of a long one. */
