@@ -34,6 +34,9 @@ public record Schedule(
      */
     public static final String LASTING_FAULTS = "lastingFaults";
 
+    /** Optional parameter of the workload. Unless it is 0, clients crash and restart between their commands. */
+    public static final String CLIENT_RESTARTS = "clientRestarts";
+
     public Schedule {
         faults = List.copyOf(faults);
         workload = Collections.unmodifiableMap(new TreeMap<>(workload));

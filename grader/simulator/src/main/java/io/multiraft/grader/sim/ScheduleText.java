@@ -15,6 +15,9 @@ public final class ScheduleText {
     /** Returns a line for the servers and their network, then a line for each fault, ordered by start time. */
     public static List<Text> lines(Schedule schedule) {
         Text setup = Text.of("sim.setup", schedule.nodes(), network(schedule.network()));
+        if (schedule.workload(Schedule.CLIENT_RESTARTS, 0) != 0) {
+            setup = Text.of("sim.client-restarts", setup);
+        }
         Stream<Text> faults = schedule.faults().stream()
                 .sorted(Comparator.comparingLong(Fault::atMicros))
                 .map(fault ->

@@ -74,6 +74,6 @@ class ScheduleTextTest {
         assertThat(text(NetworkModel.UNRELIABLE))
                 .containsExactly(
                         "3 servers; unreliable network (delays up to 0.03 s, 10 % of messages lost, 2 % duplicated); "
-                                + "no faults");
+                                + "no server or link fails");
     }
 }

@@ -40,9 +40,6 @@ public final class KvRun extends StoreRun {
     /** Name of the optional workload parameter that is 1 if a {@link ReadChecker} checks the reads. */
     public static final String CHECK_READS = "readsBypassLog";
 
-    /** Name of the optional workload parameter that is 1 if clients under test restart between their commands. */
-    public static final String CLIENT_RESTARTS = "clientRestarts";
-
     /** Name of the optional workload parameter that says how many sequence numbers the grader's clients skip. */
     public static final String SKIPPED_SEQUENCES = "skippedSequences";
 
@@ -128,7 +125,9 @@ public final class KvRun extends StoreRun {
     protected KvCaller addClientUnderTest(Address address, KvClientOptions options) {
         var client = ClientNode.ofStore(
                 simulation, address, () -> implementations.kvClient().create(group.servers(), options));
-        return schedule.workload(CLIENT_RESTARTS, 0) == 0 ? client::execute : new RestartingCaller(client, address);
+        return schedule.workload(Schedule.CLIENT_RESTARTS, 0) == 0
+                ? client::execute
+                : new RestartingCaller(client, address);
     }
 
     /**

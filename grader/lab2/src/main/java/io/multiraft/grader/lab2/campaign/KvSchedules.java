@@ -116,7 +116,7 @@ public final class KvSchedules {
         long fewest = situation.get(KvDimensions.ROLLOVER) == 0 ? 0 : 1;
         long most = hasRestarts ? 1 : 2;
         workload.put(KvRun.GRADER_CLIENTS, profile.hasRetries() ? random.nextLong(fewest, most + 1) : ALL_CLIENTS);
-        workload.put(KvRun.CLIENT_RESTARTS, hasRestarts ? 1L : 0L);
+        workload.put(Schedule.CLIENT_RESTARTS, hasRestarts ? 1L : 0L);
         workload.put(KvRun.SKIPPED_SEQUENCES, KvDimensions.numberBeforeFirst(situation));
         long[] thinkTimes = {30 * MS, 80 * MS, 200 * MS};
         workload.put(KvRun.THINK_TIME, isLong ? 10 * MS : thinkTimes[random.nextInt(thinkTimes.length)]);

@@ -118,7 +118,7 @@ public final class ConfigRun extends ReplicatedRun {
                 onComplete.run();
                 return;
             }
-            if (schedule.workload(KvRun.CLIENT_RESTARTS, 0) != 0 && random.chancePermille(100)) {
+            if (schedule.workload(Schedule.CLIENT_RESTARTS, 0) != 0 && random.chancePermille(100)) {
                 client.restart();
             }
             if (random.chancePermille(120)) {

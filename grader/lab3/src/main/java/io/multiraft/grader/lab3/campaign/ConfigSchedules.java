@@ -70,7 +70,7 @@ public final class ConfigSchedules {
         workload.put(ConfigRun.GID_BASE, situation.get(ConfigDimensions.GID_BASE));
         workload.put(ConfigRun.ADDRESSES, (long)
                 List.of(Addresses.values()).indexOf(situation.get(ConfigDimensions.ADDRESSES)));
-        workload.put(KvRun.CLIENT_RESTARTS, situation.get(KvDimensions.CLIENT_RESTARTS) ? 1L : 0L);
+        workload.put(Schedule.CLIENT_RESTARTS, situation.get(KvDimensions.CLIENT_RESTARTS) ? 1L : 0L);
         workload.put(
                 KvRun.SILENT_FROM,
                 situation.get(KvDimensions.SILENCE)
