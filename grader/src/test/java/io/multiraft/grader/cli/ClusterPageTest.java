@@ -186,10 +186,10 @@ class ClusterPageTest {
         browser.fill("[name=value]", "not written");
         click("[name=key]");
         browser.press("Enter");
-        await("#result li.waiting + li.waiting");
+        await("#result li.waiting + li.queued");
         try (Tab other = browser.newTab()) {
             other.open(address);
-            assertThat(other.texts("#result .waiting .title"))
+            assertThat(other.texts("#result :is(.waiting, .queued) .title"))
                     .containsExactly("Put \"greeting\" = \"a   b\"", "Get \"greeting\"");
             other.click("[data-action=reconnect]");
             other.click("[data-action=restart]");
@@ -211,13 +211,19 @@ class ClusterPageTest {
         awaitOutcomes(11);
         assertThat(browser.texts("#groups .group")).hasSize(2);
 
+        browser.click("[name=value]");
+        browser.call("Input.insertText", Map.of("text", "x".repeat(70_000))); // a paste
+        awaitOutcomeOf("[value=put]");
+        browser.reload();
+        assertThat(textOf("#result li.failed")).contains("Put greeting");
+
         cluster.terminate();
         await("#problem:not(:empty)");
         assertThat(textOf("#problem")).startsWith("The cluster has been stopped");
         assertThat(browser.isOnScreen("#problem")).isTrue();
         assertThat(browser.texts(".server:is(.down, .leader), .tile.serving, #result .waiting"))
                 .isEmpty();
-        assertThat(browser.texts("#result li")).hasSize(11);
+        assertThat(browser.texts("#result li")).hasSize(12);
     }
 
     @Test
@@ -377,7 +383,7 @@ class ClusterPageTest {
     }
 
     private static void awaitOutcomes(int count) throws Exception {
-        awaitTrue("document.querySelectorAll('#result li:not(.waiting)').length >= " + count);
+        awaitTrue("document.querySelectorAll('#result li:not(.waiting, .queued)').length >= " + count);
     }
 
     private static void click(String selector) throws Exception {

@@ -29,8 +29,9 @@ final class ActionLog {
      *
      * @param timeMillis when it has got its result; before that, when it has begun
      * @param result null while it waits
+     * @param isQueued whether it has not begun, because an earlier command on its key still waits
      */
-    record Entry(long timeMillis, String title, ActionResult result) {}
+    record Entry(long timeMillis, String title, ActionResult result, boolean isQueued) {}
 
     /** The actions that wait, and then the others, the newest first. There have been {@code omitted} older ones. */
     record View(List<Entry> entries, int omitted) {}
@@ -41,8 +42,14 @@ final class ActionLog {
             return OptionalLong.empty();
         }
         lastAction = action;
-        waiting.put(++lastNumber, new Entry(System.currentTimeMillis(), title.shown(), null));
+        waiting.put(++lastNumber, new Entry(System.currentTimeMillis(), title.shown(), null, /* isQueued= */ false));
         return OptionalLong.of(lastNumber);
+    }
+
+    synchronized void setQueued(long number, boolean isQueued) {
+        waiting.put(
+                number,
+                new Entry(System.currentTimeMillis(), waiting.get(number).title(), null, isQueued));
     }
 
     synchronized void finish(long number, ActionResult result) {
@@ -51,7 +58,7 @@ final class ActionLog {
 
     /** Adds something that has ended. */
     synchronized void add(String title, ActionResult result) {
-        finished.addFirst(new Entry(System.currentTimeMillis(), title, result));
+        finished.addFirst(new Entry(System.currentTimeMillis(), title, result, /* isQueued= */ false));
         if (finished.size() > MAX_FINISHED) {
             finished.removeLast();
             omitted++;

@@ -63,6 +63,7 @@ final class ActionRequests {
     private void startInBackground(long number, Action action) {
         Runnable work = () -> performWithPermit(number, action);
         if (action instanceof Action.OnKey command) {
+            log.setQueued(number, lastCommands.containsKey(command.key()));
             CompletableFuture<Void> end = lastCommands.compute(
                     command.key(),
                     (key, last) -> last == null
@@ -75,6 +76,7 @@ final class ActionRequests {
     }
 
     private void performWithPermit(long number, Action action) {
+        log.setQueued(number, false);
         ActionResult result = perform(action);
         actionPermits.release();
         log.finish(number, result);

@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 record CommandLines(Optional<Path> data) {
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\p{L}\\p{N}_.,:/+=-]+");
 
-    /** A command that finds the cluster through its folder. */
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Z}&&[^ ]]");
+
+    /** Like {@link #of}, for a command that finds the cluster through its folder. */
     String forCluster(String command, String subcommand, Object... arguments) {
         List<String> words = new ArrayList<>(List.of(command, subcommand));
         List<String> values = Stream.of(arguments).map(String::valueOf).toList();
@@ -35,8 +37,11 @@ record CommandLines(Optional<Path> data) {
         return of(words);
     }
 
-    /** A command with these words, quoted for a POSIX shell. */
+    /** A command with these words, quoted for a POSIX shell; null if a word has a character that cannot be shown. */
     static String of(List<String> words) {
+        if (words.stream().anyMatch(word -> INVISIBLE.matcher(word).find())) {
+            return null;
+        }
         return words.stream().map(CommandLines::quoted).collect(Collectors.joining(" ", "./lab ", ""));
     }
 

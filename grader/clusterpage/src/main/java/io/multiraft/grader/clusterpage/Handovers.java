@@ -75,9 +75,16 @@ final class Handovers {
         moves.keySet().retainAll(versions.keySet());
         lastActiveNanos.keySet().removeIf(way -> !versions.containsKey(way.version));
         for (Config config : versions.values()) {
-            Optional.ofNullable(versions.get(config.version() - 1))
+            lastWithGroups(versions, config.version() - 1)
                     .ifPresent(before -> moves.computeIfAbsent(config.version(), any -> movesBetween(before, config)));
         }
+    }
+
+    /** While there is no group, the data stays with its last owners. Empty if the configuration is not known. */
+    private static Optional<Config> lastWithGroups(Map<Long, Config> versions, long version) {
+        return Optional.ofNullable(versions.get(version))
+                .flatMap(config ->
+                        config.groups().isEmpty() ? lastWithGroups(versions, version - 1) : Optional.of(config));
     }
 
     private static Map<Way, SortedSet<Integer>> movesBetween(Config before, Config after) {

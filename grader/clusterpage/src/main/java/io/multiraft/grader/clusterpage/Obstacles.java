@@ -36,6 +36,25 @@ record Obstacles(ClusterWatcher watcher, ConfigVersions configs, Observations ob
         return ofConfigServers(watcher.groups()).orElseGet(() -> quote(clientsReason));
     }
 
+    /** For a transfer of the leadership to {@code server}; empty if the page sees no cause. */
+    Optional<Text> ofGroupOf(String server) {
+        ClusterWatcher.Groups groups = watcher.groups();
+        return Stream.concat(Stream.ofNullable(groups.config()), groups.others().stream())
+                .filter(group -> group.servers().stream()
+                        .anyMatch(member -> member.address().equals(server)))
+                .findFirst()
+                .flatMap(group -> of(group, Text.of("clusterpage.the-group"))
+                        .or(() -> Optional.of(
+                                        faultsOf(group, each -> each.address().equals(server)))
+                                .filter(text -> !text.isEmpty())));
+    }
+
+    private static Text faultsOf(Group group, Predicate<Member> matters) {
+        return Text.sentences(
+                servers(group, matters.and(Member::down), "clusterpage.obstacle.down"),
+                servers(group, matters.and(each -> each.cutOff() && !each.down()), "clusterpage.obstacle.cut-off"));
+    }
+
     private static Optional<Text> ofConfigServers(ClusterWatcher.Groups groups) {
         return of(groups.config(), Text.of("clusterpage.the-config-group"));
     }
@@ -54,9 +73,7 @@ record Obstacles(ClusterWatcher watcher, ConfigVersions configs, Observations ob
             case NO_LEADER -> Optional.of(Text.of("clusterpage.obstacle.no-leader", subject));
             case NO_MAJORITY ->
                 Optional.of(Text.sentences(
-                        Text.of("clusterpage.obstacle.no-majority", subject),
-                        servers(group, Member::down, "clusterpage.obstacle.down"),
-                        servers(group, each -> each.cutOff() && !each.down(), "clusterpage.obstacle.cut-off")));
+                        Text.of("clusterpage.obstacle.no-majority", subject), faultsOf(group, any -> true)));
             case UNKNOWN ->
                 Optional.of(servers(group, Member::silent, "clusterpage.obstacle.silent"))
                         .filter(text -> !text.isEmpty());

@@ -54,7 +54,7 @@ final class PageBackend {
         this.watcher = new ClusterWatcher(cluster, conditions, observations, configs);
         Obstacles obstacles = new Obstacles(watcher, configs, observations);
         this.keyActions = new KeyActions(cluster, clients, observations, obstacles, commands);
-        this.serverActions = new ServerActions(cluster, conditions, observations, commands);
+        this.serverActions = new ServerActions(cluster, conditions, observations, obstacles, commands);
         this.groupActions = new GroupActions(cluster, clients, configs, obstacles, commands);
     }
 

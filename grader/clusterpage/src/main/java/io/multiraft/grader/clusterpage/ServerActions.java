@@ -9,7 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Crashes, restarts, cuts off and reconnects the servers of this process, and transfers the leadership to them. */
-record ServerActions(RunningCluster cluster, Conditions conditions, Observations observations, CommandLines commands) {
+record ServerActions(
+        RunningCluster cluster,
+        Conditions conditions,
+        Observations observations,
+        Obstacles obstacles,
+        CommandLines commands) {
 
     ActionResult perform(Action.OnServer action) {
         return observations.nodes().entrySet().stream()
@@ -50,7 +55,10 @@ record ServerActions(RunningCluster cluster, Conditions conditions, Observations
             admin.transfer(Optional.of(server));
             return report(Text.of("clusterpage.transferred", name));
         } catch (GroupChangeException e) {
-            Text reason = Text.verbatim(observations.withNames(e.getMessage())).asSentence();
+            Text reason = obstacles
+                    .ofGroupOf(server.text())
+                    .orElseGet(() -> Text.verbatim(observations.withNames(e.getMessage()))
+                            .asSentence());
             return e.reason() == GroupChangeException.Reason.TIMED_OUT
                     ? ActionResult.unknown(reason)
                     : ActionResult.failed(reason);

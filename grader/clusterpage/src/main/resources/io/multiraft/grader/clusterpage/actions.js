@@ -12,8 +12,8 @@ import { timeOf } from './history.js';
  * @param {import('./api.js').LoggedAction} action
  * @param {boolean} showsCommand
  */
-function entry({ timeMillis, title, result }, showsCommand) {
-  const status = result?.status ?? 'waiting';
+function entry({ timeMillis, title, result, isQueued }, showsCommand) {
+  const status = result?.status ?? (isQueued ? 'queued' : 'waiting');
   const steps = result?.route?.steps ?? [];
   return html(
     'li',
@@ -24,7 +24,7 @@ function entry({ timeMillis, title, result }, showsCommand) {
       html('time', {}, timeOf(timeMillis)),
       html('b', { class: 'status' }, say(`status.${status}`)),
       html('b', { class: 'title' }, status === 'done' ? '' : title),
-      html('span', { class: 'message' }, result?.message),
+      html('span', { class: 'message' }, result?.message ?? (isQueued ? say('queued') : '')),
     ),
     html(
       'p',

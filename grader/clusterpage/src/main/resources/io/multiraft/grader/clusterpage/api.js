@@ -66,7 +66,7 @@ const VIEW_TIMEOUT_MILLIS = 8000;
  * @typedef {import('../pageserver/request.js').Action} Action
  * @typedef {{bucket: ?number, server: ?string, index: ?number, steps: string[]}} Route
  * @typedef {{status: 'done' | 'failed' | 'unknown', message: string, command?: ?string, route?: ?Route}} Result
- * @typedef {{timeMillis: number, title: string, result: ?Result}} LoggedAction
+ * @typedef {{timeMillis: number, title: string, result: ?Result, isQueued?: boolean}} LoggedAction
  * @typedef {{entries: LoggedAction[], omitted: number}} ActionLog
  * @typedef {{ok: false, isUnanswered?: boolean, message: string}} Refusal
  */

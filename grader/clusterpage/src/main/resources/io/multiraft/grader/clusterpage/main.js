@@ -20,6 +20,8 @@ const REFRESH_MILLIS = 250;
 /** Above this rate, somebody measures the cluster. The browser shares the processor with it, so it draws less often. */
 const BUSY_COMMANDS_PER_SECOND = 500;
 const BUSY_REFRESH_MILLIS = 2000;
+/** Another cluster on the same port has another token. */
+const KEY_OF_UNACCEPTED = `unaccepted${location.hash}`;
 
 /** @type {import('./api.js').View | undefined} */
 let view;
@@ -27,7 +29,7 @@ let viewMillis = 0;
 /** @type {'stopped' | 'unknown' | undefined} what has become of the cluster since the last view */
 let loss;
 /** @type {LoggedAction[]} the actions that the cluster has not accepted, so that its own list lacks them */
-const unaccepted = [];
+const unaccepted = JSON.parse(sessionStorage.getItem(KEY_OF_UNACCEPTED) ?? '[]');
 /** @type {number | undefined} the bucket that the user is about to move */
 let selectedBucket;
 let lastRefresh = 0;
@@ -96,6 +98,7 @@ async function act(action, title) {
   if (!reply.ok) {
     const status = reply.isUnanswered ? 'unknown' : 'failed';
     unaccepted.unshift({ timeMillis: Date.now(), title, result: { status, message: reply.message } });
+    sessionStorage.setItem(KEY_OF_UNACCEPTED, JSON.stringify(unaccepted));
     draw();
   }
   part('result').scrollTop = 0;

@@ -19,4 +19,10 @@ class CommandLinesTest {
         assertThat(new CommandLines(Optional.of(Path.of("my data"))).forCluster("kv", "get", "--raw"))
                 .isEqualTo("./lab kv get --data 'my data' -- --raw");
     }
+
+    @Test
+    void thereIsNoCommandForAKeyThatCannotBeShown() {
+        assertThat(new CommandLines(Optional.empty()).forCluster("kv", "get", "a\tb"))
+                .isNull();
+    }
 }

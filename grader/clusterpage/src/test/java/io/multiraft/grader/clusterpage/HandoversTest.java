@@ -46,6 +46,15 @@ class HandoversTest {
     }
 
     @Test
+    void afterATimeWithoutGroupsABucketComesFromItsLastOwner() {
+        addVersion(1L, 1L);
+        versions.put(2L, new Config(2, List.of(0L, 0L), new TreeMap<>()));
+        addVersion(1L, 2L);
+
+        assertThat(view(3, "pulling", 0)).containsExactly("[1] 1 to 2");
+    }
+
+    @Test
     void aHandoverIsInProgressUntilItsReceiverHasTheData() {
         addVersion(1L, 1L);
         addVersion(1L, 2L);
