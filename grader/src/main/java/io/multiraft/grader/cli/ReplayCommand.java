@@ -18,6 +18,7 @@ import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.Purpose;
+import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.run.CodeRequest;
 import io.multiraft.grader.run.Replay;
 import io.multiraft.grader.run.RunInput;
@@ -113,7 +114,7 @@ final class ReplayCommand extends Subcommand {
 
     private int replay(OpenRun run) {
         if (html != null || test != null || seed != null) {
-            throw new IllegalArgumentException(Text.format("explore.not-for-runs", file));
+            throw new IllegalArgumentException(Text.format("explore.not-for-runs", ShellWords.quoted(file.toString())));
         }
         ImplementationChoice choice = RunSession.chooseCode(layers, run.run(), this::printNotice);
         try (PlayerProcess player = new PlayerProcess(debuggerOptions())) {

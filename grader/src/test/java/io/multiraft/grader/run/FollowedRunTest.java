@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.testing.Browser;
-import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -75,7 +77,7 @@ class FollowedRunTest {
     }
 
     @Test
-    void aKeyAndItsBucketCanBeFollowedAlsoThroughTheMiddleOfALongRun() throws Exception {
+    void aKeyAndItsBucketCanBeFollowed() throws Exception {
         PlantedBug bug = keepsOldCopy("aBucketThatReturnsHasTheWritesOfTheOwnersInBetween");
         open(bug, ReportBudget.PRIMARY);
         int bucket = bug.timeline.at("/story/bucket").asInt();
@@ -114,14 +116,88 @@ class FollowedRunTest {
                 .last()
                 .asString()
                 .isEqualTo(freeze.path("version").asText());
+    }
+
+    /** Follows {@code key} with all changes, and returns for each write that has a row its number and the value afterwards. */
+    private static List<String> followWritesTo(String key) throws Exception {
+        browser.choose("#follow", "key:" + key);
+        browser.press("2");
+        List<String> writes = new ArrayList<>();
+        for (JsonNode row :
+                browser.evaluate("[...document.querySelectorAll('.event.apply')].map((row) => row.dataset.event)")) {
+            browser.click("[data-event='" + row.asText() + "'] circle");
+            if (browser.text("#panel .marks").matches(".*applies entry \\d+: (put|delete) " + key + "\\b.*")) {
+                writes.add(
+                        browser.text("#panel .when") + ": " + browser.text("#panel [data-part='value:" + key + "']"));
+            }
+        }
+        return writes;
+    }
+
+    @Test
+    void aKeyHasTheSameWritesAndValuesIfTheMiddleOfTheRunIsLeftOut() throws Exception {
+        PlantedBug bug = keepsOldCopy("aBucketThatReturnsHasTheWritesOfTheOwnersInBetween");
+        open(bug, ReportBudget.PRIMARY);
+        int bucket = bug.timeline.at("/story/bucket").asInt();
+        String key = browser.text("#heading h1").replaceFirst(".* key \"(\\w+)\".*", "$1");
+        List<String> history = historyOf(bug, key, bucket);
+        List<String> writes = followWritesTo(key);
+        assertThat(writes).hasSizeGreaterThan(2).anyMatch(write -> write.contains(key + " = "));
 
         open(bug, new ReportBudget(400, ReportBudget.PRIMARY.shrinking()));
+
         assertThat(browser.text("#heading > dl")).contains("are left out");
+        assertThat(bug.timeline.path("events"))
+                .as("a write is among the events that are left out")
+                .anyMatch(event -> event.path("kind").asText().equals("earlier")
+                        && event.path("facts").has("value:" + key));
         assertThat(historyOf(bug, key, bucket)).isEqualTo(history);
-        browser.open(URI.create(home.resolve(bug.failure.picture()).toUri() + "#follow=key:" + key + "&show=changes"));
-        assertThat(rows(".event"))
-                .filteredOn(row -> row.matches(".*applies entry \\d+: (put|delete) " + key + "\\b.*"))
-                .hasSize((int) writes);
+        assertThat(followWritesTo(key)).isEqualTo(writes);
+    }
+
+    @Test
+    void bothExecutionsAreMarkedAndNoRefusedPutLooksLikeOne() throws Exception {
+        open(
+                new PlantedBug(
+                        home,
+                        "noWriteIsLostWhileBucketsMoveUnderRandomFaults",
+                        "Chunks",
+                        "chunk.addSessions\\(next\\);",
+                        ""),
+                ReportBudget.PRIMARY);
+        browser.press("o"); // with the code, the labels are shortened
+        Matcher twice =
+                Pattern.compile("(?s)\"(\\w+)\".*?index (\\d+).*?index (\\d+)").matcher(browser.text("#heading > dl"));
+        assertThat(twice.find()).isTrue();
+        String key = twice.group(1);
+
+        assertThat(rows(".key"))
+                .anyMatch(row -> row.contains("applies entry " + twice.group(2) + ":"))
+                .anyMatch(row -> row.contains("applies entry " + twice.group(3) + ":"));
+        assertThat(browser.texts("#panel .data .fact"))
+                .as("the data at the mistake")
+                .anyMatch(fact -> fact.startsWith(key + " = "))
+                .anyMatch(fact -> fact.startsWith("session "));
+
+        browser.choose("#follow", "key:" + key);
+        assertThat(rows(".without-effect"))
+                .anyMatch(row -> row.contains("wrong group"))
+                .allMatch(row -> row.contains("replies to") || row.contains("unchanged"));
+        browser.press("2");
+        assertThat(rows(".event")).noneMatch(row -> row.contains("wrong group"));
+    }
+
+    @Test
+    void aDeleteThatDoesNothingIsMarkedAndNoWriteToAnotherKeyIs() throws Exception {
+        open(
+                new PlantedBug(home, "commandsTakeEffectOnceUnderRandomFaults", "Store", "state.delete\\(key\\);", ""),
+                ReportBudget.PRIMARY);
+        String key = browser.text("#follow optgroup option").substring("key ".length());
+
+        assertThat(rows(".key"))
+                .anyMatch(row -> row.contains("delete " + key) && row.contains("leaves " + key + " unchanged"))
+                .allMatch(row -> row.contains(key));
+        assertThat(rows(".event")).noneMatch(row -> row.matches("c\\d.*its log.*"));
     }
 
     @Test
@@ -150,7 +226,7 @@ class FollowedRunTest {
         open(readsUnlocked, ReportBudget.PRIMARY);
 
         assertThat(rows(".key")).anyMatch(row -> row.contains("✗"));
-        assertThat(browser.texts(".commands tr")).hasSize(2).allMatch(row -> row.startsWith("✗"));
+        assertThat(browser.texts(".commands table > tr")).hasSize(2).allMatch(row -> row.startsWith("✗"));
     }
 
     @Test

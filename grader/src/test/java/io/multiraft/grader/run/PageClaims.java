@@ -195,7 +195,15 @@ final class PageClaims {
         claim("describe.locks", (said, seen) -> hasLock(seen.after(), said.group("name")));
         claim("describe.discards", (said, seen) -> hasLock(seen.before(), said.group("name")));
         claim("describe.unlocks", (said, seen) -> hasLock(seen.before(), ""));
-        claim("page.more-changes", (said, seen) -> seen.event().path("state").has("facts"));
+        claim("page.more-changes", (said, seen) -> seen.event().has("facts"));
+        claim("page.unchanged", (said, seen) -> !seen.event().path("facts").has("value:" + said.group("key")));
+        claim(
+                "page.not-served",
+                (said, seen) -> seen.after()
+                        .path("buckets")
+                        .valueStream()
+                        .noneMatch(each -> each.path("bucket").asText().equals(said.group("bucket"))
+                                && each.path("status").asText().equals("serving")));
     }
 
     private static boolean bucketsAreAsSaid(String text, JsonNode buckets, Observation seen) {

@@ -109,6 +109,9 @@ class PageSentencesTest {
             ObjectNode before = states.getOrDefault(lane, JsonNodeFactory.instance.objectNode());
             ObjectNode after = before.objectNode().setAll(before);
             event.path("state").forEachEntry(after::set);
+            ObjectNode facts = before.withObjectProperty("facts").deepCopy();
+            event.path("facts").forEachEntry(facts::set);
+            after.set("facts", facts);
             if (event.path("variables").has(PageClaims.VOTED_FOR_FIELD)) {
                 after.set(PageClaims.VOTED_FOR_FIELD, event.path("variables").get(PageClaims.VOTED_FOR_FIELD));
             }

@@ -133,7 +133,7 @@ final class PlantedBug {
 
     /** The event at which the page opens. */
     JsonNode focus() {
-        return timeline.path("events").get(timeline.at("/story/focus").asInt());
+        return timeline.path("events").get(timeline.path("focus").asInt());
     }
 
     /** The events whose code the page shows when it opens. */

@@ -245,6 +245,7 @@ final class Exploration {
                                 recorder.scriptedPeers().stream().map(Exploration::describe))
                         .toList(),
                 recorder.entries(),
+                Handovers.between(simulation.nodes(), recorder.state()),
                 messages,
                 control.inFlight().size() - messages.size(),
                 end,

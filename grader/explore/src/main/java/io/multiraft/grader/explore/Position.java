@@ -17,6 +17,7 @@ import java.util.Set;
  *
  * @param steps one for each action that was performed or skipped
  * @param entries in lab 1, the command of each entry, by keys such as {@code 3@2}
+ * @param handovers the buckets that groups wait for
  * @param messages the oldest messages in flight; there are {@code moreMessages} others
  * @param end why no action can follow; null if one can
  * @param harmed the parts of the picture that show the harm of a puzzle; see {@link Findings#part}
@@ -28,6 +29,7 @@ public record Position(
         List<Step> steps,
         List<Node> nodes,
         Map<String, String> entries,
+        List<Handover> handovers,
         List<Message> messages,
         int moreMessages,
         End end,
@@ -104,6 +106,9 @@ public record Position(
             List<Timer> timers,
             List<String> history) {}
 
+    /** The group of the server {@code to} waits for {@code buckets} from that of the server {@code from}. */
+    public record Handover(String from, String to, long gid, List<Integer> buckets) {}
+
     /** A timer that is due in {@code millis}. */
     public record Timer(String name, long millis) {}
 
@@ -148,7 +153,8 @@ public record Position(
 
     /** A run of which nothing is known but its end. */
     static Position of(End end) {
-        return new Position(List.of(), List.of(), Map.of(), List.of(), 0, end, Set.of(), null, null, 0, 0, 0, "");
+        return new Position(
+                List.of(), List.of(), Map.of(), List.of(), List.of(), 0, end, Set.of(), null, null, 0, 0, 0, "");
     }
 
     /** This position after one more action, which has not returned. */
@@ -159,6 +165,7 @@ public record Position(
                 all,
                 nodes,
                 entries,
+                handovers,
                 messages,
                 moreMessages,
                 newEnd,

@@ -17,6 +17,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -109,7 +110,7 @@ public final class ExplorePage implements AutoCloseable {
                         request.path("line").asText()));
             case "go-to" -> changed(session.goTo(request.path("count").asInt()));
             case "compare" -> changed(session.compare(request.path("both").asBoolean()));
-            case "open" -> changed(session.openPuzzle(request.path("puzzle").asText()));
+            case "open" -> open(request.path("puzzle").asText());
             case "fork" -> changed(session.forkAt(request.path("event").asLong()));
             case "code" ->
                 new Reply(
@@ -121,6 +122,12 @@ public final class ExplorePage implements AutoCloseable {
             case "save" -> save();
             default -> refusal(Text.of("pageserver.no-action"));
         };
+    }
+
+    private Reply open(String puzzle) {
+        List<Text> problems = new ArrayList<>();
+        Reply reply = changed(session.openPuzzle(puzzle, problems::add));
+        return problems.isEmpty() ? reply : refusal(Text.sentences(problems));
     }
 
     /** The first solution of a puzzle is saved at once. If that fails, the refusal shows the changed run. */

@@ -78,6 +78,7 @@ function serviceView(state, other) {
   if (!parts.length && state.facts) {
     parts.push(html('p', { class: 'faint' }, say(state.buckets ? 'no-buckets' : 'no-data')));
   }
+  if (state.whyNoFacts) parts.push(html('p', { class: 'faint' }, state.whyNoFacts));
   if (state.configuration !== undefined) {
     parts.unshift(html('p', { class: 'faint' }, say('configuration', { version: state.configuration })));
   }

@@ -4,7 +4,7 @@
 import { actionButton, part } from '../pageserver/redraw.js';
 import { markOrigin, showCode } from '../timeline/code-panel.js';
 import { say } from '../timeline/messages.js';
-import { findOrigin } from '../timeline/origins.js';
+import { rowsBefore } from '../timeline/origins.js';
 import { stepUnless, withKey } from './controls.js';
 import { ask } from './server.js';
 
@@ -108,10 +108,10 @@ export class ExploreCode {
       await this.#load(end);
       const { events, lanes } = this.#recorded;
       const lane = lanes.findIndex(({ name }) => name === question.node);
-      const origin = findOrigin(events, lane, { ...question, index: events.length - 1 });
+      const origin = rowsBefore(events, lane, events.length, 'variables').get(question.name);
       end = Math.min(end, events[0]?.number ?? 0) - 1;
       if (origin?.isCertain || range === MAX_SEARCHED_RANGES || end < 0) {
-        await this.#showWithCode(origin?.isCertain ? origin.index : this.#handlers(() => true)[0]);
+        await this.#showWithCode(origin?.isCertain ? origin.origin : this.#handlers(() => true)[0]);
         if (events.length) markOrigin(part('code'), question.name, Boolean(origin?.isCertain));
         return;
       }

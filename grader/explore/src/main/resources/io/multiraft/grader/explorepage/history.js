@@ -62,6 +62,10 @@ class DescribedRun extends Run {
     return this.outcome(index) ? '' : this.events[index].name;
   }
 
+  resultOf() {
+    return '';
+  }
+
   timeText() {
     return '';
   }

@@ -8,6 +8,7 @@ import { say } from '../timeline/messages.js';
  * @typedef {{x: number, y: number}} Point
  * @typedef {Point & {width: number, height: number}} Box its centre and its size
  * @typedef {import('./cards.js').SimNode} SimNode
+ * @typedef {{from: string, to: string, gid: number, buckets: number[]}} Handover
  * @typedef {Record<string, Box>} Boxes by the names of the nodes
  */
 
@@ -153,37 +154,15 @@ export function links(nodes, boxes) {
 }
 
 /**
- * A wide arrow for the buckets that a group waits for, from the group that has their data.
+ * A wide arrow for the buckets that a group waits for, from the group that has their data. The words stand above an
+ * arrow to the left, and below one to the right.
  *
- * @param {SimNode[]} nodes
+ * @param {Handover} handover
  * @param {Boxes} boxes
  */
-export function handovers(nodes, boxes) {
-  const serverOfGroup = new Map(nodes.map((node) => [node.group, node]));
-  for (const node of nodes) {
-    if (node.state.role === 'leader') serverOfGroup.set(node.group, node);
-  }
-  const shapes = [];
-  for (const receiver of serverOfGroup.values()) {
-    const pulled = (receiver.state.buckets ?? []).filter(({ status }) => status === 'pulling');
-    for (const sender of serverOfGroup.values()) {
-      const awaited = pulled.filter(({ from }) => `g${from}` === sender.group).map(({ bucket }) => bucket);
-      if (!awaited.length || sender === receiver) continue;
-      const words = say('on-its-way', { bucket: awaited.join(', '), gid: receiver.group.slice(1) });
-      shapes.push(...handoverArrow(boxes[sender.name], boxes[receiver.name], words));
-    }
-  }
-  return shapes;
-}
-
-/**
- * The words stand above an arrow to the left, and below one to the right.
- *
- * @param {Box} from
- * @param {Box} to
- * @param {string} words
- */
-function handoverArrow(from, to, words) {
+export function handoverArrow(handover, boxes) {
+  const [from, to] = [boxes[handover.from], boxes[handover.to]];
+  const words = say('on-its-way', { bucket: handover.buckets.join(', '), gid: handover.gid });
   const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
   const offsetOfWords = from.x > to.x ? -48 : 56;
   return [route(from, middle, to, 'moving'), svg('text', { x: middle.x, y: middle.y + offsetOfWords }, words)];

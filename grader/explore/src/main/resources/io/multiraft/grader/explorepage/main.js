@@ -283,6 +283,7 @@ window.addEventListener('popstate', ({ state: entry }) => {
 });
 window.addEventListener('hashchange', () => location.reload());
 window.addEventListener('resize', draw);
+part('pictures').addEventListener('toggle', draw, { capture: true }); // a card has become larger or smaller
 
 document.title = say('title');
 ['placeholder', 'aria-label'].forEach((attribute) => input.setAttribute(attribute, say('type')));

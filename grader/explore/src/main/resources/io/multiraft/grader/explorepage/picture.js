@@ -8,7 +8,7 @@ import { card } from './cards.js';
 import { menuButton } from './controls.js';
 import { FLIGHT_MILLIS, at, envelope, freePlace, icon, looksAlike, classesOf, move } from './envelopes.js';
 import { messageAction } from './input.js';
-import { edgeOf, handovers, links, route } from './links.js';
+import { edgeOf, handoverArrow, links, route } from './links.js';
 
 /**
  * @typedef {import('./cards.js').SimNode} SimNode
@@ -21,6 +21,7 @@ import { edgeOf, handovers, links, route } from './links.js';
  *   steps: {effects: Effect[], skipped: boolean, event: number}[],
  *   nodes: SimNode[],
  *   entries: Record<string, string>,
+ *   handovers: import('./links.js').Handover[],
  *   messages: Message[],
  *   moreMessages: number,
  *   end: ?object,
@@ -162,7 +163,8 @@ export class Picture {
     );
     this.#markHarm(position.harmed);
     this.#fit();
-    this.wires.replaceChildren(...links(nodes, this.#boxes), ...handovers(nodes, this.#boxes));
+    const arrows = position.handovers.flatMap((handover) => handoverArrow(handover, this.#boxes));
+    this.wires.replaceChildren(...links(nodes, this.#boxes), ...arrows);
     this.#drawEnvelopes(position, scene.view.task?.correct ? other : undefined, scene);
   }
 

@@ -5,7 +5,7 @@ import { request } from '../pageserver/request.js';
 
 /**
  * @typedef {{run: string, version: number}} Revision
- * @typedef {{file: ?string, content: 'this-run' | 'other-solution' | 'other'}} SavedRun
+ * @typedef {{file: ?string, content: 'this-run' | 'other-solution' | 'other', gradedFile: ?string}} SavedRun
  * @typedef {{revision: Revision, view: import('./texts.js').View, saved: SavedRun, codeProblem: ?string}} State
  * @typedef {{ok: boolean, message: string, state?: ?State, isStale?: boolean, code?: ?object}} Reply
  */

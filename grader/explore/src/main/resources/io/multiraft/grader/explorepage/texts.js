@@ -23,6 +23,7 @@ import { disabledIf, stepUnless, withKey } from './controls.js';
  *   verdict: string,
  *   lesson: ?string,
  *   difference: ?Difference,
+ *   lastStep: ?Difference,
  *   correct: ?Position,
  *   others: {name: string, label: string, solved: boolean}[],
  * }} Task
@@ -122,7 +123,7 @@ function banner(className, paragraphs, buttons) {
  * @param {SavedRun} saved
  * @param {number} hints how many are shown
  */
-function puzzleBanner(task, { file, content }, hints) {
+function puzzleBanner(task, { file, content, gradedFile }, hints) {
   const fault = html('p', {}, task.fault);
   if (task.lesson) {
     const place = task.others.findIndex(({ name }) => name === task.name);
@@ -139,6 +140,7 @@ function puzzleBanner(task, { file, content }, hints) {
         html('b', { id: 'verdict' }, task.verdict),
         ' ',
         html('span', { id: 'answer', class: content }, say(`answer.${content}`, { file: file ?? '' })),
+        gradedFile ? html('p', { id: 'graded-file' }, say('answer.elsewhere', { file: gradedFile })) : undefined,
       ],
       [withKey('b', compare), next && actionButton(say('next-puzzle'), { action: 'open', puzzle: next.name })],
     );
@@ -203,12 +205,10 @@ function testBanner({ fork, position: { origin, steps } }) {
  * @param {Task} task
  * @param {Difference} difference
  */
-function comparison({ actions, position }, { correct, lesson }, difference) {
-  const step = correct ? position.steps.length - 1 : difference.step;
-  let sides = [difference.faulty, difference.correct];
-  if (correct && step !== difference.step) {
-    sides = [comparedRows(position, correct, step), comparedRows(correct, position, step)];
-  }
+function comparison({ actions }, { correct, lesson, lastStep }, difference) {
+  const shown = lastStep ?? difference;
+  const { step } = shown;
+  const sides = [shown.faulty, shown.correct];
   const equalRows = Math.min(...sides.map(rowsBeforeDifference));
   const isLong = sides.some((rows) => rows.length > MAX_COMPARED_ROWS);
   let title = say('start');
@@ -223,24 +223,6 @@ function comparison({ actions, position }, { correct, lesson }, difference) {
     column('correct', sides[1], equalRows, isLong),
     html('p', { class: 'lesson' }, html('b', {}, say('lesson')), ' ', lesson),
   );
-}
-
-/**
- * @param {Position} position
- * @param {number} step
- */
-function wordsOfStep({ steps }, step) {
-  return (steps[step]?.effects ?? []).map(({ node, text }) => (node ? `${node}: ${text}` : text));
-}
-
-/**
- * @param {Position} own
- * @param {Position} other
- * @param {number} step
- */
-function comparedRows(own, other, step) {
-  const ofOther = wordsOfStep(other, step);
-  return wordsOfStep(own, step).map((words) => ({ words, differs: !ofOther.includes(words) }));
 }
 
 /** @param {Row[]} rows */

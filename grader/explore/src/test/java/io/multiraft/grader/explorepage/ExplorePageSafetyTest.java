@@ -20,6 +20,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -233,6 +235,33 @@ class ExplorePageSafetyTest {
 
         assertThat(tab.text("#problem")).startsWith("The command that serves this page has ended.");
         assertThat(tab.isOnScreen("#problem")).isTrue();
+    }
+
+    @Test
+    void inANarrowWindowTheIntroductionTheFeedbackAndTheLessonAreInSight() throws Exception {
+        open("puzzle two-votes", 640);
+        assertThat(tab.isOnScreen("#introduction")).isTrue();
+
+        perform("timeout n1;timeout n2;deliver n1 n3;deliver n2 n3");
+        assertThat(tab.isOnScreen("#remark")).isTrue();
+
+        perform("deliver n3 n1;deliver n3 n2");
+        assertThat(tab.isOnScreen("#outcome .differs")).isTrue();
+        assertThat(tab.text("#graded-file")).contains("counts only in lab1-raft/puzzles/two-votes.run");
+    }
+
+    @Test
+    void theClientsCanBeReachedWhenAllKeysOfABucketAreShown() throws Exception {
+        String puts = IntStream.range(0, 40)
+                .mapToObj(key -> ";put c1 k" + key + " v;run 100")
+                .collect(Collectors.joining());
+        open("system sharded 1;join admin 1 2;run 1000" + puts, 1280);
+
+        tab.click(".bucket-box summary");
+
+        assertThat(tab.isReachable(".bucket-box details[open] .fact:last-child"))
+                .isTrue();
+        assertThat(tab.isReachable("[data-node=c1] .command")).isTrue();
     }
 
     @ParameterizedTest

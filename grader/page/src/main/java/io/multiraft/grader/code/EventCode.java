@@ -51,6 +51,7 @@ public record EventCode(List<Call> calls, List<Note> notes, List<String> remarks
      *
      * @param line 0 if it is not known
      * @param field the row in the table of fields that has got its value here, or was read; otherwise null
+     * @param origin the anchor of the event that has set the field which was read; null if it is not known
      * @param aside whether it is hidden at first, because its line has many notes
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -59,7 +60,12 @@ public record EventCode(List<Call> calls, List<Note> notes, List<String> remarks
             Kind kind,
             String text,
             String field,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean aside) {}
+            Integer origin,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean aside) {
+        public Note(int line, Kind kind, String text, String field, boolean aside) {
+            this(line, kind, text, field, null, aside);
+        }
+    }
 
     /** What a note is about. */
     public enum Kind {

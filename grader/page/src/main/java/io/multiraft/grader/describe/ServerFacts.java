@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -35,6 +36,18 @@ public final class ServerFacts {
     private Map<ByteString, ByteString> values = Map.of();
     private TxnFacts transactions;
     private boolean isKnown;
+    private boolean isTooLarge;
+
+    /** The records of the store, and how many keys were looked for in them. */
+    private List<StoredRecord> records = List.of();
+
+    private int keyCount;
+    private List<Fact> factsOfValues = List.of();
+
+    /** The store before the last {@link #update}; empty unless it was known both before and after it. */
+    private Optional<Store> earlier = Optional.empty();
+
+    private record Store(List<StoredRecord> records, Map<ByteString, ByteString> values) {}
 
     public ServerFacts(RunNames names) {
         this.names = names;
@@ -55,6 +68,24 @@ public final class ServerFacts {
         return isKnown ? Optional.of(List.copyOf(facts.values())) : Optional.empty();
     }
 
+    /** Whether the last reading has failed because the state is too large. */
+    public boolean isTooLarge() {
+        return isTooLarge;
+    }
+
+    /** The state may have changed unseen, so the next {@link #update} describes no changes. */
+    public void forget() {
+        isKnown = false;
+    }
+
+    /** Whether the last {@link #update} has found another value of {@code key}; empty if that is not known. */
+    public Optional<Boolean> hasChanged(ByteString key) {
+        return earlier.flatMap(old -> old.records.equals(records)
+                ? Optional.of(false)
+                : Optional.of(!Objects.equals(old.values.get(key), values.get(key)))
+                        .filter(differs -> differs || values.containsKey(key)));
+    }
+
     /**
      * Reads the state again, and returns what has changed.
      *
@@ -66,8 +97,10 @@ public final class ServerFacts {
         Map<String, Fact> before = facts;
         TxnFacts locksBefore = transactions;
         boolean wasKnown = isKnown;
+        Store store = new Store(records, values);
         Optional<List<Fact>> read = callCodeUnderTest(() -> read(server, buckets));
         isKnown = read.isPresent();
+        earlier = wasKnown && isKnown ? Optional.of(store) : Optional.empty();
         facts = new LinkedHashMap<>();
         read.orElse(List.of()).forEach(fact -> facts.put(fact.id(), fact));
         if (!wasKnown || !isKnown) {
@@ -100,19 +133,31 @@ public final class ServerFacts {
 
     /** Null if the state is too large. */
     private List<Fact> read(ShownState server, StatusReply buckets) {
+        isTooLarge = false;
         StateReader state = server.state().get();
         List<Fact> all = new ArrayList<>();
         int count = buckets.getBucketCount();
         if (server instanceof ShownState.OfStore store) {
-            List<StoredRecord> records = first(MAX_RECORDS + 1, state.scan(ByteString.EMPTY, ByteString.EMPTY));
-            if (records.size() > MAX_RECORDS || buckets.getBucketsCount() > MAX_BUCKETS) {
+            List<StoredRecord> stored = first(MAX_RECORDS + 1, state.scan(ByteString.EMPTY, ByteString.EMPTY));
+            isTooLarge = stored.size() > MAX_RECORDS || buckets.getBucketsCount() > MAX_BUCKETS;
+            if (isTooLarge) {
                 return null;
             }
             ToIntFunction<ByteString> bucketOf = key -> count > 0 ? Key2BucketID.of(key, count) : Fact.NO_BUCKET;
-            values = new StoreFacts(store, records, names).values(buckets.getGid() != 0);
-            values.forEach((key, value) -> all.add(new Fact(
-                    Fact.Kind.VALUE, Fact.idOfValue(key), bucketOf.applyAsInt(key), StoreFacts.describe(key, value))));
-            transactions = new TxnFacts(records, names);
+            if (!stored.equals(records) || keyCount != names.keys().size()) { // decoding is slow
+                values = new StoreFacts(store, stored, names).values(buckets.getGid() != 0);
+                transactions = new TxnFacts(stored, names);
+                factsOfValues = values.entrySet().stream()
+                        .map(value -> new Fact(
+                                Fact.Kind.VALUE,
+                                Fact.idOfValue(value.getKey()),
+                                bucketOf.applyAsInt(value.getKey()),
+                                StoreFacts.describe(value.getKey(), value.getValue())))
+                        .toList();
+                records = stored;
+                keyCount = names.keys().size();
+            }
+            all.addAll(factsOfValues);
             all.addAll(transactions.facts(bucketOf));
         } else {
             all.addAll(ConfigFacts.read((ShownState.OfConfigs) server, facts));
@@ -121,7 +166,8 @@ public final class ServerFacts {
             List<StoredRecord> sessions = callCodeUnderTest(
                             () -> first(MAX_SESSIONS + 1, state.sessions(Math.max(0, bucket), ByteString.EMPTY)))
                     .orElse(List.of());
-            if (sessions.size() > MAX_SESSIONS) {
+            isTooLarge = sessions.size() > MAX_SESSIONS;
+            if (isTooLarge) {
                 return null;
             }
             sessions.stream()

@@ -89,10 +89,10 @@ final class BucketChanges {
                 long version = versionOf(id, buckets, status);
                 boolean lacksData =
                         old == BucketStatus.ABSENT && current == BucketStatus.SERVING && wasServedBefore(id);
-                changes.add(new BucketChange(eventIndex, id, status.getGid(), name, version));
+                String key = lacksData ? "page.serves-without-data" : messageKey(current);
+                changes.add(new BucketChange(eventIndex, id, status.getGid(), name, version, Text.format(key, 1, id)));
                 changedBucketsByMessage
-                        .computeIfAbsent(
-                                lacksData ? "page.serves-without-data" : messageKey(current), key -> new ArrayList<>())
+                        .computeIfAbsent(key, any -> new ArrayList<>())
                         .add(id);
             }
         }

@@ -3,6 +3,7 @@ package io.multiraft.grader.timeline;
 
 import com.google.common.base.Equivalence;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
@@ -21,6 +22,7 @@ import io.multiraft.kv.rpc.KvReply;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +58,12 @@ final class ClientOperations {
 
     /** The value that each operation has returned, by the event of its call. */
     private final Map<Integer, String> values = new HashMap<>();
+
+    /** The command of each get and write, by the event of its call. */
+    private final Map<Integer, KvCommand> commands = new HashMap<>();
+
+    /** The calls of the operations with which the checker compares a wrong result. */
+    private final Set<Integer> comparedCalls = new HashSet<>();
 
     private final KvOperations history = new KvOperations();
     private final RunNames names;
@@ -98,6 +106,7 @@ final class ClientOperations {
             Operation last = operations.remove(operations.size() - 1);
             boolean writes = command.getOperation() != io.multiraft.kv.rpc.Operation.GET;
             operations.add(last.on(subjects.nameOf(command.getKey()), writes));
+            commands.put(last.from(), command);
             if (!isDuplicate) {
                 history.call(last.from(), last.lane(), command);
             }
@@ -162,6 +171,9 @@ final class ClientOperations {
                         && known.lane() == lane
                         && known.order() == 0
                         && events.get(known.from()).time == each.callTime();
+                if (isSame && each.isRelated()) {
+                    comparedCalls.add(known.from());
+                }
                 if (isSame && (each.order() > 0 || each.hasImpossibleResult())) {
                     operations.set(i, known.explainedAs(each));
                     break;
@@ -185,6 +197,37 @@ final class ClientOperations {
                 .limit(MAX_RELATED)
                 .flatMap(each -> each.callAndReturn().stream())
                 .collect(Collectors.toSet());
+    }
+
+    /** Null unless the operation is a get or a write. */
+    KvCommand commandOf(Operation operation) {
+        return commands.get(operation.from());
+    }
+
+    /**
+     * The writes that a finding with these {@code arguments} is about: those that a wrong result is compared with or
+     * follows, and the latest ones whose key and value it names.
+     */
+    Stream<Operation> writesNamedIn(List<Argument> arguments) {
+        Set<String> named = stringsIn(arguments);
+        Stream<Operation> quoted = Lists.reverse(operations).stream()
+                .filter(each ->
+                        stringsIn(notationOf(each)).filter(named::contains).count() > 1)
+                .limit(MAX_RELATED);
+        return Streams.concat(
+                        quoted,
+                        operations.stream().filter(each -> comparedCalls.contains(each.from())),
+                        operations.stream()
+                                .filter(each -> each.problem() != null)
+                                .flatMap(wrong -> lastWriteBefore(wrong).stream()))
+                .filter(Operation::writes);
+    }
+
+    /** The results of the operations with which the checker compares a wrong one. */
+    Stream<Integer> comparedResults() {
+        return operations.stream()
+                .filter(each -> comparedCalls.contains(each.from()))
+                .flatMap(each -> Stream.ofNullable(each.to()));
     }
 
     private static Set<String> stringsIn(List<Argument> arguments) {

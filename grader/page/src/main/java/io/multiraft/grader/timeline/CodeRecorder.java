@@ -164,6 +164,7 @@ final class CodeRecorder {
         };
         addWhileRoom.accept(MarkedCode.eventsOf(timeline, askedEvent)::contains, 2 * MAX_CHARS);
         addWhileRoom.accept(MarkedCode.eventsOf(timeline, Long.MAX_VALUE)::contains, 2 * MAX_CHARS);
+        addWhileRoom.accept(event -> event.anchor != null, 2 * MAX_CHARS);
         addWhileRoom.accept(event -> !event.marks.isEmpty(), MAX_CHARS / 2);
         addWhileRoom.accept(event -> true, MAX_CHARS);
         return timeline.with(listing.build());

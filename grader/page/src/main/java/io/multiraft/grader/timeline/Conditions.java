@@ -50,7 +50,7 @@ final class Conditions {
             Event event = run.event(earlier);
             if (Objects.equals(event.lane, run.event(index).lane)) {
                 rows.putAll(event.variables);
-                for (String row : event.kind == EventKind.START ? rows.keySet() : event.variables.keySet()) {
+                for (String row : event.variables.keySet()) {
                     changes.put(row, earlier);
                 }
             }
@@ -69,7 +69,14 @@ final class Conditions {
                             reading.value,
                             run.event(origin).number))
                     .orElse(name + " = " + reading.value);
-            notes.add(new Note(reading.line, EventCode.Kind.READ, words, reading.row, /* aside= */ false));
+            reading.origin.ifPresent(origin -> run.event(origin).anchor = origin);
+            notes.add(new Note(
+                    reading.line,
+                    EventCode.Kind.READ,
+                    words,
+                    reading.row,
+                    reading.origin.orElse(null),
+                    /* aside= */ false));
         }
         return notes;
     }
@@ -121,8 +128,8 @@ final class Conditions {
         if (origin == index || value.isEmpty() || value.startsWith("→") || value.startsWith("<")) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Reading(line, row, value, Optional.of(origin).filter(event -> run.event(event).hasKnownFields)));
+        boolean isCertain = !run.event(origin).firstRead.contains(Variables.objectOf(row));
+        return Optional.of(new Reading(line, row, value, Optional.of(origin).filter(any -> isCertain)));
     }
 
     /** The value of a row, or those of its parts. */

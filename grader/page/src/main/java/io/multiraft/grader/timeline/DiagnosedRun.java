@@ -30,10 +30,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Chooses the few events that explain a failure with a {@link Diagnosis}. The page opens at the first of these that
- * exists: the first wrong action, the finding's origin, a round of the node that is stuck, and the violation.
+ * exists: the first wrong action, the violating event, the finding's origin, and a round of the node that is stuck.
  */
 final class DiagnosedRun {
     private static final int MAX_EVENTS = 6;
@@ -63,13 +64,16 @@ final class DiagnosedRun {
         wrong.ifPresent(first -> first.event()
                 .position()
                 .ifPresent(index -> mark(index, mainLineOf(index).lineOf(first.action()))));
+        boolean namesEvent = run.violatingEvent().isPresent() || run.hasWrongResult();
+        boolean opensAtViolation =
+                namesEvent && marked.isEmpty() && diagnosis.origin().isPresent();
         diagnosis.origin().ifPresent(this::mark);
         Optional<ExpectedAction> expected =
                 ExpectedAction.in(run, finding, diagnosis.missingAction()).or(this::busiestSender);
         if (marked.isEmpty()) {
             expected.ifPresent(this::markRound);
         }
-        if (marked.isEmpty() || run.violatingEvent().isPresent() || run.hasWrongResult()) {
+        if (marked.isEmpty() || namesEvent) {
             violation().ifPresent(this::mark);
         }
         if (marked.isEmpty()) {
@@ -78,7 +82,7 @@ final class DiagnosedRun {
         int focus = marked.keySet().iterator().next();
         if (run.isSharded()) {
             markHistory(focus);
-            namedEvents(focus).forEach(index -> marked.computeIfAbsent(index, this::linesOf));
+            neededEvents(focus).forEach(index -> marked.computeIfAbsent(index, this::linesOf));
         } else {
             Lists.reverse(run.timeline().keyEvents()).forEach(this::mark);
         }
@@ -88,6 +92,9 @@ final class DiagnosedRun {
                 .orElse(null);
         Timeline.Story story =
                 new Timeline.Story(focus, diagnosis.bucket().orElse(null), question, /* isComplete= */ true, shown);
+        if (opensAtViolation) {
+            story = story.at(List.of(violation().orElse(focus), focus));
+        }
         return Optional.of(new Explanation(
                 run.timeline().with(marked.keySet().stream().sorted().toList(), story), marked, round));
     }
@@ -167,9 +174,9 @@ final class DiagnosedRun {
 
     /**
      * The events without which the finding cannot be understood, however many others are marked: the first chunk of the
-     * handover in progress, a wrong result, and the last write to the key before it.
+     * handover in progress, and the last write to the key.
      */
-    private List<Integer> namedEvents(int focus) {
+    private List<Integer> neededEvents(int focus) {
         Optional<Timeline.Operation> wrong = run.timeline().operations().stream()
                 .filter(operation -> operation.problem() != null && operation.to() != null)
                 .findFirst();
@@ -181,15 +188,9 @@ final class DiagnosedRun {
         int end = wrong.map(Timeline.Operation::from).orElse(focus);
         Optional<Integer> lastWrite = key.flatMap(name -> run.before(end)
                 .filter(index -> run.event(index).writtenKeys.contains(name) && !run.event(index).appliedBefore)
-                .filter(index -> statusBefore(index)
-                        .filter(change -> change.status().equals("serving"))
-                        .isPresent()) // otherwise, the group has rejected the write
                 .boxed()
                 .findFirst());
-        return Streams.concat(
-                        firstChunkBefore(focus).stream(),
-                        wrong.map(Timeline.Operation::to).stream(),
-                        lastWrite.stream())
+        return Stream.concat(firstChunkBefore(focus).stream(), lastWrite.stream())
                 .toList();
     }
 

@@ -72,6 +72,21 @@ final class EventList {
         }
     }
 
+    /** Sets {@link Event#isDeposed}. */
+    void markDeposedLeaders(List<Timeline.Lane> lanes) {
+        Map<Integer, Map<String, Object>> states = new HashMap<>();
+        Map<String, Long> termOfLeaderByGroup = new HashMap<>();
+        for (Event event : events) {
+            Map<String, Object> state = states.computeIfAbsent(event.lane, lane -> new HashMap<>());
+            state.putAll(event.state);
+            if ("leader".equals(state.get("role"))) {
+                long term = Long.parseLong(state.get("currentTerm").toString());
+                event.isDeposed =
+                        term < termOfLeaderByGroup.merge(lanes.get(event.lane).group(), term, Math::max);
+            }
+        }
+    }
+
     long nowMicros() {
         return simulation.nowMicros();
     }

@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -118,16 +117,11 @@ final class ExplainingEvents {
      * Finds the key events in chronological order.
      *
      * @param noticed the event in which the violation was noticed; empty if the test has noticed it afterwards
-     * @param eventsByNumber the events that have happened, or whose messages were sent, in an event of the simulation
+     * @param numbered the events that the finding names by their numbers
      */
-    List<Integer> find(
-            Optional<Integer> noticed, ClientOperations operations, LongFunction<List<Integer>> eventsByNumber) {
+    List<Integer> find(Optional<Integer> noticed, ClientOperations operations, List<Integer> numbered) {
         noticed.ifPresent(found::add);
-        for (long number : finding.events()) {
-            eventsByNumber.apply(number).stream()
-                    .min(Comparator.comparing(event -> !namedLanes.contains(events.get(event).lane)))
-                    .ifPresent(found::add);
-        }
+        found.addAll(numbered);
         Set<Integer> ofOperations = SEEN_BY_CLIENTS.contains(finding.property())
                 ? operations.relatedEvents(finding.facts().arguments())
                 : Set.of();

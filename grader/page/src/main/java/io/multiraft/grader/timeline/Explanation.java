@@ -98,11 +98,9 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
     }
 
     private Timeline.Story story() {
-        if (timeline.story() != null) {
-            return timeline.story();
-        }
-        int focus = timeline.keyEvents().isEmpty() ? timeline.events().size() - 1 : LeadingEvents.violationIn(timeline);
-        return new Timeline.Story(focus, null, null, /* isComplete= */ false, null);
+        return timeline.story() != null
+                ? timeline.story()
+                : new Timeline.Story(timeline.focus(), null, null, /* isComplete= */ false, null);
     }
 
     static CodeSummary.Mistake shown(Mistake mistake) {
@@ -120,9 +118,7 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
         if (timeline.keyEvents().isEmpty()) {
             return this;
         }
-        int focus = timeline.story() == null
-                ? LeadingEvents.violationIn(timeline)
-                : timeline.story().focus();
+        int focus = timeline.focus();
         List<Integer> origins = run.originsOfWrongReply(focus);
         if (origins.isEmpty()) {
             return this;
@@ -165,44 +161,32 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
     }
 
     /**
-     * Opens the page at the code of {@code task}, whose check has failed, if any of it has run. The event at which the page
-     * would have opened otherwise follows below it.
-     *
-     * @param wrongEvent has a known wrong action. If the task's code has run in it, the page already shows the right line
-     * @param preferred an event that is known to have led to the failure
+     * Lets the code of {@code task}, whose check has failed, follow that of the event which the finding names. If it
+     * names none, as in a stall, the page opens at the task's code.
      */
-    Explanation focusedOn(
-            LabTask task, RecordedRun run, Finding finding, Optional<Integer> wrongEvent, Optional<Integer> preferred) {
-        TaskFocus focus = new TaskFocus(run, task, finding);
-        if (wrongEvent.filter(focus::hasRunIn).isPresent()) {
-            return this;
-        }
-        Optional<Integer> senderOfWrongReply = timeline.keyEvents().stream()
-                .flatMap(index -> run.originsOfWrongReply(index).stream())
-                .filter(index ->
-                        timeline.story() != null && index == timeline.story().focus())
-                .findFirst();
-        Map<Integer, List<MethodCall>> calls = focus.lastEvents(bucket(), preferred.or(() -> senderOfWrongReply));
-        Set<Integer> shown = new LinkedHashSet<>(calls.keySet());
-        Optional.ofNullable(timeline.story()).map(Timeline.Story::focus).ifPresent(shown::add);
-        return calls.isEmpty() ? this : showing(shown, calls, run);
-    }
-
-    /** Opens the page at the exception that has ended the run. The other code of {@code task} follows below it. */
     Explanation followedBy(LabTask task, RecordedRun run, Finding finding) {
-        Optional<Integer> thrown = run.before(run.size())
-                .limit(2) // the last event may only say that the run has ended
-                .filter(index -> run.codeOf(index).calls().stream().anyMatch(call -> call.exceptionLine() > 0))
-                .boxed()
-                .findFirst();
-        if (thrown.isEmpty()) {
+        if (run.size() == 0) {
             return this;
         }
-        Map<Integer, List<MethodCall>> calls = new TaskFocus(run, task, finding).lastEvents(bucket(), thrown);
-        calls.remove(thrown.get());
-        Set<Integer> shown = new LinkedHashSet<>(List.of(thrown.get()));
+        Optional<Integer> named = switch (finding.property()) {
+            case CRASH ->
+                run.before(run.size())
+                        .limit(2) // the last event may only say that the run has ended
+                        .filter(index -> run.codeOf(index).calls().stream().anyMatch(call -> call.exceptionLine() > 0))
+                        .boxed()
+                        .findFirst()
+                        .or(run::violatingEvent);
+            case LIVENESS, AVAILABILITY -> run.violatingEvent().map(any -> timeline.focus());
+            default ->
+                Optional.of(timeline.focus())
+                        .filter(any -> !timeline.keyEvents().isEmpty());
+        };
+        Map<Integer, List<MethodCall>> calls = new TaskFocus(run, task, finding).lastEvents(bucket(), named);
+        Set<Integer> shown = new LinkedHashSet<>(named.stream().toList());
         shown.addAll(calls.keySet());
-        return showing(shown, calls, run);
+        Optional.ofNullable(timeline.story()).ifPresent(story -> shown.add(story.focus()));
+        named.ifPresent(calls::remove);
+        return shown.isEmpty() ? this : showing(shown, calls, run);
     }
 
     /** Opens at the first of the {@code events}. In some of them, certain {@code calls} matter most. */
@@ -212,10 +196,7 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
                 lines.put(index, new MainLine(run.codeOf(index), run.sources(), bucket()).beginningsOf(ofTask)));
         Set<Integer> marked = new TreeSet<>(timeline.keyEvents());
         marked.addAll(events);
-        Timeline.Story story = Optional.ofNullable(timeline.story())
-                .orElse(new Timeline.Story(0, null, null, /* isComplete= */ false, null))
-                .at(List.copyOf(events));
-        return new Explanation(timeline.with(List.copyOf(marked), story), lines, round);
+        return new Explanation(timeline.with(List.copyOf(marked), story().at(List.copyOf(events))), lines, round);
     }
 
     int bucket() {

@@ -4,6 +4,7 @@ package io.multiraft.grader.timeline;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.timeline.Timeline.Event;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -54,8 +55,10 @@ final class LeadingEvents {
         if (cause != null) {
             marked.add(cause);
         }
-        Predicate<Event> isChange = other ->
-                other.ranCode && other.kind != EventKind.START && (!other.marks.isEmpty() || !other.writes.isEmpty());
+        Predicate<Event> isChange = other -> other.ranCode
+                && other.kind != EventKind.START
+                && (!other.marks.isEmpty() || !other.writes.isEmpty())
+                && (event.keys.isEmpty() || other.keys.isEmpty() || !Collections.disjoint(event.keys, other.keys));
         if (!markLastBefore(shown, isChange.and(other -> other.lane.equals(event.lane))) && cause == null) {
             markLastBefore(shown, isChange); // the test has brought the data from another node
         }

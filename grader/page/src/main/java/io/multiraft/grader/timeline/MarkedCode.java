@@ -23,7 +23,7 @@ final class MarkedCode {
         }
         Event last = Iterables.getLast(events);
 
-        int focus = timeline.story() == null ? -1 : timeline.story().focus();
+        int focus = timeline.focus();
         Set<Integer> indexes = new TreeSet<>(
                 Comparator.comparing((Integer index) -> index == focus).thenComparing(index -> index));
         for (int index : timeline.keyEvents()) {

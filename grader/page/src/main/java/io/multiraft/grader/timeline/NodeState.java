@@ -4,9 +4,11 @@ package io.multiraft.grader.timeline;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.check.txn.TxnText;
+import io.multiraft.grader.describe.Fact;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.MessageLabels;
 import io.multiraft.grader.describe.RunNames;
@@ -31,6 +33,7 @@ import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.MemoryStorage;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,6 +60,12 @@ final class NodeState {
 
     /** The state as last written to the events, so that each event carries only what has changed. */
     private final Map<String, Object> reportedState = new TreeMap<>();
+
+    /** The same for the facts, by id. */
+    private Map<String, Fact> reportedFacts = Map.of();
+
+    /** The index of the last entry that had been applied when the facts were read. */
+    private long indexOfFacts;
 
     /** The last status; the default instance after a start, null if the node does not report one. */
     private StatusReply status = StatusReply.getDefaultInstance();
@@ -125,6 +134,7 @@ final class NodeState {
         status = status == null ? null : StatusReply.getDefaultInstance();
         lastIndexBeforeStart = 0;
         log.limitTo(1, 0);
+        replicated.forgetFacts();
         vote(0, null);
     }
 
@@ -137,10 +147,15 @@ final class NodeState {
                         .toList();
     }
 
-    /** Of an event that is left out, observes only its {@code applied} entries and the status of the buckets. */
+    /** Of an event that is left out, observes only its {@code applied} entries, the buckets and the data. */
     void observeOmitted(Event event, List<NodeEffect.Applied> applied, long nowMicros) {
         describeAppliedEntries(event, applied);
         replicated.queryStatus(new Event(), nowMicros);
+        if (applied.get(0).index() != indexOfFacts + 1) {
+            replicated.forgetFacts();
+        }
+        replicated.readFacts(event, /* hasWritten= */ false);
+        indexOfFacts = Iterables.getLast(applied).index();
     }
 
     /** Gives {@code event} the state after events that are left out. Its marks mean nothing. */
@@ -148,12 +163,19 @@ final class NodeState {
         forget();
         observe(event, new NodeEvent.Start(), List.of(), nowMicros);
         candidateTerm = status == null ? 0 : status.getTerm();
+        readFacts(event, List.of());
         addChangedState(event);
     }
 
     /** Marks {@code event}, which has been {@linkplain #observe observed}, with the changes of the replicated state. */
     void readFacts(Event event, List<NodeEffect> effects) {
         replicated.readFacts(event, status == null && effects.stream().anyMatch(NodeEffect.Write.class::isInstance));
+        indexOfFacts = lastApplied();
+    }
+
+    /** See {@link ReplicatedState#lackOfEffectOn}. */
+    Optional<Text> lackOfEffectOn(ByteString key) {
+        return replicated.lackOfEffectOn(key);
     }
 
     /** Names a command in the log of this server. */
@@ -210,6 +232,7 @@ final class NodeState {
         addChangedState(new Event());
         Map<String, Object> state = new TreeMap<>(Maps.filterValues(reportedState, Objects::nonNull));
         scriptedRaft().map(ScriptedRaftState::state).ifPresent(state::putAll);
+        replicated.facts().ifPresent(facts -> state.put("facts", facts));
         if (!hasKnownVote()) {
             state.remove("votedFor");
         }
@@ -527,7 +550,18 @@ final class NodeState {
             reportedState.keySet().forEach(key -> event.state.put(key, null));
             reportedState.clear();
         }
+        addChangedData(event);
+    }
+
+    /** The same for the layers above Raft alone. */
+    void addChangedData(Event event) {
         replicated.forEachPart((key, value) -> set(event, key, value));
+        Map<String, Fact> facts = new LinkedHashMap<>();
+        replicated.facts().orElse(List.of()).forEach(fact -> facts.put(fact.id(), fact));
+        event.facts.putAll(
+                Maps.filterEntries(facts, fact -> !fact.getValue().equals(reportedFacts.get(fact.getKey()))));
+        Sets.difference(reportedFacts.keySet(), facts.keySet()).forEach(id -> event.facts.put(id, null));
+        reportedFacts = facts;
     }
 
     private boolean hasKnownVote() {

@@ -3,8 +3,10 @@ package io.multiraft.grader.timeline;
 
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.describe.Description;
+import io.multiraft.grader.describe.Fact;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.describe.ServerFacts;
@@ -15,6 +17,8 @@ import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
+import io.multiraft.shard.Key2BucketID;
+import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
@@ -39,6 +43,7 @@ final class ReplicatedState {
     private final ServerFacts facts;
     private StatusReply status;
     private List<Object> bucketsOfFacts = List.of();
+    private boolean isReadable;
 
     ReplicatedState(SimNode node, RunNames names) {
         this.node = node;
@@ -93,8 +98,9 @@ final class ReplicatedState {
         boolean mayHaveChanged = isReplaced
                 || hasWritten
                 || event.hasMark(MarkKind.APPLY)
-                || facts.current().isEmpty();
-        if (shown.isEmpty() || objects.size() == 1 || !mayHaveChanged) {
+                || (facts.current().isEmpty() && !facts.isTooLarge());
+        isReadable = shown.isPresent() && objects.size() > 1;
+        if (!isReadable || !mayHaveChanged) {
             return;
         }
         StatusReply buckets = status().orElse(StatusReply.getDefaultInstance());
@@ -113,9 +119,42 @@ final class ReplicatedState {
         }
     }
 
+    /** Events were left out, so the next reading of the facts describes no changes. */
+    void forgetFacts() {
+        facts.forget();
+    }
+
+    Optional<List<Fact>> facts() {
+        return facts.current();
+    }
+
+    /** Says that the write to {@code key} which was just applied has had no effect; empty unless that can be seen. */
+    Optional<Text> lackOfEffectOn(ByteString key) {
+        Optional<Boolean> hasChanged = facts.hasChanged(key);
+        if (hasChanged.isPresent()) {
+            return hasChanged.get() ? Optional.empty() : Optional.of(Text.of("page.unchanged", RunNames.word(key)));
+        }
+        return status().filter(known -> known.getBucketCount() > 0 && known.getNextBucket() == 0)
+                .map(known -> Key2BucketID.of(key, known.getBucketCount()))
+                .filter(bucket -> status.getBucketsList().stream()
+                        .noneMatch(each -> each.getBucket() == bucket && each.getStatus() == BucketStatus.SERVING))
+                .map(bucket -> Text.of("page.not-served", bucket));
+    }
+
+    /** Null if the facts are known, or if the node has none. */
+    private String whyNoFacts() {
+        if (facts.current().isPresent() || (!isReadable && status == null)) {
+            return null;
+        } else if (!isReadable) {
+            return Text.format("page.data-not-offered");
+        }
+        return Text.format(facts.isTooLarge() ? "page.data-too-large" : "page.data-not-read");
+    }
+
     /** Passes on each part of the state, with its key in {@link Event#state}; null for one that is not known. */
     void forEachPart(BiConsumer<String, Object> action) {
-        action.accept("facts", facts.current().orElse(null));
+        action.accept("hasFacts", facts.current().isPresent() ? true : null);
+        action.accept("whyNoFacts", whyNoFacts());
         if (status != null) {
             action.accept("configuration", status.getConfigVersion());
             action.accept(

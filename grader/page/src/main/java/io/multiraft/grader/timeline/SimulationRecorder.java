@@ -18,6 +18,7 @@ import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.harness.StateHash;
 import io.multiraft.grader.probe.Recording;
 import io.multiraft.grader.sim.Message;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Scripted;
 import io.multiraft.grader.sim.SimNode;
@@ -114,13 +115,12 @@ final class SimulationRecorder implements RunRecorder {
     private final OutputNotes outputs = new OutputNotes(storage);
     private final CodeRecorder code;
 
-    /** The replicated state is read from the event with this number on, because that is slow. */
-    private final long detailsFromEvent;
+    private final boolean readsFacts;
 
     SimulationRecorder(Simulation simulation, long detailsFromEvent, CodeRecorder code) {
         this.code = code;
         this.fields = new FieldRecorder(code, detailsFromEvent);
-        this.detailsFromEvent = detailsFromEvent;
+        this.readsFacts = detailsFromEvent != Long.MAX_VALUE;
         this.simulation = simulation;
         this.events = new EventList(simulation);
         this.messages = new MessageList(simulation);
@@ -170,7 +170,9 @@ final class SimulationRecorder implements RunRecorder {
         Event event = events.add(
                 lane, EventKind.START, isRestart ? Text.format("page.restarts") : Text.format("page.starts"));
         event.cause = crashEventByLane.remove(lane);
-        if (isRestart) {
+        if (isRestart && nodeStates.containsKey(lane) && !nodeStates.get(lane).isServer()) {
+            event.mark(MarkKind.RESTART, Text.format("page.restarts"));
+        } else if (isRestart) {
             event.disk = storage.of(node.currentImage());
             event.mark(MarkKind.RESTART, Text.format("page.restarts-with", storage.summary(node.currentImage())));
         }
@@ -212,8 +214,10 @@ final class SimulationRecorder implements RunRecorder {
                 .flatMap(entry ->
                         names.contentOf(entry.command(), state.shardStatus().isPresent()).stream())
                 .toList();
+        // a start or a snapshot replaces the state, so a comparison says nothing about single writes
+        boolean isReplaced = event.kind == EventKind.START || event.hasMark(MarkKind.SNAPSHOT);
+        subjects.addApplied(event, contents, key -> isReplaced ? Optional.empty() : state.lackOfEffectOn(key));
         for (com.google.protobuf.Message content : contents) {
-            subjects.addApplied(event, content);
             if (content instanceof GroupCommand command && command.hasConfig()) {
                 bucketChanges.observe(eventIndex, command.getConfig());
             }
@@ -238,10 +242,10 @@ final class SimulationRecorder implements RunRecorder {
             state.forget();
         }
         state.observe(event, nodeEvent, effects, simulation.nowMicros());
-        addSubjectsOfEntries(eventIndex, event, state, effects);
-        if (simulation.eventCount() >= detailsFromEvent) {
+        if (readsFacts) {
             state.readFacts(event, effects);
         }
+        addSubjectsOfEntries(eventIndex, event, state, effects);
         state.addChangedState(event);
         state.shardStatus()
                 .ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, state.lastApplied(), status));
@@ -280,11 +284,11 @@ final class SimulationRecorder implements RunRecorder {
         Event event = events.get(events.lastOf(lane).orElseThrow());
         NodeState state = nodeStates.get(lane);
         state.scriptedRaft().ifPresent(raft -> raft.update(event));
-        addSubjectsOfEntries(events.lastOf(lane).orElseThrow(), event, state, List.of());
-        if (event.hasMark(MarkKind.APPLY) && simulation.eventCount() >= detailsFromEvent) {
+        if (event.hasMark(MarkKind.APPLY) && readsFacts) {
             state.readFacts(event, List.of());
             state.addChangedState(event);
         }
+        addSubjectsOfEntries(events.lastOf(lane).orElseThrow(), event, state, List.of());
         Recording recording = code.take();
         fields.record(lane, event, recording, fields.read(node, event, recording), output -> outputs.of(node, output));
     }
@@ -370,8 +374,8 @@ final class SimulationRecorder implements RunRecorder {
         long lastIndex = applied.get(applied.size() - 1).index();
         state.shardStatus().ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, lastIndex, status));
         bucketChanges.takeDescriptions();
-        if (event.hasMark(MarkKind.BUCKET) || !event.writtenKeys.isEmpty()) {
-            events.add(event);
+        if (event.hasMark(MarkKind.BUCKET) || !event.writtenKeys.isEmpty() || event.hasMark(MarkKind.IGNORED)) {
+            state.addChangedData(events.add(event));
         }
     }
 
@@ -571,6 +575,16 @@ final class SimulationRecorder implements RunRecorder {
         List<Lane> lanes = new ArrayList<>();
         laneNumbers.forEach((address, lane) -> lanes.add(createLane(address, lane)));
         events.markRepeatedApplications(lanes);
+        events.markDeposedLeaders(lanes);
+        if (thrown.orElse(null) instanceof NodeFailure failure) {
+            events.lastOf(laneNumbers.get(failure.node()))
+                    .ifPresent(last -> events.get(last)
+                            .mark(
+                                    MarkKind.CRASH,
+                                    Text.format(
+                                            "page.throws-exception",
+                                            failure.thrown().description())));
+        }
         messages.explainLosses(/* runHasFailed= */ thrown.isPresent());
         Optional<Integer> noticed =
                 thrown.filter(TimelineRecorder::wasThrownByEvent).flatMap(failure -> eventInProgress());
@@ -578,6 +592,7 @@ final class SimulationRecorder implements RunRecorder {
         List<Integer> eventsThatExplainFailure = thrown.map(failure -> eventsExplainingFailure(lanes, failure, noticed))
                 .orElse(List.of());
         if (thrown.isPresent()) {
+
             String endText = thrown.get() instanceof Violation violation
                     ? Text.format("page.violated", violation.property())
                     : Text.format("page.run-failed");
@@ -640,17 +655,15 @@ final class SimulationRecorder implements RunRecorder {
                     .forEach(write -> found.addAll(write.callAndReturn()));
             return List.copyOf(found);
         }
+        List<Integer> numbered = namedEvents(lanes).numberedIn(finding);
+        found.addAll(numbered);
         Optional<Timeline.Operation> blamed = wrongOperation(finding, noticed.isPresent());
-        if (blamed.isPresent()
-                && scriptedRequests.isEmpty()
-                && finding.valuesOf(Argument.Type.KEY).findAny().isEmpty()) {
-            // without a key, a value in the finding also fits commands that have nothing to do with the wrong one
-            finding.events()
-                    .forEach(number ->
-                            eventsWithNumber(number).stream().findFirst().ifPresent(found::add));
-        } else {
+        // without a key, a value in the finding also fits commands that have nothing to do with the wrong one
+        if (blamed.isEmpty()
+                || !scriptedRequests.isEmpty()
+                || finding.valuesOf(Argument.Type.KEY).findAny().isPresent()) {
             found.addAll(new ExplainingEvents(lanes, events.all(), messages.all(), finding)
-                    .find(noticed, operations, this::eventsWithNumber));
+                    .find(noticed, operations, numbered));
         }
         List<Timeline.Operation> named = scriptedRequests.namedIn(finding.facts()).stream()
                 .filter(operations::has)
@@ -689,6 +702,10 @@ final class SimulationRecorder implements RunRecorder {
                 .filter(index -> events.get(index).number == number && events.get(index).lane != null)
                 .boxed();
         return Stream.concat(sendersByNumber.get(number).stream(), handled).toList();
+    }
+
+    NamedEvents namedEvents(List<Lane> lanes) {
+        return new NamedEvents(lanes, events.all(), operations, this::eventsWithNumber);
     }
 
     MessageLabels labels() {

@@ -8,9 +8,11 @@ import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.describe.TxnFacts;
 import io.multiraft.grader.harness.TxnRequestText;
+import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
@@ -24,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Notes which keys and buckets each event touches, so that a reader can follow one of them through the run. */
 final class Subjects {
@@ -59,13 +62,31 @@ final class Subjects {
         return Optional.of(names.bucketCount()).filter(count -> count > 0).map(count -> Key2BucketID.of(key, count));
     }
 
-    /** {@code event} applies a log entry with this content. */
-    void addApplied(Event event, Message content) {
-        add(event, content);
-        Message inner = content instanceof GroupCommand group && group.hasClient() ? group.getClient() : content;
-        if (inner instanceof KvCommand command && isPlain(command) && command.getOperation() != Operation.GET) {
-            event.writtenKeys.add(nameOf(command.getKey()));
+    /**
+     * {@code event} applies log entries with these {@code contents}.
+     *
+     * @param lackOfEffect says for a key that its write has had no effect
+     */
+    void addApplied(Event event, List<Message> contents, Function<ByteString, Optional<Text>> lackOfEffect) {
+        event.commands.clear();
+        for (Message content : contents) {
+            add(event, content);
+            Message inner = content instanceof GroupCommand group && group.hasClient() ? group.getClient() : content;
+            if (inner instanceof KvCommand command && isPlain(command)) {
+                event.commands.add(command);
+            }
         }
+        event.commands.stream()
+                .filter(command -> command.getOperation() != Operation.GET)
+                .map(KvCommand::getKey)
+                .distinct()
+                .forEach(key -> lackOfEffect
+                        .apply(key)
+                        .ifPresentOrElse(
+                                words -> event.mark(MarkKind.IGNORED, words.shown()),
+                                () -> event.writtenKeys.add(nameOf(key))));
+        event.hasNoEffect =
+                !contents.isEmpty() && event.commands.size() == contents.size() && event.writtenKeys.isEmpty();
     }
 
     /** Whether the command is about its key, and no request of a transaction. */

@@ -107,10 +107,6 @@ final class TaskFocus {
         return chosen;
     }
 
-    boolean hasRunIn(int index) {
-        return callsByEvent.containsKey(index);
-    }
-
     private boolean repeatsOtherReplica(int index) {
         Timeline.Event event = run.event(index);
         return event.appliedBefore && !namedLane.equals(Optional.of(event.lane));

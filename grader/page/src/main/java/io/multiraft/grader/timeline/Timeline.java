@@ -9,10 +9,12 @@ import io.multiraft.grader.check.history.ExplainedHistory.ExplainedOperation;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.Listing;
+import io.multiraft.grader.describe.Fact;
 import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.Label.Topic;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.text.Text;
+import io.multiraft.kv.rpc.KvCommand;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What happened in a run, as data for a {@link TimelinePage}. Events and messages are identified by their position in
@@ -94,6 +97,15 @@ public record Timeline(
         return new Timeline(lanes, events, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), 0, false);
     }
 
+    /** The event at which the page opens. */
+    @JsonProperty
+    int focus() {
+        if (story != null) {
+            return story.focus();
+        }
+        return keyEvents.isEmpty() ? events.size() - 1 : LeadingEvents.violationIn(this);
+    }
+
     Timeline withKeyEvents(List<Integer> newKeyEvents) {
         return with(newKeyEvents, story);
     }
@@ -146,7 +158,7 @@ public record Timeline(
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Story(
-            int focus,
+            @JsonIgnore int focus,
             Integer bucket,
             String question,
             boolean isComplete,
@@ -156,9 +168,14 @@ public record Timeline(
             this(focus, bucket, question, isComplete, mistake, null);
         }
 
-        /** This story, opened at the first of the {@code events}. */
+        /** This story, opened at the first of the {@code events}. The others are shown below it. */
         Story at(List<Integer> events) {
-            return new Story(events.get(0), bucket, question, isComplete, mistake, events.subList(1, events.size()));
+            List<Integer> others = Stream.concat(
+                            events.stream(), Stream.ofNullable(alsoShown).flatMap(List::stream))
+                    .distinct()
+                    .skip(1)
+                    .toList();
+            return new Story(events.get(0), bucket, question, isComplete, mistake, others);
         }
     }
 
@@ -190,6 +207,9 @@ public record Timeline(
     /** An event of a node or of a scripted peer, a fault, or the end of the run. */
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     static final class Event {
+        /** Stands for the {@link #state} in {@link #firstRead}. */
+        static final String PARTS_OF_STATE = "state";
+
         /** Virtual time in microseconds. */
         @JsonInclude
         public long time;
@@ -225,14 +245,34 @@ public record Timeline(
         /** The same for the {@link Variables} of the code under test; null for a row that no longer exists. */
         public Map<String, String> variables = new LinkedHashMap<>();
 
+        /** The objects among these rows that were not read before the event, so that their values may be older. */
+        public Set<String> firstRead = new TreeSet<>();
+
+        /** The facts of the replicated state that have changed, by id; null for one that no longer exists. */
+        public Map<String, Fact> facts = new LinkedHashMap<>();
+
+        /** If a label names this event: the id by which it does so. Unlike a position, this survives a cut. */
+        public Integer anchor;
+
         /** The names of the {@link Key}s in the commands and chunks that the event sends, receives or applies. */
         public Set<String> keys = new LinkedHashSet<>();
 
         /** The buckets that these name as a whole. */
         public Set<Integer> buckets = new TreeSet<>();
 
-        /** Those of the keys to which the event applies a write. */
+        /** The gets and writes of clients that the event applies. */
+        List<KvCommand> commands = new ArrayList<>();
+
+        /** The keys of these writes, except for those that are known to have had no effect. */
         Set<String> writtenKeys = new TreeSet<>();
+
+        /** Whether the event applies nothing but gets, and writes without an effect. */
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        public boolean hasNoEffect;
+
+        /** Whether the server takes itself for the leader, although its group has elected another one since. */
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        public boolean isDeposed;
 
         /** Whether one of the chunks is the first of its handover. */
         boolean hasFirstChunk;
@@ -263,6 +303,11 @@ public record Timeline(
 
         /** That code; null if there is none, or if the page has no room for it. */
         public EventCode code;
+
+        /** Notes that the present {@link #variables} may have got their values in earlier events. */
+        void doubtOriginOfVariables() {
+            variables.keySet().forEach(row -> firstRead.add(Variables.objectOf(row)));
+        }
 
         boolean hasMark(MarkKind markKind) {
             return marks.stream().anyMatch(mark -> mark.kind() == markKind);
@@ -431,8 +476,8 @@ public record Timeline(
         }
     }
 
-    /** A group has changed the status of a bucket. */
-    record BucketChange(int event, int bucket, long gid, String status, long version) {}
+    /** A group has changed the status of a bucket. The {@code words} name this bucket alone. */
+    record BucketChange(int event, int bucket, long gid, String status, long version, String words) {}
 
     /**
      * The group to which a configuration assigns a bucket; 0 if it assigns it to none.

@@ -5,7 +5,6 @@ import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.code.CodeSummary;
@@ -23,6 +22,7 @@ import io.multiraft.grader.sim.TraceRecord;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -67,7 +67,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     private final RunAnalysis analysis = new RunAnalysis();
     private LastRequests lastRequests;
     private DescribedEvents described;
-    private List<Integer> listedEvents = List.of();
+    /** The events that the report names or lists. */
+    private final List<Integer> reportedEvents = new ArrayList<>();
+
     private Optional<Diagnosis> diagnosis = Optional.empty();
     private Optional<CallAnalyzer.Cause> causeAmongCalls = Optional.empty();
     private Optional<Mistake> mistake = Optional.empty();
@@ -347,12 +349,15 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
             return ofCalls;
         }
         Timeline timeline = lastSimulation.finish(thrown, simulationCount - 1);
-        thrown.ifPresent(failure -> {
-            described.finish();
-            listedEvents = described.lastAboutEachSubject(new Finding(null, RunAnalysis.subjectsOf(failure)));
-        });
         diagnosis = finding.flatMap(analysis::explain);
         mistake = diagnosis.flatMap(found -> analysis.mistakeIn(found, finding.get(), wasThrownByEvent(thrown.get())));
+        thrown.ifPresent(failure -> {
+            described.finish();
+            reportedEvents.addAll(described.lastAboutEachSubject(new Finding(null, RunAnalysis.subjectsOf(failure))));
+            NamedEvents named = lastSimulation.namedEvents(timeline.lanes());
+            reportedEvents.addAll(named.in(finding.get()));
+            reportedEvents.addAll(named.in(finding.get().cause(mistake)));
+        });
         return timeline;
     }
 
@@ -364,7 +369,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
     /**
      * Adds the code to the events of the finished {@code timeline}, or else the reason why that is not possible.
      *
-     * @param checked the task that the test checks. The page opens at its code, unless the run shows what went wrong first
+     * @param checked the task that the test checks. The page also shows its code, unless the run shows what went wrong first
      */
     public Timeline withCode(Timeline timeline, Optional<LabTask> checked) {
         CodeRecorder code = isDirect ? codeOfDirectCalls : codeOfSimulation;
@@ -373,22 +378,15 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
                 .map(call -> Explanation.ofCalls(run, call))
                 .orElseGet(() -> Explanation.of(run, finding.filter(any -> !isDirect), diagnosis, mistake)
                         .withWaits(waitsIn(run)));
-        Optional<Integer> wrongEvent = diagnosis
-                .flatMap(Diagnosis::wrongAction)
-                .flatMap(wrong -> wrong.event().position());
-        Optional<Integer> cause =
-                causeAmongCalls.map(any -> general.timeline().story().focus());
         Explanation focused = finding.filter(found -> mistake.isEmpty())
-                .flatMap(found -> checked.map(task -> found.property() == Property.CRASH
-                        ? general.followedBy(task, run, found)
-                        : general.focusedOn(task, run, found, wrongEvent, cause)))
+                .flatMap(found -> checked.map(task -> general.followedBy(task, run, found)))
                 .orElse(general);
-        return code.finish(run, focused.alsoMarking(listedEvents));
+        return code.finish(run, focused.alsoMarking(reportedEvents));
     }
 
     /** The finished {@code timeline} for a page that shows no code. */
     public Timeline withoutCode(Timeline timeline) {
-        return Explanation.plain(timeline).alsoMarking(listedEvents).timeline();
+        return Explanation.plain(timeline).alsoMarking(reportedEvents).timeline();
     }
 
     /** A first mistake explains a stall better than its consequences do. */

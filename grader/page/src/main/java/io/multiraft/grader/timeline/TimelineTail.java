@@ -32,12 +32,18 @@ final class TimelineTail {
 
     private Timeline cut() {
         List<Event> events = whole.events().subList(first, whole.events().size());
-        carryOver(event -> event.state);
-        carryOver(event -> event.variables);
+        carryOver(event -> event.state).forEach(event -> event.firstRead.add(Event.PARTS_OF_STATE));
+        carryOver(event -> event.facts);
+        carryOver(event -> event.variables).forEach(Event::doubtOriginOfVariables);
         events.forEach(event -> event.cause = indexOf(event.cause));
         List<Timeline.BucketChange> buckets = whole.buckets().stream()
                 .map(change -> new Timeline.BucketChange(
-                        clip(change.event()), change.bucket(), change.gid(), change.status(), change.version()))
+                        clip(change.event()),
+                        change.bucket(),
+                        change.gid(),
+                        change.status(),
+                        change.version(),
+                        change.words()))
                 .toList();
         List<Timeline.Owner> owners = whole.owners().stream()
                 .map(owner -> new Timeline.Owner(clip(owner.event()), owner.version(), owner.bucket(), owner.gid()))
@@ -76,8 +82,9 @@ final class TimelineTail {
                         story.mistake());
     }
 
-    /** Events have only the rows that they change, so the first remaining event of each lane gets the earlier ones. */
-    private <V> void carryOver(Function<Event, Map<String, V>> rowsOf) {
+    /** Events have only the rows that they change, so the first remaining event of each lane gets the earlier ones. Returns these events. */
+    private <V> List<Event> carryOver(Function<Event, Map<String, V>> rowsOf) {
+        List<Event> heirs = new ArrayList<>();
         Map<Integer, Map<String, V>> earlier = new HashMap<>();
         for (int index = 0; index < whole.events().size(); index++) {
             Event event = whole.events().get(index);
@@ -89,8 +96,10 @@ final class TimelineTail {
                 Map<String, V> all = earlier.remove(event.lane);
                 all.putAll(own);
                 own.putAll(all);
+                heirs.add(event);
             }
         }
+        return heirs;
     }
 
     private List<Timeline.SentMessage> messagesOf(List<Event> events) {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Adds to each event the {@link Variables} that it has changed. In a very long run, the earliest events lose theirs. */
 final class VariableChanges {
@@ -32,12 +33,22 @@ final class VariableChanges {
         record(event, rows, Set.of());
     }
 
-    /** The rows {@code reassigned} have changed within the event, even if they have their old values again. */
+    /**
+     * Decides which rows get their values in {@code event}. A start sets all rows, and so does an event that has {@code
+     * reassigned} them, even if they have their old values again.
+     */
     void record(Event event, Map<String, String> rows, Set<String> reassigned) {
         Map<String, String> before = Objects.requireNonNullElse(latest.put(event.lane, rows), Map.of());
+        boolean isStart = event.kind == EventKind.START;
+        Set<String> knownObjects = event.kind == EventKind.EARLIER
+                ? Set.of()
+                : before.keySet().stream().map(Variables::objectOf).collect(Collectors.toSet());
         rows.forEach((name, value) -> {
-            if (!value.equals(before.get(name)) || reassigned.contains(name)) {
+            if (isStart || !value.equals(before.get(name)) || reassigned.contains(name)) {
                 event.variables.put(name, value);
+                if (!isStart && !knownObjects.contains(Variables.objectOf(name))) {
+                    event.firstRead.add(Variables.objectOf(name));
+                }
             }
         });
         Sets.difference(before.keySet(), rows.keySet()).forEach(name -> event.variables.put(name, null));
@@ -60,6 +71,7 @@ final class VariableChanges {
             all.values().removeIf(Objects::isNull);
             oldest.variables = all;
             oldest.hasKnownFields = false;
+            oldest.doubtOriginOfVariables();
             earlier.variables = new LinkedHashMap<>();
         }
     }

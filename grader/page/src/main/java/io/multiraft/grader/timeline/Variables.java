@@ -366,4 +366,9 @@ public final class Variables {
     private static StringBuilder separated(StringBuilder line, int start) {
         return line.length() > start ? line.append(", ") : line;
     }
+
+    /** The name of the object to which a row belongs. */
+    static String objectOf(String row) {
+        return row.substring(0, Math.max(0, row.indexOf('.')));
+    }
 }

@@ -10,7 +10,8 @@ import { html } from '../timeline/elements.js';
  */
 function update(old, fresh) {
   for (const name of old.getAttributeNames()) {
-    if (!fresh.hasAttribute(name)) old.removeAttribute(name);
+    const isUsersChoice = name === 'open' && old instanceof HTMLDetailsElement;
+    if (!fresh.hasAttribute(name) && !isUsersChoice) old.removeAttribute(name);
   }
   for (const { name, value } of fresh.attributes) {
     if (old.getAttribute(name) !== value) old.setAttribute(name, value);

@@ -34,7 +34,15 @@ export class PageAddress {
     const [, number, copy = 1] = (/^(\d+)(?:\.(\d+))?$/.exec(parameters.get('event') ?? '') ?? []).map((digits) =>
       digits === undefined ? undefined : Number(digits),
     );
-    const filters = { level: parameters.get('show'), subject: parameters.get('follow') };
+    const list = (/** @type {string} */ name) => parameters.get(name)?.split(' ') ?? [];
+    const filters = {
+      level: parameters.get('show'),
+      subject: parameters.get('follow'),
+      hiddenKinds: list('without'),
+      hiddenLanes: list('hide').map(Number),
+      toggledGroups: list('groups'),
+      isFolded: parameters.has('folded'),
+    };
     if (number === undefined) return { ...filters, event: undefined, missing: undefined };
     const events = this.#eventsWith(number);
     if (events.length) return { ...filters, event: events[copy - 1] ?? events[0], missing: undefined };
@@ -46,7 +54,7 @@ export class PageAddress {
    * Back returns to the place before this one. A series of equal steps, such as with the arrow keys, counts as one.
    *
    * @param {number} event
-   * @param {{show?: string, follow?: string}} filters those that the reader has changed
+   * @param {Record<string, string | undefined>} filters those that the reader has changed
    * @param {string} [step] the kind of step that has led here; `load` never adds to the history
    */
   write(event, filters, step) {

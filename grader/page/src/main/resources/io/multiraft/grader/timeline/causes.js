@@ -36,6 +36,9 @@ export function explanation(run) {
     causesOf(run, key, steps).forEach((event) => chain.add(event));
     for (const effect of effectsOf(run, key)) chain.add(effect).add(run.operationAt(effect)?.from ?? effect);
   }
+  for (const message of chain.size ? (run.sentIn.get(run.focus) ?? []).slice(0, MAX_EFFECTS) : []) {
+    if (run.messages[message].reply) run.messages[message].handlingEvents?.forEach((event) => chain.add(event));
+  }
   // if no message explains the failure of a client, its last exchanges show what it was doing instead
   const lane = run.events[run.keyEvents.at(-1)]?.lane;
   if (run.lanes[lane]?.role === 'client' && !run.keyEvents.some((event) => run.events[event].message !== undefined)) {

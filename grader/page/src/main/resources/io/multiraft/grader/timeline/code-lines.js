@@ -6,7 +6,7 @@ import { html } from './elements.js';
 import { say } from './messages.js';
 
 /**
- * @typedef {{line: number, kind: string, text: string, field?: string, aside?: boolean}} CodeNote
+ * @typedef {{line: number, kind: string, text: string, field?: string, origin?: number, aside?: boolean}} CodeNote
  * @typedef {{name: string, lambda: boolean, path: string, line: number, source: Record<number, string>}} ListedMethod
  *
  * @typedef {object} CodeCall
@@ -30,12 +30,17 @@ const TAB_COLUMNS = 4;
 const MAX_VALUE_LENGTH = 60;
 
 /** @param {CodeNote} note */
-export function noteView({ kind, text, field }) {
-  if (kind === 'READ') {
-    return html('button', { class: 'code-note of-read', 'data-reads': field, title: say('code-origin') }, text);
+export function noteView({ kind, text, field, origin }) {
+  if (origin !== undefined) {
+    const link = { 'data-reads': field, 'data-origin': origin, title: say('code-origin') };
+    return html('button', { class: 'code-note of-read', ...link }, text);
   }
   const label = kind === 'FIELD' && text.length > MAX_VALUE_LENGTH ? text.replace(/(: | = ).*/s, '$1…') : text;
-  return html('span', { class: `code-note of-${kind.toLowerCase()}`, 'data-changes': field, title: text }, label);
+  return html(
+    'span',
+    { class: `code-note of-${kind.toLowerCase()}`, 'data-changes': kind !== 'READ' && field, title: text },
+    label,
+  );
 }
 
 /** @param {string} text */

@@ -22,7 +22,7 @@ import { parseLog, progressOf } from './log-cell.js';
 /** @typedef {{from: number, to: number, term: string}} Segment */
 /** @typedef {{index: number, term: string, command: string}} Entry */
 /** @typedef {{lane: number, segments: Segment[], commitIndex: number, lastApplied?: number}} Log */
-/** @typedef {{event: number, bucket: number, gid: number, status: string, version: number}} BucketChange */
+/** @typedef {{event: number, bucket: number, gid: number, status: string, version: number, words: string}} BucketChange */
 /**
  * @typedef {object} RunData
  * @property {{name: string, role: string, group?: string}[]} lanes

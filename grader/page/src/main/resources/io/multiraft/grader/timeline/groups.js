@@ -52,23 +52,7 @@ export class Groups {
       return run.events[index].appliedBefore || marks.some(({ kind }) => kind === 'snapshot' || kind === 'restart');
     };
     return marked.some(
-      (index) => ABOUT_REPLICAS.includes(property) || concernsOneReplica(index) || this.#isOldLeader(index),
-    );
-  }
-
-  /**
-   * Whether the server of an event takes itself for the leader, while another one of its group has a higher term.
-   *
-   * @param {number} index
-   */
-  #isOldLeader(index) {
-    const roleOf = (/** @type {number} */ lane) =>
-      this.run.roles[lane].filter((/** @type {{event: number}} */ change) => change.event <= index).at(-1);
-    const { lane } = this.run.events[index];
-    const own = roleOf(lane);
-    return (
-      own?.role === 'leader' &&
-      this.membersOf(lane).some((other) => BigInt(roleOf(other)?.term ?? 0) > BigInt(own.term ?? 0))
+      (index) => ABOUT_REPLICAS.includes(property) || concernsOneReplica(index) || run.events[index].isDeposed,
     );
   }
 

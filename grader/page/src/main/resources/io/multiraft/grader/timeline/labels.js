@@ -45,10 +45,33 @@ export function fitted(text, width, font) {
  * @param {number} maxLines
  * @returns {string[]}
  */
-export function wrapped(text, width, font, maxLines) {
+function linesOf(text, width, font, maxLines) {
   const line = fitted(text, width, font);
   if (line === text || line === '' || maxLines === 1) return [line];
   const blank = line.lastIndexOf(' ');
   const end = blank > line.length / 2 ? blank : line.length - 1;
-  return [text.slice(0, end), ...wrapped(text.slice(end).trimStart(), width, font, maxLines - 1)];
+  return [text.slice(0, end), ...linesOf(text.slice(end).trimStart(), width, font, maxLines - 1)];
+}
+
+/**
+ * The text in at most `maxLines` lines. If it is too long, the words before its `point` make room for that.
+ *
+ * @param {string} text
+ * @param {string} point a part of the text; may be empty
+ * @param {number} width pixels
+ * @param {string} font as in CSS
+ * @param {number} maxLines
+ * @returns {string[]}
+ */
+export function wrapped(text, point, width, font, maxLines) {
+  const lines = linesOf(text, width, font, maxLines);
+  const start = text.lastIndexOf(point);
+  if (start <= 0 || lines.join('').replaceAll(' ', '').includes(point.replaceAll(' ', ''))) return lines;
+  const ending = fitted(text.slice(start) === point ? point : `${point} …`, width, font);
+  const before = text.slice(0, start).replace(/[ ·]+$/, '');
+  const first = linesOf(before, width, font, maxLines).slice(0, maxLines - 1);
+  const rest = first.reduce((left, line) => left.slice(line.length).trimStart(), before);
+  const bridge = rest && fitted(`${rest} ·`, width - widthOf(` ${ending}`, font), font);
+  if (rest && !bridge && first.length) first.push(fitted(`${first.pop()} ${rest}`, width, font));
+  return [...first, bridge ? `${bridge} ${ending}` : ending];
 }

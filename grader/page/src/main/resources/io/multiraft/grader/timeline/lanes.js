@@ -418,6 +418,7 @@ export class Lanes {
     const kind = event.marks?.[0]?.kind ?? event.kind;
     const classes = ['event', event.kind, kind];
     if (this.#isDimmed(index)) classes.push('dimmed');
+    if (event.hasNoEffect && !this.run.keyEvents.includes(index)) classes.push('without-effect');
     if (this.matches.has(index)) classes.push('match');
     if (this.run.keyEvents.includes(index)) classes.push('key');
     if (index === this.run.wrongOperation?.to) classes.push('wrong');
@@ -438,13 +439,13 @@ export class Lanes {
     const width = this.lanesEnd - this.labelX - widthOf(`${name}    `, this.font);
     const isMarked = this.run.events[index].repeats || number;
     const maxLines = this.rowHeight < 2 * LINE_HEIGHT ? 1 : 2;
-    if (isMarked || (maxLines > 1 && widthOf(this.run.outcome(index), bold) > width)) {
-      const lines = wrapped(isMarked ? this.actions.headline(index) : this.run.outcome(index), width, bold, maxLines);
+    if (isMarked || widthOf(this.run.outcome(index), bold) > width) {
+      const lines = wrapped(isMarked ? this.actions.headline(index) : this.run.outcome(index), this.run.resultOf(index), width, bold, maxLines);
       const x = this.labelX + widthOf(name, this.font);
       const top = y + 4 - ((lines.length - 1) * LINE_HEIGHT) / 2;
       return svg('text', { class: 'label', x: this.labelX, y: top }, name, lines.map((line, number) => svg('tspan', { class: 'outcome', x, y: top + number * LINE_HEIGHT }, line)));
     }
-    const outcome = fitted(this.run.outcome(index), width, bold);
+    const outcome = this.run.outcome(index);
     const isBold = ['end', 'fault'].includes(this.run.events[index].kind);
     const trigger = fitted(this.run.trigger(index), width - widthOf(outcome, bold), isBold ? bold : this.font);
     return svg(

@@ -8,7 +8,7 @@ import { say } from './messages.js';
 /**
  * @typedef {{kind: string, id: string, bucket: number, text: string}} Fact
  * @typedef {{bucket: number, status: string, version: number, from: number, records: number}} Bucket
- * @typedef {{facts?: ?Fact[], buckets?: ?Bucket[]}} Data
+ * @typedef {{facts?: ?Fact[], buckets?: ?Bucket[], whyNoFacts?: ?string}} Data
  */
 
 const BUCKET_STATUSES = ['serving', 'pulling', 'frozen'];

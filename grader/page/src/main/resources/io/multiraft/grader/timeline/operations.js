@@ -20,7 +20,7 @@ import { say } from './messages.js';
  */
 
 /** Earlier commands of a table are folded. */
-const SHOWN_COMMANDS = 5;
+const SHOWN_COMMANDS = 4;
 
 /** @param {Operation} operation */
 export function operationText({ text, result, to }) {
@@ -65,15 +65,22 @@ export function wrongResultSection(run, index, select) {
       html('td', {}, run.nameOf(each.lane)),
       html('td', {}, html('button', { class: 'plain' }, operationText(each))),
       order.length
-        ? html('td', {}, each.problem ?? each.stateAfter)
+        ? html('td', { title: each.problem }, each.problem ? say('column-impossible') : each.stateAfter)
         : html('td', { class: 'times' }, hasTimes ? `${timeOf(each.from)} – ${timeOf(each.to)}` : ''),
     );
   const rows = [...earlier, wrong].map(row);
+  const last = order.length ? say('column-afterwards') : hasTimes ? say('seconds') : '';
+  const heads = ['', say('lane-client'), say('column-command'), last].map((name) => html('th', {}, name));
   return html(
     'section',
     { class: 'evidence commands' },
     html('h3', {}, say(title, { key: wrong.key ?? '' })),
-    html('table', { class: 'order' }, earlierRows(rows, SHOWN_COMMANDS, 'earlier-commands')),
+    html(
+      'table',
+      { class: 'order' },
+      html('thead', {}, html('tr', {}, heads)),
+      earlierRows(rows, SHOWN_COMMANDS, 'earlier-commands'),
+    ),
     run.omission ? html('p', {}, say('commands-omitted')) : undefined,
   );
 }

@@ -4,16 +4,44 @@
 import { html } from './elements.js';
 import { say } from './messages.js';
 
-/** @typedef {{table: 'variables' | 'state', name: string, node: string, index: number, withParts?: boolean}} FieldQuestion */
+/**
+ * @typedef {{lane?: number, kind: string, firstRead?: string[], variables?: object, state?: object}} EventWithRows
+ * @typedef {{value: any, origin: number, isCertain: boolean}} Row `origin` is the event that has set the value, which
+ *   is null if the row was removed. Unless it `isCertain`, an earlier event may have set it
+ * @typedef {{name: string, node: string, origin: number, isCertain: boolean}} FieldQuestion
+ */
+
+/**
+ * The rows of a lane after all events before `end`. The Java class `VariableChanges` decides which rows an event sets.
+ *
+ * @param {EventWithRows[]} events
+ * @param {number | undefined} lane
+ * @param {number} end
+ * @param {'variables' | 'state'} table
+ */
+export function rowsBefore(events, lane, end, table) {
+  /** @type {Map<string, Row>} */
+  const rows = new Map();
+  for (const [origin, event] of events.slice(0, end).entries()) {
+    for (const [name, value] of Object.entries((event.lane === lane && event[table]) || {})) {
+      const object = table === 'state' ? table : name.split('.')[0];
+      rows.set(name, { value, origin, isCertain: event.kind !== 'earlier' && !event.firstRead?.includes(object) });
+    }
+  }
+  return rows;
+}
 
 /**
  * The name of a row as a button. It has no listener, because one page reuses its elements.
  *
- * @param {FieldQuestion} question
+ * @param {string} name
+ * @param {string} node
+ * @param {Row} row
  * @param {(Node | string)[]} label
  */
-export function originButton(question, label) {
-  const attributes = { type: 'button', class: 'origin-link', title: say('code-origin'), 'data-field': question.name };
+export function originButton(name, node, { origin, isCertain }, label) {
+  const question = { name, node, origin, isCertain };
+  const attributes = { type: 'button', class: 'origin-link', title: say('code-origin'), 'data-field': name };
   return html('button', { ...attributes, 'data-question': JSON.stringify(question) }, label);
 }
 
@@ -29,37 +57,6 @@ export function onFieldClick(answer) {
       answer(JSON.parse(button.getAttribute('data-question') ?? ''));
     }
   });
-}
-
-/**
- * The last event of a lane, up to the one in question, that has changed the row. A start gives all rows their values.
- * An event after which the fields of an object are read again lists them all, so that answer is not certain.
- *
- * @param {import('./code-panel.js').CodeEvent[]} events
- * @param {number | undefined} lane
- * @param {FieldQuestion} question
- */
-export function findOrigin(events, lane, { table, name, index, withParts }) {
-  const object = table === 'variables' ? `${name.split('.')[0]}.` : '';
-  const wasReadBefore = (/** @type {number} */ end) => {
-    const rows = {};
-    events.slice(0, end).forEach((event) => Object.assign(rows, event.lane === lane && event[table]));
-    return Object.entries(rows).some(([row, value]) => row.startsWith(object) && value !== null);
-  };
-  for (let position = index; position >= 0; position--) {
-    const event = events[position];
-    if (
-      event.lane === lane &&
-      (event.kind === 'start' ||
-        Object.keys(event[table] ?? {}).some((row) => row === name || (withParts && isWithinRow(row, name))))
-    ) {
-      return {
-        index: position,
-        isCertain: event.kind === 'start' || (event.kind !== 'earlier' && wasReadBefore(position)),
-      };
-    }
-  }
-  return undefined;
 }
 
 /**

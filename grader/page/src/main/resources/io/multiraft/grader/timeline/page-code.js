@@ -4,7 +4,7 @@
 import { mainCalls, markOrigin, showCode } from './code-panel.js';
 import { html } from './elements.js';
 import { say } from './messages.js';
-import { findOrigin, onFieldClick } from './origins.js';
+import { onFieldClick } from './origins.js';
 import { headline } from './story.js';
 
 export class PageCode {
@@ -21,25 +21,23 @@ export class PageCode {
     this.button.hidden = !this.exists;
     this.button.addEventListener('click', ({ detail }) => detail < 2 && this.toggle());
     this.toggle();
-    const showOrigin = (/** @type {import('./origins.js').FieldQuestion} */ question) => {
-      const origin = findOrigin(run.events, run.events[question.index].lane, question);
-      if (!origin) return;
-      select(origin.index);
-      if (this.exists) markOrigin(this.panel, question.name, origin.isCertain);
-    };
-    onFieldClick(showOrigin);
-    this.shownEvent = 0;
+    onFieldClick(({ name, origin, isCertain }) => this.#showOrigin(name, origin, isCertain));
     this.panel.addEventListener('click', ({ target }) => {
-      const name = target instanceof HTMLElement ? target.dataset.reads : undefined;
-      if (name)
-        showOrigin({
-          table: 'variables',
-          name,
-          node: run.actorOf(this.shownEvent),
-          index: this.shownEvent,
-          withParts: true,
-        });
+      const { reads, origin } = target instanceof HTMLElement ? target.dataset : {};
+      if (!reads) return;
+      const index = run.events.findIndex((/** @type {{anchor?: number}} */ { anchor }) => anchor === Number(origin));
+      this.#showOrigin(reads, Math.max(0, index), index >= 0); // a page may lack the beginning of its run
     });
+  }
+
+  /**
+   * @param {string} field
+   * @param {number} origin
+   * @param {boolean} isCertain
+   */
+  #showOrigin(field, origin, isCertain) {
+    this.select(origin);
+    if (this.exists) markOrigin(this.panel, field, isCertain);
   }
 
   toggle() {
@@ -58,8 +56,7 @@ export class PageCode {
     const { run } = this;
     const sender = run.messages[run.events[selected].message]?.event;
     const index = !run.events[selected].ranCode && run.events[sender]?.ranCode ? sender : selected;
-    this.shownEvent = index;
-    this.#show(index);
+    this.#show(index, selected === run.focus);
   }
 
   /** @param {number} index */
@@ -74,13 +71,14 @@ export class PageCode {
 
   /**
    * @param {number} index
+   * @param {boolean} isFocus
    * @param {Node[]} [buttons]
    */
-  #show(index, buttons) {
+  #show(index, isFocus, buttons) {
     const { listing, events, story } = this.run;
-    const isFocus = index === story?.focus;
+
     /** @type {number[]} */
-    const others = (isFocus && story.alsoShown) || [];
+    const others = (isFocus && story?.alsoShown?.filter((/** @type {number} */ other) => other !== index)) || [];
     const further = others.flatMap((other) => mainCalls(listing, events[other], this.#titleOf(other)));
     showCode(this.panel, listing, events[index], this.#titleOf(index), buttons, further);
   }
@@ -105,6 +103,6 @@ export class PageCode {
       const key = marked === this.run.events.length - 1 ? 'code-last-call' : 'code-marked-call';
       return html('button', { onclick: () => this.select(marked) }, say(key, this.run.events[marked]));
     });
-    this.#show(index, buttons);
+    this.#show(index, index === this.run.focus, buttons);
   }
 }

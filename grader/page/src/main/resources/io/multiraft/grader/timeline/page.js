@@ -28,7 +28,7 @@ const SHORT_RUN = 28;
 const MAX_BUCKET_LANES = 4;
 /** Further sentences of a finding are folded. */
 const SHOWN_DETAILS = 2;
-/** So is the rest of a sentence with more characters than this. */
+/** So is the middle of a sentence with more characters than this. */
 const SHOWN_CHARACTERS = 320;
 /** A first sentence that is narrower than this, in pixels, often only sets the scene, so the headline has the next one, too. */
 const MIN_HEADLINE_WIDTH = 450;
@@ -39,7 +39,6 @@ const readJson = (id) => JSON.parse(byId(id).textContent);
 const heading = readJson('heading-data');
 const run = new Run(readJson('timeline'));
 const chain = explanation(run);
-const causes = run.keyEvents.filter((index) => run.events[index].marks?.[0].kind === 'cause');
 const hasDiagram = run.events.some((event) => event.kind !== 'end' && event.kind !== 'direct');
 const groups = new Groups(run, heading);
 const rows = new Rows(run, chain, groups);
@@ -48,6 +47,8 @@ const subjects = new Subjects(run);
 const address = new PageAddress(run);
 const code = new PageCode(run, select);
 const firstLevel = chooseLevel();
+const firstGroups = new Set(groups.opened);
+const namedSubject = subjects.namedIn(heading)[0];
 let lanes;
 let selected;
 let subject; // the key or bucket that the reader follows
@@ -65,22 +66,36 @@ function chooseLevel() {
 function select(index, { step, position, note } = {}) {
   if (index === undefined || !run.events[index]) return;
   selected = index;
-  address.write(index, { show: rows.level === firstLevel ? undefined : rows.level, follow: subject?.id }, step);
+  if (hasDiagram) rows.show(index, step === 'load' || step === 'filter');
+  writeAddress(step);
   if (!hasDiagram) return code.showCall(index);
-  rows.show(index);
   lanes.selected = index;
   lanes.layout();
   lanes.reveal(index, position);
   const isAboutResult = run.keyEvents.includes(index) || run.operationAt(index) || run.events[index].kind === 'end';
   const tables = [isAboutResult && wrongResultSection(run, index, select), logComparison(run, heading, index), bucketOwners(run, heading, index, subject?.bucket), scriptedLogs(run, heading, index)];
-  showEvent(byId('panel'), run, index, select, { tables: tables.filter(Boolean), subject, note });
+  showEvent(byId('panel'), run, index, select, { tables: tables.filter(Boolean), subject: subject ?? namedSubject, note });
   if (step !== 'arrow') byId('panel').scrollTop = 0; // with the arrow keys, a reader can watch one field
   code.showEvent(index);
   byId('marked').querySelectorAll('[data-marked]').forEach((link) => (link.ariaCurrent = String(Number(link.dataset.marked) === index)));
   showMatches();
 }
 
+function writeAddress(step) {
+  const toggledGroups = [...new Set(groups.groupOf)].filter((group) => groups.opened.has(group) !== firstGroups.has(group));
+  const filters = {
+    show: rows.level === firstLevel ? undefined : rows.level,
+    follow: subject?.id,
+    without: [...rows.hiddenKinds].join(' '),
+    hide: [...rows.hiddenLanes].join(' '),
+    groups: toggledGroups.join(' '),
+    folded: byId('heading').classList.contains('folded') ? '1' : undefined,
+  };
+  address.write(selected, filters, step);
+}
+
 function update() {
+  writeAddress('filter');
   rows.update();
   lanes.layout();
   lanes.reveal(selected);
@@ -97,6 +112,15 @@ function setFilters(level, newSubject) {
   byId('level').value = level;
   byId('follow').value = subject?.id ?? '';
   rows.update();
+}
+
+/** Hides the kinds of messages and the lanes that an address names, and opens or closes its groups. */
+function setHidden({ hiddenKinds, hiddenLanes, toggledGroups }) {
+  rows.hiddenKinds = new Set(hiddenKinds.filter((kind) => run.messages.some(({ method }) => method === kind)));
+  rows.hiddenLanes = new Set(hiddenLanes.filter((lane) => run.lanes[lane]));
+  groups.opened = new Set(firstGroups);
+  toggledGroups.forEach((group) => groups.toggle(group));
+  showHiddenKinds();
 }
 
 function setLevel(level) {
@@ -148,11 +172,15 @@ function showMarkedEvents() {
   if (buttons.length) byId('marked').append(`${say('label-marked')} `, ...buttons);
 }
 
-/** Where the story points; else the event that has violated the property; else the wrong result; else the last one that the finding is about; else the end. */
-function violation() {
-  if (run.story) return run.story.focus;
-  const end = run.events.at(-1);
-  return (end.kind === 'end' ? end.cause : undefined) ?? run.wrongOperation?.to ?? run.keyEvents.at(-1) ?? run.events.length - 1;
+/** Leaves only the headline, so that the diagram has room. */
+function foldHeading(isFolded) {
+  byId('heading').classList.toggle('folded', isFolded);
+  byId('fold-heading').ariaExpanded = String(!isFolded);
+}
+
+function toggleHeading() {
+  foldHeading(!byId('heading').classList.contains('folded'));
+  writeAddress('filter');
 }
 
 function showHeading() {
@@ -166,13 +194,14 @@ function showHeading() {
   const mistake = run.story?.mistake;
   const isBrief = facts.length > 1 && widthOf(facts[0], '14px sans-serif') < MIN_HEADLINE_WIDTH;
   const [title, ...details] = mistake?.sentences ?? (isBrief ? [facts.slice(0, 2).join(' '), ...facts.slice(2)] : facts);
-  const short = (text) => (text?.length > SHOWN_CHARACTERS ? `${[...text].slice(0, SHOWN_CHARACTERS).join('')}…` : text);
+  const short = (text) => (text?.length > SHOWN_CHARACTERS ? `${[...text].slice(0, SHOWN_CHARACTERS / 2).join('')} … ${[...text].slice(-SHOWN_CHARACTERS / 2).join('')}` : text);
   const isCut = [title, ...details.slice(0, SHOWN_DETAILS), facts[0]].some((text) => short(text) !== text);
   const sentences = (lines) => (lines.length ? lines.map((each) => html('div', {}, each)) : undefined);
   const shown = [...line('details', sentences(details.slice(0, SHOWN_DETAILS).map(short))), ...line('later', mistake && short(facts[0])), ...line('stuck', sentences(run.story?.question?.split('\n') ?? [])), ...line('note', run.listing?.problem), ...line('note', run.omission)];
   const hasMoreDetails = isCut || details.length > SHOWN_DETAILS || (mistake && facts.length > 1);
   const more = [...line('details', sentences(isCut ? [title, ...details] : details.slice(SHOWN_DETAILS))), ...line('later', mistake && sentences(facts.slice(isCut ? 0 : 1))), ...line('violated', heading.meaning), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', list), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)];
   byId('heading').replaceChildren(
+    html('button', { id: 'fold-heading', hidden: hasDiagram ? undefined : '', title: `${say('fold-heading')} (h)`, 'aria-label': say('fold-heading'), onclick: toggleHeading }),
     html('h1', { class: heading.failed ? 'failed' : 'passed', title: heading.meaning }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('span', { class: 'facts' }, short(title))),
     html('dl', {}, ...shown),
     html('details', { open: heading.failed && hasDiagram ? undefined : '' }, html('summary', {}, say(hasMoreDetails ? 'more-details' : 'more-facts')), html('dl', {}, ...more)),
@@ -185,7 +214,7 @@ function fillFilters() {
   const methods = [...new Set(run.messages.map((message) => message.method))].sort();
   byId('kinds').append(
     ...methods.map((method) =>
-      html('label', {}, html('input', { type: 'checkbox', checked: '', onchange: (change) => toggleKind(method, change.target.checked) }), ` ${method}`),
+      html('label', {}, html('input', { type: 'checkbox', value: method, onchange: (change) => toggleKind(method, change.target.checked) }), ` ${method}`),
     ),
   );
   byId('follow').append(...subjects.options(heading));
@@ -196,8 +225,13 @@ function fillFilters() {
 function toggleKind(method, isShown) {
   if (isShown) rows.hiddenKinds.delete(method);
   else rows.hiddenKinds.add(method);
-  byId('hidden-kinds').textContent = rows.hiddenKinds.size ? say('hidden-kinds', { count: rows.hiddenKinds.size }) : '';
+  showHiddenKinds();
   update();
+}
+
+function showHiddenKinds() {
+  byId('kinds').querySelectorAll('input').forEach((box) => (box.checked = !rows.hiddenKinds.has(box.value)));
+  byId('hidden-kinds').textContent = rows.hiddenKinds.size ? say('hidden-kinds', { count: rows.hiddenKinds.size }) : '';
 }
 
 function toggleLane(lane) {
@@ -222,7 +256,8 @@ const KEYS = {
   ArrowRight: () => select(run.neighbour(selected, 1), { step: 'arrow' }),
   ArrowLeft: () => select(run.neighbour(selected, -1), { step: 'arrow' }),
   c: () => select(run.events[selected].cause),
-  v: () => select(violation()),
+  v: () => select(run.focus),
+  h: toggleHeading,
   o: () => code.toggle(),
   n: () => find(1),
   N: () => find(-1),
@@ -252,7 +287,7 @@ function onKey(press) {
     escape(press.target);
   } else if (press.target === byId('search')) {
     if (press.key === 'Enter') find(press.shiftKey ? -1 : 1);
-  } else if (KEYS[press.key] && !press.target.matches?.('select')) {
+  } else if (KEYS[press.key] && !(press.key.startsWith('Arrow') && press.target.matches?.('select'))) {
     if (['ArrowUp', 'ArrowDown'].includes(press.key) && press.target.closest?.('#code')) return; // these scroll the code
     press.preventDefault();
     KEYS[press.key]();
@@ -263,10 +298,24 @@ function onKey(press) {
 
 function openAddress() {
   const place = address.read();
-  if (hasDiagram) setFilters(LEVELS.includes(place.level) ? place.level : firstLevel, subjects.find(place.subject));
-  const first = run.story?.focus ?? (hasDiagram ? (causes[0] ?? violation()) : run.events.length - 1);
+  foldHeading(place.isFolded);
+  if (hasDiagram) {
+    setHidden(place);
+    setFilters(LEVELS.includes(place.level) ? place.level : firstLevel, subjects.find(place.subject));
+  }
   const note = place.missing === undefined ? undefined : say('no-such-event', { event: place.missing });
-  select(place.event ?? first, { step: 'load', position: causes.length ? 0.3 : 0.6, note });
+  select(place.event ?? run.focus, { step: 'load', position: run.focus < run.keyEvents.at(-1) ? 0.4 : 0.6, note });
+}
+
+/** A list takes the arrow keys while it has the focus, so one that was opened with the mouse gives the focus back. */
+function connectList(list, onChoice) {
+  let usesMouse = false;
+  list.addEventListener('pointerdown', () => (usesMouse = true));
+  list.addEventListener('blur', () => (usesMouse = false));
+  list.addEventListener('change', () => {
+    onChoice(list.value);
+    if (usesMouse) byId('diagram').focus();
+  });
 }
 
 function connectDiagram() {
@@ -286,8 +335,8 @@ function connectDiagram() {
   showMarkedEvents();
   connectMenus();
   byId('legend').append(...legend(['roles', 'faults', 'log', 'sessions', 'buckets', 'changes']));
-  byId('level').addEventListener('change', (change) => setLevel(change.target.value));
-  byId('follow').addEventListener('change', (change) => follow(change.target.value));
+  connectList(byId('level'), setLevel);
+  connectList(byId('follow'), follow);
   byId('search').addEventListener('input', markMatches);
   byId('previous-match').addEventListener('click', () => find(-1));
   byId('next-match').addEventListener('click', () => find(1));

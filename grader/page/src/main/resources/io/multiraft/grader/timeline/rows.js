@@ -67,7 +67,7 @@ export class Rows {
     if (this.opened.has(index)) return true;
     const message = this.run.messages[event.message];
     if (message && this.hiddenKinds.has(message.method)) return false;
-    if (this.followed && !this.followed.has(index)) return false;
+    if (this.followed && !this.followed.has(index) && index !== this.run.focus) return false;
     if (this.groups?.isInternal(index)) return false;
     if (this.tellsStory) return this.run.keyEvents.includes(index) || this.#isElectionInOpenGroup(event);
     if (this.level === 'causes' && this.bystanders.has(event.lane) && !this.chain.has(index)) return false;
@@ -76,9 +76,10 @@ export class Rows {
     return this.#isMilestone(event) || this.adoptions.has(index) || this.arrivals.has(index);
   }
 
-  /** Of the events of a key or bucket, these are neither requests nor their retries. */
+  /** Of the events of a key or bucket, these are neither requests, nor their retries, nor commands without an effect. */
   #changesSubject(index) {
-    return this.run.operationAt(index)?.to === index || (this.run.events[index].marks ?? []).some(({ kind }) => kind !== 'call' && kind !== 'append');
+    const { marks = [], hasNoEffect } = this.run.events[index];
+    return this.run.operationAt(index)?.to === index || (!hasNoEffect && marks.some(({ kind }) => !['call', 'append', 'commit'].includes(kind)));
   }
 
   #isElectionInOpenGroup(event) {
@@ -115,9 +116,9 @@ export class Rows {
   }
 
   /** Shows an event that is folded. */
-  show(index) {
+  show(index, keepsLaneHidden) {
     if (this.isFolded(index)) {
-      this.hiddenLanes.delete(this.run.events[index].lane);
+      if (!keepsLaneHidden) this.hiddenLanes.delete(this.run.events[index].lane);
       this.opened.add(index);
       this.update();
     }

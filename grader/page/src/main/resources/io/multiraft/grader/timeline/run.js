@@ -10,7 +10,7 @@ const LATE_MICROS = 60_000;
 const MINOR_MARKS = new Set(['ignored', 'compact', 'call', 'result']);
 
 /** The marks of an event are shown in this order; others come last. */
-const IMPORTANT_MARKS = ['cause', 'refusal', 'bucket', 'config', 'truncate', 'restart', 'candidate', 'leader', 'vote', 'follower', 'snapshot', 'append', 'apply'];
+const IMPORTANT_MARKS = ['crash', 'cause', 'refusal', 'bucket', 'config', 'truncate', 'restart', 'candidate', 'leader', 'vote', 'follower', 'snapshot', 'append', 'apply'];
 
 const RAFT_METHODS = new Set(['RequestVote', 'AppendEntries', 'InstallSnapshot']);
 const TRANSACTION_METHODS = new Set(['RUN', 'PREPARE', 'DECIDE', 'FINISH', 'FORGET', 'OTHER']);
@@ -35,6 +35,7 @@ export class Run {
     this.omission = data.omission;
     this.listing = data.listing;
     this.story = data.story;
+    this.focus = data.focus;
     this.keyEvents = data.keyEvents ?? [];
     this.earlierSimulationCount = data.earlierSimulationCount ?? 0;
     this.hasLineNumbers = data.hasLineNumbers ?? false;
@@ -124,17 +125,25 @@ export class Run {
     return changes;
   }
 
-  /** What is known about the state of a node after an event of any node; null values are unknown. */
+  /**
+   * What is known about the state of a node after an event of any node; null values are unknown.
+   * @returns {Record<string, any>}
+   */
   stateOf(lane, index) {
     const state = {};
+    const facts = new Map();
     let last = -1;
     for (const each of this.eventsOfLane[lane] ?? []) {
       if (each > index) break;
       Object.assign(state, this.events[each].state);
+      Object.entries(this.events[each].facts ?? {}).forEach(([id, fact]) => (fact ? facts.set(id, fact) : facts.delete(id)));
       last = each;
     }
+    if (state.hasFacts) state.facts = [...facts.values()];
     const isOutdated = this.unrecorded.some(({ from, to }) => from <= index && last < to);
-    return isOutdated && !(last === index && this.events[index].kind === 'start') ? {} : state;
+    if (!isOutdated || (last === index && this.events[index].kind === 'start')) return state;
+    const hasReadData = last === index && this.events[index].marks?.some(({ kind }) => kind === 'apply');
+    return hasReadData ? { facts: state.facts, buckets: state.buckets, whyNoFacts: state.whyNoFacts } : {};
   }
 
   /** The same for the event's own node. */
@@ -195,6 +204,8 @@ export class Run {
         const name = message.reply ? Run.kindOf(message) : event.name;
         return `${say('sends', { message: name })} ${message.text ?? ''}`;
       }
+      case 'start':
+        return event.marks?.some(({ text }) => text === event.name) ? '' : event.name;
       case 'call':
         return say('call');
       case 'return':
@@ -204,18 +215,53 @@ export class Run {
     }
   }
 
-  /** What an event did, in a few words; empty if nothing of interest. */
+  /** What an event did, in a few words; empty if nothing of interest. Says each thing once, and leaves out the bookkeeping. */
   outcome(index) {
-    const { marks = [], prints = [], kind, keys, buckets } = this.events[index];
-    const onlyAdopts = marks.some((mark) => mark.kind === 'config') && !keys && !buckets; // the entry and the next query say nothing more
-    const sent = (kind === 'send' ? [] : this.serviceMessagesOf(index)).filter(({ topic }) => !onlyAdopts || topic !== 'query').map((message) =>
-      say(message.reply ? 'replies-to' : 'sends-to', { message: message.label ?? message.method, receiver: this.nameOf(message.to), content: message.label ?? message.text ?? '' }),
-    );
-    const shown = marks.filter((mark) => (mark.kind !== 'commit' || !this.hasService || marks.length === 1) && !(onlyAdopts && mark.kind === 'apply'));
-    const arrival = this.#isArrival(index) && !marks.some((mark) => mark.kind === 'cause') ? [say('call-arrives', { content: this.messages[this.events[index].message].label })] : [];
+    const { marks = [], prints = [], kind, keys, buckets, message } = this.events[index];
+    const textOf = (wanted) => marks.find((mark) => mark.kind === wanted)?.text;
+    const onlyAdopts = textOf('config') && !keys && !buckets; // the entry and the next query say nothing more
+    const sent = kind === 'send' ? [] : this.serviceMessagesOf(index).filter((each) => !Run.isAnswer(each) && !(onlyAdopts && each.topic === 'query'));
+    const isImplied = {
+      commit: this.hasService && marks.length > 1,
+      append: (this.hasService || buckets || textOf('config')) && textOf('apply'),
+      apply: onlyAdopts,
+      session: textOf('apply'),
+      ignored: true,
+      call: sent.some(({ label }) => label?.startsWith(textOf('call'))),
+    };
+    const request = this.#isArrival(index) && this.messages[message].label;
     const operation = this.operationAt(index);
-    const result = operation?.to === index && operation.result && !marks.length ? [`${operation.text} → ${operation.result}`] : [];
-    return [...arrival, ...result, ...shown.map((mark) => mark.text), ...new Set(sent), ...prints.slice(0, 1).map((line) => say('prints', { line }))].join(' · ').replace(/\s+/g, ' ');
+    return [
+      request && !textOf('cause') && !textOf('apply')?.includes(request) && say('call-arrives', { content: request }),
+      operation?.to === index && operation.result && !marks.length && `${operation.text} → ${operation.result}`,
+      ...marks.filter((mark) => !isImplied[mark.kind]).map((mark) => mark.text),
+      this.answersOf(index),
+      ...new Set(sent.map((each) => this.#wordsOfSending(each))),
+      prints.length && say('prints', { line: prints[0] }),
+    ].filter(Boolean).join(' · ').replace(/\s+/g, ' ');
+  }
+
+  #wordsOfSending({ reply, label, method, text, to }) {
+    return say(reply ? 'replies-to' : 'sends-to', { message: label ?? method, receiver: this.nameOf(to), content: label ?? text ?? '' });
+  }
+
+  /** Whether a message tells a client the outcome of its command. */
+  static isAnswer(message) {
+    return message.reply && (Run.isCall(message) || ['command', 'transaction'].includes(message.topic));
+  }
+
+  /** What has become of the commands that a server handles in an event. */
+  answersOf(index) {
+    const { kind, marks = [] } = this.events[index];
+    const answers = kind === 'send' ? [] : this.serviceMessagesOf(index).filter(Run.isAnswer);
+    const isRefusal = answers.length === 1 && answers[0].refusal && marks.filter((mark) => mark.kind === 'ignored').length === 1;
+    const lacksOfEffect = isRefusal ? [] : marks.filter((mark) => mark.kind === 'ignored').map(({ text }) => text);
+    return [...lacksOfEffect, ...new Set(answers.map((each) => this.#wordsOfSending(each)))].join(' · ').replace(/\s+/g, ' ');
+  }
+
+  /** The part of the `outcome` that a shortened label keeps: the outcome of a command, on a server or on its client. */
+  resultOf(index) {
+    return this.operationAt(index)?.to === index ? (/(→|->) [^·]*[^· ]/.exec(this.outcome(index))?.[0] ?? '') : this.answersOf(index);
   }
 
   /** Whether a command of a client, or a request of a transaction, reaches a server in this event. */

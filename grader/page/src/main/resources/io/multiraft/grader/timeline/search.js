@@ -3,6 +3,9 @@
 
 import { headline } from './story.js';
 
+/** Chinese has no blanks between words, so those that the page puts around numbers and names must not matter. */
+const withoutBlanksInChinese = (text) => text.replace(/(?<=\p{sc=Han}) +| +(?=\p{sc=Han})/gu, '');
+
 export class Search {
   constructor(run) {
     this.run = run;
@@ -13,9 +16,9 @@ export class Search {
   find(query) {
     const { run } = this;
     const words = query.toLowerCase().split(/\s+/).filter(Boolean);
-    this.texts ??= run.events.map((event, index) => (run.keyEvents.includes(index) ? `${run.text(index)}\n${run.actorOf(index)} ${headline(run, index)}`.toLowerCase() : run.text(index)));
+    this.texts ??= run.events.map((event, index) => (run.keyEvents.includes(index) ? `${run.text(index)}\n${run.actorOf(index)} ${headline(run, index)}`.toLowerCase() : run.text(index))).map(withoutBlanksInChinese);
     const containing = (parts) => this.texts.flatMap((text, index) => (parts.every((part) => text.includes(part)) ? [index] : []));
-    const exact = words.length ? containing([words.join(' ')]) : [];
+    const exact = words.length ? containing([withoutBlanksInChinese(words.join(' '))]) : [];
     this.matches = exact.length || !words.length ? exact : containing(words);
     return this.matches;
   }

@@ -6,7 +6,7 @@ import { lastEntries, logCell, progressOf } from './log-cell.js';
 import { roleName, say } from './messages.js';
 import { dataView } from './notation.js';
 import { operationText } from './operations.js';
-import { originButton } from './origins.js';
+import { originButton, rowsBefore } from './origins.js';
 import { Run } from './run.js';
 import { variableSection } from './variables.js';
 
@@ -35,6 +35,7 @@ function stateTable(run, index) {
   const after = run.stateAfter(index);
   const before = run.stateBefore(index);
   const hasBefore = Object.keys(before).length > 0;
+  const origins = rowsBefore(run.events, run.events[index].lane, index + 1, 'state');
   const rows = STATE_ORDER.filter((name) => name in after).flatMap((name) => {
     const value = after[name];
     const isChanged = hasBefore && before[name] !== value;
@@ -46,19 +47,20 @@ function stateTable(run, index) {
         : isChanged
           ? [html('del', {}, words(before[name])), ' → ', html('ins', {}, text)]
           : text;
-    const label = originButton({ table: 'state', name, node: run.actorOf(index), index }, [name]);
+    const label = originButton(name, run.actorOf(index), origins.get(name), [name]);
     return [html('tr', { class: isChanged ? 'changed' : '' }, html('th', {}, label), html('td', {}, ...[content].flat()))];
   });
   return rows.length ? html('table', { class: 'state' }, html('tbody', {}, ...rows)) : html('p', {}, say('unknown'));
 }
 
-/** The state above Raft, which is what labs 2 to 4 are about. What the reader follows comes first. */
+/** The state above Raft, which is what labs 2 to 4 are about. The key or bucket in question comes first, and then the sessions. */
 function dataSection(run, index, subject) {
-  const first = (items, isFollowed) => items && [...items.filter(isFollowed), ...items.filter((item) => !isFollowed(item))];
-  const { facts, buckets } = run.stateAfter(index);
-  const data = { facts: first(facts, ({ id }) => id === `value:${subject?.key}`), buckets: first(buckets, ({ bucket }) => bucket === subject?.bucket) };
+  const first = (items, isFirst) => items && [...items.filter(isFirst), ...items.filter((item) => !isFirst(item))];
+  const { facts, buckets, whyNoFacts } = run.stateAfter(index);
+  const ordered = first(first(facts, ({ kind }) => (kind === 'session') === (subject?.key !== undefined)), ({ id }) => id === `value:${subject?.key}`);
+  const data = { facts: ordered, buckets: first(buckets, ({ bucket }) => bucket === subject?.bucket) };
   const isDown = run.isDown(run.events[index].lane, index);
-  const content = dataView(data, run.stateBefore(index), MAX_FACTS);
+  const content = [...dataView(data, run.stateBefore(index), MAX_FACTS), ...(whyNoFacts ? [html('p', { class: 'when' }, whyNoFacts)] : [])];
   return content.length ? html('section', { class: 'data' }, html('h3', {}, say(isDown ? 'data-before-crash' : 'data', { node: run.actorOf(index) })), content) : undefined;
 }
 
@@ -104,7 +106,7 @@ function operationSection(run, index) {
 
 /**
  * Shows an event. `select(event)` is called for links to other events.
- * @param extras the `tables` that compare several nodes, the `subject` that the reader follows, and a `note`
+ * @param extras the `tables` that compare several nodes, the `subject` that the reader follows or the failure names, and a `note`
  */
 export function showEvent(panel, run, index, select, { tables, subject, note }) {
   const event = run.events[index];
@@ -124,12 +126,12 @@ export function showEvent(panel, run, index, select, { tables, subject, note }) 
     isUnrecorded ? html('p', { class: 'note' }, run.omission) : undefined,
     list('System.out', event.prints, 'prints'),
     operationSection(run, index),
+    dataSection(run, owner, subject),
     message?.fields ? messageSection(message) : undefined,
     sentMessages(run, index, select),
     list(say('never-sent'), event.discarded, 'discarded'),
   ];
   const state = [
-    dataSection(run, owner, subject),
     stateSection(run, index),
     isUnrecorded ? undefined : variableSection(run, owner, run.actorOf(owner)),
     list(say('applies'), event.applied),
@@ -137,7 +139,7 @@ export function showEvent(panel, run, index, select, { tables, subject, note }) 
       ? (list(say('writes'), event.writes) ?? html('section', {}, html('h3', {}, say('writes')), html('p', {}, say('nothing'))))
       : list(say('writes'), event.writes),
     list('context.trace', event.traces),
-    event.kind === 'start' && event.cause !== undefined ? (list(say('disk'), event.disk) ?? html('p', {}, say('empty-disk'))) : undefined,
+    event.kind === 'start' && event.cause !== undefined && run.lanes[event.lane].role === 'server' ? (list(say('disk'), event.disk) ?? html('p', {}, say('empty-disk'))) : undefined,
   ];
   panel.replaceChildren(html('div', { class: 'summary' }, summary), html('div', { class: 'tables' }, tables), html('div', { class: 'node-state' }, state));
 }

@@ -8,29 +8,7 @@ import { Run } from './run.js';
 /** @typedef {{label?: string, method: string, text?: string, reply?: boolean, topic?: string, to: number}} StoryMessage */
 
 /** The first of these marks says best what an event has done. */
-const TELLING_MARKS = ['refusal', 'snapshot', 'config', 'apply', 'result', 'call', 'leader'];
-
-/**
- * What an event has done to the status of the story's bucket; undefined if nothing.
- *
- * @param {Run} run
- * @param {number} index
- */
-function statusChange(run, index) {
-  const { bucket } = run.story;
-  /** @type {import('./evidence.js').BucketChange[]} */
-  const all = run.bucketChanges;
-  const change = all.find((each) => each.event === index && each.bucket === bucket);
-  if (!change) return undefined;
-  const earlier = all.filter((each) => each.event < index && each.bucket === bucket);
-  const before = earlier.filter(({ gid }) => gid === change.gid).at(-1)?.status ?? 'absent';
-  const lacksData =
-    change.status === 'serving' && before === 'absent' && earlier.some(({ status }) => status === 'serving');
-  if (lacksData && !run.omission) return say('story-serving-without-data', { bucket });
-  return say(`story-${['serving', 'pulling', 'frozen'].includes(change.status) ? change.status : 'absent'}`, {
-    bucket,
-  });
-}
+const TELLING_MARKS = ['crash', 'refusal', 'snapshot', 'config', 'apply', 'result', 'call', 'leader'];
 
 /**
  * The name of a message without the details in its parentheses.
@@ -84,6 +62,11 @@ export function headline(run, index) {
     : run.trigger(index);
   const action = event.kind === 'start' ? event.name : (TELLING_MARKS.map(markOf).find(Boolean) ?? trigger);
   const silence = event.kind === 'timer' && !run.sentIn.has(index) ? say('story-sends-nothing') : undefined;
-  const consequence = statusChange(run, index) ?? sentMessage(run, index) ?? markOf('append') ?? silence;
-  return [action, consequence, count].filter(Boolean).join(' · ');
+  /** @type {import('./evidence.js').BucketChange[]} */
+  const changes = run.bucketChanges;
+  const statusChange = changes.find((each) => each.event === index && each.bucket === run.story.bucket)?.words;
+  const answers = run.answersOf(index);
+  const change = markOf('apply') ? markOf('value') : markOf('append');
+  const consequence = statusChange ?? (answers ? undefined : (sentMessage(run, index) ?? change ?? silence));
+  return [action, consequence, answers, count].filter(Boolean).join(' · ');
 }

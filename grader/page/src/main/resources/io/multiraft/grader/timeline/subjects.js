@@ -6,7 +6,6 @@ import { bucketsOfFinding, valuesOfType } from './evidence.js';
 import { say } from './messages.js';
 
 /**
- * @typedef {import('./notation.js').Fact} Fact
  * @typedef {{id: string, label: string, bucket?: number, key?: string}} Subject
  */
 
@@ -43,19 +42,29 @@ export class Subjects {
   }
 
   /**
+   * The keys and buckets that the failure names.
+   *
+   * @param {import('./evidence.js').Heading} heading
+   */
+  namedIn(heading) {
+    const keys = [...valuesOfType(heading, 'key'), this.run.wrongOperation?.key ?? []].flat().map(unquoted);
+    const buckets = bucketsOfFinding(this.run, heading);
+    return [...this.keys, ...this.buckets].filter(({ key, bucket = -1 }) =>
+      key === undefined ? buckets.includes(bucket) : keys.includes(unquoted(key)),
+    );
+  }
+
+  /**
    * The choices of the list, with those that the failure names at the top.
    *
    * @param {import('./evidence.js').Heading} heading
    */
   options(heading) {
-    const keys = [...valuesOfType(heading, 'key'), this.run.wrongOperation?.key ?? []].flat().map(unquoted);
-    const buckets = bucketsOfFinding(this.run, heading);
-    const isNamed = (/** @type {Subject} */ { key, bucket = -1 }) =>
-      key === undefined ? buckets.includes(bucket) : keys.includes(unquoted(key));
+    const named = this.namedIn(heading);
     const branches = {
-      'named-subjects': [...this.keys, ...this.buckets].filter(isNamed),
-      buckets: this.buckets.filter((subject) => !isNamed(subject)),
-      'all-keys': this.keys.filter((subject) => !isNamed(subject)),
+      'named-subjects': named,
+      buckets: this.buckets.filter((subject) => !named.includes(subject)),
+      'all-keys': this.keys.filter((subject) => !named.includes(subject)),
     };
     return Object.entries(branches)
       .filter(([, subjects]) => subjects.length)
@@ -78,27 +87,24 @@ export class Subjects {
   eventsOf({ key, bucket }) {
     const { run } = this;
     const keys = new Set(key ? [key] : this.keys.filter((each) => each.bucket === bucket).map((each) => each.key));
-    const isOwn = (/** @type {Fact} */ fact) => (key ? fact.id === `value:${key}` : fact.bucket === bucket);
-    /** @type {Map<number, {data?: string, hasBucket?: boolean}>} what each lane has so far */
-    const servers = new Map();
+    /** @type {Map<number, boolean | undefined>} whether each lane has the bucket so far */
+    const hasBucket = new Map();
     const touching = new Set();
     for (const [index, event] of run.events.entries()) {
       /** @type {{marks?: {kind: string, buckets?: number[]}[], state?: import('./notation.js').Data}} */
       const { marks = [], state = {} } = event;
-      const before = servers.get(event.lane) ?? {};
-      const after = {
-        data: 'facts' in state ? JSON.stringify(state.facts?.filter(isOwn)) : before.data,
-        hasBucket: state.buckets?.some((each) => each.bucket === bucket) ?? before.hasBucket,
-      };
-      servers.set(event.lane, after);
+      const hadBucket = hasBucket.get(event.lane);
+      hasBucket.set(event.lane, state.buckets?.some((each) => each.bucket === bucket) ?? hadBucket);
+      const changesValue =
+        marks.some(({ kind }) => kind === 'value') && [...keys].some((name) => `value:${name}` in (event.facts ?? {}));
       const replacesState =
         run.lanes[event.lane]?.role === 'server' && marks.some(({ kind }) => ['restart', 'snapshot'].includes(kind));
       if (
         event.keys?.some((/** @type {string} */ name) => keys.has(name)) ||
         (!key && event.buckets?.includes(bucket)) ||
         marks.some((mark) => mark.buckets?.includes(bucket ?? -1)) ||
-        (before.data && after.data && before.data !== after.data) ||
-        (replacesState && (bucket === undefined || before.hasBucket || after.hasBucket))
+        changesValue ||
+        (replacesState && (bucket === undefined || hadBucket || hasBucket.get(event.lane)))
       ) {
         touching.add(index);
       }

@@ -3,30 +3,11 @@
 
 import { html } from './elements.js';
 import { say } from './messages.js';
-import { originButton } from './origins.js';
+import { originButton, rowsBefore } from './origins.js';
 
-/** @typedef {{events: {lane?: number, kind: string, variables?: Record<string, string | null>}[]}} RecordedRun */
+/** @typedef {{events: import('./origins.js').EventWithRows[]}} RecordedRun */
 
 const byName = new Intl.Collator('en', { numeric: true }).compare;
-
-/**
- * The rows of a lane after all events before `end`.
- *
- * @param {RecordedRun} run
- * @param {number | undefined} lane
- * @param {number} end
- */
-function variablesBefore(run, lane, end) {
-  /** @type {Map<string, string>} */
-  const rows = new Map();
-  for (const event of run.events.slice(0, end)) {
-    for (const [name, value] of Object.entries((event.lane === lane && event.variables) || {})) {
-      if (value === null) rows.delete(name);
-      else rows.set(name, value);
-    }
-  }
-  return rows;
-}
 
 /**
  * A table for each object, with the changed rows first and long constants last; undefined if the event's node has no
@@ -39,18 +20,22 @@ function variablesBefore(run, lane, end) {
  */
 export function variableSection(run, index, node, hasOrigins = true) {
   const { lane, kind } = run.events[index];
-  const after = variablesBefore(run, lane, index + 1);
+  const valuesOf = (/** @type {Map<string, import('./origins.js').Row>} */ all) =>
+    new Map([...all].flatMap(([name, { value }]) => (value === null ? [] : [[name, String(value)]])));
+  const rows = rowsBefore(run.events, lane, index + 1, 'variables');
+  const after = valuesOf(rows);
   if (kind === 'fault') return undefined;
   if (!after.size)
     return kind !== 'direct' && run.events.some((event) => event.lane === lane && event.variables)
       ? html('p', { class: 'when' }, say('no-fields-yet'))
       : undefined;
-  const before = variablesBefore(run, lane, index);
+  const before = valuesOf(rowsBefore(run.events, lane, index, 'variables'));
   const isChanged = (/** @type {string} */ name) => before.size > 0 && before.get(name) !== after.get(name);
   const changesLater = new Set(
     run.events
       .filter((event) => event.lane === lane && event.variables)
       .slice(1)
+      .filter((event) => event.kind !== 'start')
       .flatMap((event) => Object.keys(event.variables ?? {})),
   );
   const rank = (/** @type {string} */ name) =>
@@ -66,7 +51,8 @@ export function variableSection(run, index, node, hasOrigins = true) {
       .slice(objectOf(name).length + 1)
       .split(/(?=[.[])/)
       .flatMap((part) => [part, html('wbr')]);
-    const label = hasOrigins ? originButton({ table: 'variables', name, node, index }, parts) : parts;
+    const known = hasOrigins && rows.get(name);
+    const label = known ? originButton(name, node, known, parts) : parts;
     return html('tr', { class: isChanged(name) ? 'changed' : '' }, html('th', {}, label), html('td', {}, ...content));
   };
   const tables = [...new Set(names.map(objectOf))].flatMap((object) => [

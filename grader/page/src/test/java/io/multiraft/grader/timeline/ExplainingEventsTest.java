@@ -39,8 +39,10 @@ class ExplainingEventsTest {
     }
 
     private static List<Integer> keyEvents(Text facts, Optional<Integer> cause) {
-        return new ExplainingEvents(LANES, EVENTS, List.of(), new Finding(Property.VOTE_ONCE, facts))
-                .find(cause, noOperations(), number -> List.of((int) number - 100));
+        Finding finding = new Finding(Property.VOTE_ONCE, facts);
+        NamedEvents named = new NamedEvents(LANES, EVENTS, noOperations(), number -> List.of((int) number - 100));
+        return new ExplainingEvents(LANES, EVENTS, List.of(), finding)
+                .find(cause, noOperations(), named.numberedIn(finding));
     }
 
     @Test
@@ -82,7 +84,7 @@ class ExplainingEventsTest {
         Finding stall = new Finding(Property.LIVENESS, Text.of("page.ui.bucket", 0));
 
         assertThat(new ExplainingEvents(LANES, EVENTS, List.of(), stall)
-                        .find(Optional.empty(), noOperations(), number -> List.of()))
+                        .find(Optional.empty(), noOperations(), List.of()))
                 .containsExactly(1, 3);
     }
 
@@ -98,7 +100,7 @@ class ExplainingEventsTest {
 
         assertThat(new ExplainingEvents(
                                 LANES, EVENTS, requests, new Finding(Property.RPC_BUDGET, Text.of("page.run-failed")))
-                        .find(Optional.empty(), noOperations(), number -> List.of()))
+                        .find(Optional.empty(), noOperations(), List.of()))
                 .containsExactly(0, 2, 3);
     }
 

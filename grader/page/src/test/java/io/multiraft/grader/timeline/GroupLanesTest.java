@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -117,8 +116,7 @@ class GroupLanesTest {
 
     @Test
     void aGroupIsOpenIfTheStoryHasAnOldLeader() throws IOException, InterruptedException {
-        events.get(0).state.putAll(Map.of("role", "leader", "currentTerm", 2));
-        events.get(1).state.putAll(Map.of("role", "leader", "currentTerm", 1));
+        events.get(1).isDeposed = true;
         events.get(1).appliedBefore = false;
         openTwoGroups(1);
 

@@ -229,6 +229,42 @@ class PageNavigationTest {
     }
 
     @Test
+    void aReloadKeepsAHiddenLaneAndAFoldedHeading() throws Exception {
+        open(99);
+        browser.click(".lane");
+        browser.click("#fold-heading");
+
+        browser.reload();
+
+        assertThat(browser.texts(".lane.hidden")).containsExactly("n1");
+        assertThat(browser.isReachable("#heading summary")).isFalse();
+        browser.press("h");
+        assertThat(browser.isReachable("#heading summary")).isTrue();
+    }
+
+    @Test
+    void afterAChoiceWithTheMouseTheKeysMoveInTheDiagram() throws Exception {
+        open(99);
+
+        browser.choose("#level", "everything");
+        browser.press("ArrowUp");
+
+        assertThat(shownEvent()).isEqualTo(990);
+        assertThat(browser.text("#level :checked")).isEqualTo("everything");
+    }
+
+    @Test
+    void blanksDoNotMatterInAChineseSearch() throws Exception {
+        events.get(7).mark(MarkKind.BUCKET, "冻结桶 0");
+        events.get(8).mark(MarkKind.BUCKET, "冻结桶0");
+        open(99);
+
+        browser.fill("#search", "冻结桶0");
+
+        assertThat(browser.text("#matches")).isEqualTo("2 found");
+    }
+
+    @Test
     void noOldStateIsShownAsThePresentOne() throws Exception {
         bands.add(new Timeline.Band(0, "crash", "crashes", events.size(), null));
         add(0, EventKind.FAULT);

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens pages in Chromium. Skipped if Chromium is not installed. */
 @Tag("ci")
@@ -180,8 +182,8 @@ class TimelinePageTest {
         open(List.of(1), "n1 is the leader.\nIt must reply " + "1.1;".repeat(300) + "end.");
 
         assertThat(browser.text("h1"))
-                .contains("n1 is the leader. It must reply")
-                .endsWith("…");
+                .contains("n1 is the leader. It must reply", " … ")
+                .endsWith("1.1;end.");
         assertThat(browser.text("#heading details")).contains("More details", "1.1;end.");
     }
 
@@ -199,8 +201,8 @@ class TimelinePageTest {
         arguments.add(new Argument("index", Argument.Type.INDEX, 3));
         arguments.add(new Argument("bucket", Argument.Type.BUCKET, 5));
         owners.addAll(List.of(new Timeline.Owner(0, 1, 5, 7), new Timeline.Owner(0, 2, 5, 8)));
-        buckets.add(new Timeline.BucketChange(0, 5, 7, "serving", 1));
-        buckets.add(new Timeline.BucketChange(1, 5, 8, "pulling", 2));
+        buckets.add(new Timeline.BucketChange(0, 5, 7, "serving", 1, ""));
+        buckets.add(new Timeline.BucketChange(1, 5, 8, "pulling", 2, ""));
 
         open(List.of(1), "facts");
 
@@ -269,6 +271,20 @@ class TimelinePageTest {
                                     <= document.getElementById('diagram').getBoundingClientRect().right
                                 """).asBoolean()).isTrue();
         assertNothingWasLoadedOrReported();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 3})
+    void aShortenedLabelKeepsTheOutcomeOfItsCommand(int zoomsOut) throws IOException, InterruptedException {
+        addMessage("x");
+        events.get(1).mark(MarkKind.APPLY, "applies entry 5: put k " + "and more ".repeat(40));
+        events.get(1).mark(MarkKind.IGNORED, "leaves k unchanged");
+        events.get(1).prints.add("a long line ".repeat(20));
+
+        open(List.of(1), "facts");
+        browser.type("-".repeat(zoomsOut));
+
+        assertThat(textsOf(".key .outcome")).startsWith("applies entry 5").contains("…", "leaves k unchanged");
     }
 
     @Test

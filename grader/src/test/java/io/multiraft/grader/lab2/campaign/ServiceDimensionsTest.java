@@ -84,7 +84,7 @@ class ServiceDimensionsTest {
             long graderClients = schedule.workload(KvRun.GRADER_CLIENTS);
             assertThat(schedule.nodes()).isEqualTo(situation.get(KvDimensions.SERVERS));
             if (situation.get(KvDimensions.CLIENT_RESTARTS)) {
-                assertThat(schedule.workload(KvRun.CLIENT_RESTARTS)).isOne();
+                assertThat(schedule.workload(Schedule.CLIENT_RESTARTS)).isOne();
                 assertThat(graderClients).isLessThan(schedule.workload(KvRun.CLIENTS));
             }
             if (situation.get(KvDimensions.ROLLOVER) > 0) {

@@ -11,15 +11,15 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The first action of an answer in which the faulty and the correct system do different things.
+ * What the faulty and the correct system do in one action of an answer.
  *
- * @param step counted from 0
+ * @param step counted from 0; -1 for the start
  */
 public record Difference(int step, List<Row> faulty, List<Row> correct) {
     /** An effect of the action, which {@code differs} if the other system has none like it at this point. */
     public record Row(String words, boolean differs) {}
 
-    /** {@code answer} must count. */
+    /** The first action in which they do different things. {@code answer} must count. */
     public static Difference of(Answer answer) {
         List<List<String>> faulty = Lists.transform(answer.faulty().steps(), Position.Step::words);
         List<List<String>> correct =
@@ -28,8 +28,16 @@ public record Difference(int step, List<Row> faulty, List<Row> correct) {
         while (step < faulty.size() - 1 && faulty.get(step).equals(correct.get(step))) {
             step++;
         }
-        return new Difference(
-                step, rows(faulty.get(step), correct.get(step)), rows(correct.get(step), faulty.get(step)));
+        return in(answer, step);
+    }
+
+    static Difference in(Answer answer, int step) {
+        List<String> faulty =
+                step < 0 ? List.of() : answer.faulty().steps().get(step).words();
+        List<String> correct = step < 0
+                ? List.of()
+                : answer.correct().orElseThrow().steps().get(step).words();
+        return new Difference(step, rows(faulty, correct), rows(correct, faulty));
     }
 
     private static List<Row> rows(List<String> own, List<String> other) {

@@ -9,9 +9,12 @@ import java.util.Optional;
  * Everything about a run that its page can change.
  *
  * @param count the actions after this many are undone
- * @param compared the answer that is being shown on both systems
+ * @param compared the answer that is being shown on both systems. Then {@code count} is the step that both show
  */
-record Draft(OpenRun open, int count, Optional<Answer> compared) {
+record Draft(OpenRun open, int count, Optional<Comparison> compared) {
+    /** An answer with {@code count} actions, of which the last ones may follow the harm. */
+    record Comparison(Answer answer, int count) {}
+
     /** A draft in which no action is undone. */
     static Draft of(OpenRun open) {
         return new Draft(open, open.run().actions().size(), Optional.empty());
@@ -32,7 +35,7 @@ record Draft(OpenRun open, int count, Optional<Answer> compared) {
 
     /** The steps of a comparison undo nothing, so the whole answer returns when it ends. */
     Draft withoutComparison() {
-        return compared.map(answer -> new Draft(open, answer.faulty().steps().size(), Optional.empty()))
+        return compared.map(comparison -> new Draft(open, comparison.count(), Optional.empty()))
                 .orElse(this);
     }
 

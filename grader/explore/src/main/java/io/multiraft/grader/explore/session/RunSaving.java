@@ -21,10 +21,20 @@ record RunSaving(Path home, SolvedPuzzles solved, Supplier<Puzzles> puzzles) {
     SavedRun inspect(OpenRun open) {
         String name = open.isUnnamed() ? null : nameOf(open.file());
         try {
-            return new SavedRun(name, contentOf(open));
+            return new SavedRun(name, contentOf(open), gradedFileOf(open).orElse(null));
         } catch (IllegalArgumentException | UncheckedIOException e) {
-            return new SavedRun(name, Content.OTHER);
+            return new SavedRun(name, Content.OTHER, null);
         }
+    }
+
+    /** Empty unless {@code open} answers a puzzle, and is saved where the grader does not look. */
+    private Optional<String> gradedFileOf(OpenRun open) {
+        return open.run()
+                .puzzle()
+                .flatMap(line -> puzzles.get().answeredBy(open.run()))
+                .map(puzzle -> home.resolve(puzzle.answerPath()))
+                .filter(graded -> !graded.equals(open.file()) && !isSameFile(graded, open.file()))
+                .map(this::nameOf);
     }
 
     private Content contentOf(OpenRun open) {

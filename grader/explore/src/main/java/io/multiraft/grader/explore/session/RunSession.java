@@ -24,6 +24,7 @@ import io.multiraft.grader.puzzle.PuzzleCode;
 import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.Purpose;
+import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.run.CodeRequest;
 import io.multiraft.grader.run.Replay;
 import io.multiraft.grader.run.RunInput;
@@ -222,7 +223,7 @@ public final class RunSession {
 
     private RunView viewOfPuzzle(Puzzle puzzle, Draft state) {
         RunFile run = state.run();
-        Optional<Answer> compared = state.compared();
+        Optional<Answer> compared = state.compared().map(Draft.Comparison::answer);
         Answer answer = compared.orElseGet(() -> Answer.of(puzzle, state.performed(), puzzleCode, player));
         RunFile played =
                 run.first(Math.min(state.count(), answer.faulty().steps().size()));
@@ -241,6 +242,7 @@ public final class RunSession {
                 answer.verdict().shown(),
                 answer.counts() ? puzzle.ruleText().shown() : null,
                 answer.counts() ? Difference.of(answer) : null,
+                compared.isPresent() ? Difference.in(answer, played.actions().size() - 1) : null,
                 compared.isPresent() ? player.play(puzzleCode.correct(puzzle), played) : null,
                 others);
         SystemKind system = puzzle.setup().system();
@@ -283,20 +285,36 @@ public final class RunSession {
                 .filter(puzzle -> showsBoth)
                 .map(puzzle -> Answer.of(puzzle, single.performed(), puzzleCode, player))
                 .filter(Answer::counts)
-                .map(answer -> new Draft(single.open(), Difference.of(answer).step() + 1, Optional.of(answer)))
+                .map(answer -> new Draft(
+                        single.open(),
+                        Difference.of(answer).step() + 1,
+                        Optional.of(new Draft.Comparison(answer, single.count()))))
                 .orElse(single));
     }
 
-    /** Changes from one puzzle to another. The first one keeps its run until it is opened again. */
-    public RunView openPuzzle(String name) {
+    /**
+     * Changes from one puzzle to another. The first one keeps its run until it is opened again. If the saved answer is
+     * no valid run, the puzzle begins anew, and {@code onInvalidAnswer} is told why.
+     */
+    public RunView openPuzzle(String name, Consumer<Text> onInvalidAnswer) {
         Optional<Puzzle> current = puzzleOf(draft);
         if (current.isEmpty()) {
             return view();
         }
         Puzzle next = puzzles.get().named(name);
         drafts.put(current.get().name(), draft.withoutComparison());
-        return changeTo(
-                Optional.ofNullable(drafts.get(next.name())).orElseGet(() -> Draft.of(OpenRun.answerTo(next, home))));
+        Optional<Draft> left = Optional.ofNullable(drafts.get(next.name()))
+                .filter(kept -> !kept.run().actions().isEmpty());
+        return changeTo(left.orElseGet(() -> Draft.of(answerTo(next, onInvalidAnswer))));
+    }
+
+    private OpenRun answerTo(Puzzle puzzle, Consumer<Text> onInvalidAnswer) {
+        try {
+            return OpenRun.answerTo(puzzle, home);
+        } catch (IllegalArgumentException e) {
+            onInvalidAnswer.accept(Text.of("explore.invalid-answer", e.getMessage()));
+            return new OpenRun(home.resolve(puzzle.answerPath()), RunFile.ofPuzzle(puzzle.name()), Optional.empty());
+        }
     }
 
     /** Continues the test's run after another event. All actions are undone. */
@@ -342,7 +360,10 @@ public final class RunSession {
         String option =
                 draft.run().puzzle().isPresent() || implementation.equals("mine") ? "" : " --impl " + implementation;
         return Text.sentences(
-                Text.of("explore.saved", saving.nameOf(result.file()) + option),
+                Text.of("explore.saved", ShellWords.quoted(saving.nameOf(result.file())) + option),
+                Optional.ofNullable(saved().gradedFile())
+                        .map(file -> Text.of("explore.ui.answer.elsewhere", file))
+                        .orElse(Text.EMPTY),
                 result.copy()
                         .map(path -> Text.of("explore.kept", path.getFileName()))
                         .orElse(Text.EMPTY));

@@ -73,7 +73,8 @@ public record RunView(
      *
      * @param brokenRule null until the faulty system has broken a rule
      * @param lesson null until the puzzle is solved
-     * @param difference null until the puzzle is solved
+     * @param difference the first one; null until the puzzle is solved
+     * @param lastStep null unless both systems stand side by side
      * @param correct the same actions on the correct system; null unless both stand side by side
      * @param controls see {@link Puzzle}
      * @param others the puzzles that can be played
@@ -88,6 +89,7 @@ public record RunView(
             String verdict,
             String lesson,
             Difference difference,
+            Difference lastStep,
             Position correct,
             List<Choice> others) {}
 

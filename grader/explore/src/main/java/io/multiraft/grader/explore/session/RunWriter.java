@@ -16,10 +16,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Writes a run to its file. Each line that this file has ever had stays in it, or in a copy that is never changed. */
 final class RunWriter {
     private static final String COPY_EXTENSION = RunFile.EXTENSION + ".bak";
+
+    private static final Pattern NAME_OF_COPY = Pattern.compile("(.+?)(\\.\\d+)?" + Pattern.quote(COPY_EXTENSION));
 
     private final OpenRun open;
     private final List<Path> created = new ArrayList<>();
@@ -83,7 +87,9 @@ final class RunWriter {
                 FileAccess.writeDurably(copy, content);
                 writeScheduleOf(copy);
                 return Optional.of(copy);
-            } else if (Files.isRegularFile(copy) && Arrays.equals(Files.readAllBytes(copy), content)) {
+            } else if (!copy.equals(file)
+                    && Files.isRegularFile(copy)
+                    && Arrays.equals(Files.readAllBytes(copy), content)) {
                 return Optional.of(copy);
             }
         }
@@ -97,8 +103,12 @@ final class RunWriter {
         }
     }
 
+    /** A copy that is opened and saved gets its own copy in the series of the original. */
     private Path sibling(String ending) {
-        return open.file().resolveSibling(MoreFiles.getNameWithoutExtension(open.file()) + ending);
+        Matcher copy = NAME_OF_COPY.matcher(open.file().getFileName().toString());
+        return open.file()
+                .resolveSibling(
+                        (copy.matches() ? copy.group(1) : MoreFiles.getNameWithoutExtension(open.file())) + ending);
     }
 
     /** Creates an empty file, unless the name is taken. */

@@ -12,8 +12,9 @@ import java.util.Optional;
  * What the file of a run contains right now. Another command or an editor may have changed it.
  *
  * @param file as a message names it; null if the run has no file yet
+ * @param gradedFile the file in which an answer to the puzzle counts, if this is another one; otherwise null
  */
-public record SavedRun(String file, Content content) {
+public record SavedRun(String file, Content content, String gradedFile) {
     /** How the file relates to the run without its undone actions. */
     public enum Content {
         /** The file has this run. */

@@ -66,6 +66,49 @@ class RunSessionTest {
     }
 
     @Test
+    void aLeaderThatHasCrashedWhileItWaitedForABucketAnnouncesNoMove() {
+        RunSession session = new RunSession(
+                HOME, REFERENCE, PLAYER, open("system sharded 3\njoin admin 1 2\nrun 1000\nmove admin 1 1"));
+        Position position = session.view().position();
+        while (position.handovers().isEmpty()) {
+            position = session.add(position.steps().size(), "run").position();
+        }
+        Position.Handover handover = position.handovers().get(0);
+        assertThat(handover.buckets()).containsExactly(1);
+
+        session.add(position.steps().size(), "crash " + handover.to());
+
+        assertThat(session.add(position.steps().size() + 1, "run 5000")
+                        .position()
+                        .handovers())
+                .isEmpty();
+    }
+
+    @Test
+    void anAnswerWithActionsAfterTheHarmStaysSavedWhileBothSystemsAreShown() {
+        String answer =
+                "puzzle two-votes;timeout n1;timeout n2;deliver n1 n3;deliver n2 n3;deliver n3 n1;deliver n3 n2;settle";
+        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, open(answer.replace(';', '\n')));
+
+        session.compare(true);
+        assertThat(session.saved().content()).isEqualTo(SavedRun.Content.THIS_RUN);
+        assertThat(session.goTo(0).task().lastStep().faulty()).isEmpty();
+        session.compare(false);
+        assertThat(session.saved().content()).isEqualTo(SavedRun.Content.THIS_RUN);
+    }
+
+    @Test
+    void theCopyOfACopyContinuesItsSeriesAndTheCommandCanBePasted() {
+        Path copy = folder.resolve("my run.run.bak");
+        FileAccess.write(copy, "timeout n1\n");
+        RunSession session = new RunSession(HOME, REFERENCE, PLAYER, OpenRun.read(copy));
+        session.add(0, "timeout n2");
+
+        assertThat(session.save().toString()).contains("./lab replay '" + copy + "'");
+        assertThat(folder.resolve("my run.2.run.bak")).hasContent("timeout n1");
+    }
+
+    @Test
     void codeThatThrowsOrLoopsEndsOnlyItsAction() {
         FileAccess.readAll(HOME.resolve("solutions/src/main/java/io/multiraft/solutions/lab1"))
                 .forEach(

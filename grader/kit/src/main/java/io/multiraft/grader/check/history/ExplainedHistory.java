@@ -30,6 +30,7 @@ public record ExplainedHistory(
      *     operation is not part of it
      * @param stateAfter the state after the operation in this linearization; empty if {@code order} is 0
      * @param problem why the result is impossible; empty for all operations except the offending one
+     * @param isRelated whether the explanation compares the offending operation with this one
      */
     public record ExplainedOperation(
             int client,
@@ -40,7 +41,8 @@ public record ExplainedHistory(
             long returnTime,
             int order,
             String stateAfter,
-            String problem) {
+            String problem,
+            boolean isRelated) {
 
         /** Whether no order explains the result. */
         public boolean hasImpossibleResult() {
@@ -82,7 +84,10 @@ public record ExplainedHistory(
                             .filter(found -> found.offendingOperation().callIndex() == each.callIndex())
                             .map(found ->
                                     found.details().problem(found.partition()).shown())
-                            .orElse("")));
+                            .orElse(""),
+                    violation.stream()
+                            .flatMap(found -> found.details().related().keySet().stream())
+                            .anyMatch(other -> other.callIndex() == each.callIndex())));
         }
         operations.sort(Comparator.comparingLong(ExplainedOperation::callIndex));
         TimeFormat times = history.timeFormat();

@@ -127,7 +127,8 @@ public final class TxnHistoryChecker {
                         txn.returnTime,
                         0,
                         "",
-                        anomaly.problemOf(txn).shown()))
+                        anomaly.problemOf(txn).shown(),
+                        /* isRelated= */ false))
                 .toList();
         return new ExplainedHistory(
                 Text.format("txn-history.verdict"),
