@@ -109,7 +109,7 @@ final class ExploreCommand extends SteppingCommand {
     }
 
     private int forkNewest(String obstacle, ImplementationChoice choice) throws InterruptedException {
-        Path schedule = FileAccess.filesIn(new FailurePages(LabHome.path()).folder()).stream()
+        Path schedule = FileAccess.filesIn(FailurePages.of(LabHome.path()).folder()).stream()
                 .filter(file -> file.toString().endsWith(".schedule.json"))
                 .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
                 .orElseThrow(() -> new IllegalArgumentException(obstacle));

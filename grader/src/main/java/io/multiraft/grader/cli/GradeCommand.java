@@ -2,7 +2,6 @@
 package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.LabTask;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.launcher.ExitCode;
@@ -24,7 +23,6 @@ import io.multiraft.grader.run.GradingRequest;
 import io.multiraft.grader.run.ProgressLine;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.Selection;
-import io.multiraft.grader.run.SubmissionFolder;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.submission.GradedWork;
@@ -95,9 +93,7 @@ final class GradeCommand extends Subcommand {
             err().println(Text.format("cli.time-limit-reached", timeLimit.toMinutes()));
             return ExitCode.INTERNAL_ERROR;
         }
-        if (SubmissionFolder.current().isEmpty()) {
-            saveProgress(savedProgress, result.get(), work, sandbox.isPresent());
-        }
+        saveProgress(savedProgress, result.get(), work, sandbox.isPresent());
         return publish(work, result.get().report(), (System.nanoTime() - startNanos) / 1e9);
     }
 
@@ -151,11 +147,7 @@ final class GradeCommand extends Subcommand {
         try {
             return work.grade(request, progress);
         } catch (ImplementationException e) {
-            if (e.kind() == ImplementationException.Kind.CODE) {
-                SubmissionFolder.current()
-                        .ifPresent(folder -> FileAccess.write(
-                                folder.compilerErrors(), e.text().shown()));
-            }
+
             if (namedTasks(work).isEmpty() || e.kind() != ImplementationException.Kind.CODE) {
                 throw e;
             }

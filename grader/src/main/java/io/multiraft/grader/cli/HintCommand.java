@@ -60,7 +60,7 @@ final class HintCommand implements Callable<Integer> {
                 .flatMap(failure -> EarlierLabHint.forStep(failure.step(), new LayerCompiler(LabHome.path())))
                 .ifPresent(sentence -> TextReport.printParagraph(out, "", sentence.shown()));
         explained
-                .flatMap(failure -> new FailurePages(LabHome.path()).latest(failure.test() + "-"))
+                .flatMap(failure -> FailurePages.of(LabHome.path()).latest(failure.test() + "-"))
                 .flatMap(page -> CodeOfPage.noteOn(page, LabHome.path()))
                 .ifPresent(note -> out.println(Text.format("report.note", note)));
         if (shown < hint.levels().size()) {

@@ -16,6 +16,7 @@ import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.hunt.cli.CurrentHunt;
 import io.multiraft.grader.hunt.cli.HuntCommand;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.submission.SubmitCommand;
@@ -30,7 +31,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.ResourceBundle;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -94,8 +94,8 @@ public final class Lab implements Callable<Integer> {
 
     /** Entry point. */
     public static void main(String[] args) {
-        if (Boolean.getBoolean("lab.endsWithParent")) { // a parent that is killed cannot end its children
-            ProcessHandle.current().parent().ifPresent(Lab::endWith);
+        if (Boolean.getBoolean("lab.endsWithParent")) {
+            JavaCommand.endWithParent();
         }
         Console.install();
         try {
@@ -108,10 +108,6 @@ public final class Lab implements Callable<Integer> {
             System.err.println(Text.format("cli.internal-error", e));
             System.exit(ExitCode.INTERNAL_ERROR);
         }
-    }
-
-    private static void endWith(ProcessHandle parent) {
-        CompletableFuture<?> unused = parent.onExit().thenRun(() -> System.exit(ExitCode.INTERNAL_ERROR));
     }
 
     private static int runAsTyped(String[] typed) {

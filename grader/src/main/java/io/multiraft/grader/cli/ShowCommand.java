@@ -27,7 +27,7 @@ final class ShowCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        FailurePages pages = new FailurePages(LabHome.path());
+        FailurePages pages = FailurePages.of(LabHome.path());
         Path page = words.isEmpty() ? pageOfLastFailure(pages) : pageOf(String.join(" ", words), pages);
         CodeOfPage.noteOn(page, LabHome.path()).ifPresent(note -> err().println(Text.format("report.note", note)));
         String address = page.toUri().toString();

@@ -5,7 +5,7 @@ import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
-import io.multiraft.grader.run.SubmissionFolder;
+import io.multiraft.grader.submission.SubmissionGrading;
 import io.multiraft.grader.text.Language;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -76,12 +76,9 @@ public final class FailureDiagrams {
                 () -> Files.createTempDirectory(Files.createDirectories(home.resolve(".lab")), "diagram-"));
         try {
             new GradingProcess(home, timeLimit, sandbox)
-                    .analyse(
-                            test.name(),
-                            lab.store().code(result.code()),
-                            result.settings(),
-                            new SubmissionFolder(files))
+                    .grade(test.name(), lab.store().code(result.code()), result.settings(), Language.current(), files)
                     .report()
+                    .map(SubmissionGrading.Result::report)
                     .filter(report -> !report.hasErrors())
                     .map(report -> report.labs().get(0).steps().get(0).tests().get(0))
                     .ifPresent(again -> FileAccess.write(file(result), pageOf(again, test)));

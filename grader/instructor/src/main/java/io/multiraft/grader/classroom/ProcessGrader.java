@@ -7,12 +7,12 @@ import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.load.GraderVersion;
 import io.multiraft.grader.load.Release;
 import io.multiraft.grader.plan.CourseReview;
-import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.submission.GradedWork;
 import io.multiraft.grader.submission.Skeletons;
 import io.multiraft.grader.submission.StudentCode;
+import io.multiraft.grader.submission.SubmissionGrading;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -93,18 +93,16 @@ public final class ProcessGrader implements CodeGrader {
                 hash,
                 settings,
                 status == Status.TIMED_OUT ? options.timeLimitMinutes() : null);
-        GradingProcess.Outcome<GradeReport> outcome;
+        GradingProcess.Outcome<SubmissionGrading.Result> outcome;
         try {
             outcome = new GradingProcess(home, Duration.ofMinutes(options.timeLimitMinutes()), sandbox)
                     .grade(lab, code, settings);
         } catch (UncheckedIOException | InvalidPathException e) {
             return withoutPoints.apply(Status.ERROR, Text.of("feedback.reading-failed", e));
         }
-        if (outcome.report().isPresent()) {
-            return SubmissionResult.graded(lab, hash, settings, outcome.report().get());
-        } else if (outcome.timedOut()) {
+        if (outcome.timedOut()) {
             return withoutPoints.apply(Status.TIMED_OUT, Text.of("feedback.time-limit-reached"));
-        } else if (outcome.compilerErrors().isEmpty()) {
+        } else if (outcome.report().isEmpty()) {
             return withoutPoints.apply(
                     Status.ERROR,
                     Text.verbatim("the grader ended with exit code " + outcome.exitCode()
@@ -112,7 +110,11 @@ public final class ProcessGrader implements CodeGrader {
                                     ? "; the machine may lack memory"
                                     : ": " + outcome.messages())));
         }
-        String errors = outcome.compilerErrors().get();
+        String errors = outcome.report().get().compilerErrors();
+        if (errors == null) {
+            return SubmissionResult.graded(
+                    lab, hash, settings, outcome.report().get().report());
+        }
         String missing = work.tests().stream()
                 .map(TestCase::lab)
                 .distinct()

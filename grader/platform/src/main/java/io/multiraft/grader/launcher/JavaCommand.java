@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Composes the command lines with which the grader starts its own classes in other processes. */
 public final class JavaCommand {
@@ -63,6 +64,13 @@ public final class JavaCommand {
             options.add(HUGE_PAGES_OPTION);
         }
         return options;
+    }
+
+    /** Lets this process end with the one that has started it. A parent that is killed cannot end its children. */
+    public static void endWithParent() {
+        ProcessHandle.current().parent().ifPresent(parent -> {
+            CompletableFuture<?> unused = parent.onExit().thenRun(() -> System.exit(ExitCode.INTERNAL_ERROR));
+        });
     }
 
     /** The program {@code java} that runs this process. */

@@ -7,10 +7,11 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The pages that show failed runs and the files that belong to them, in the repository {@code home}. */
-public record FailurePages(Path home) {
-    public Path folder() {
-        return SubmissionFolder.current().map(SubmissionFolder::failures).orElse(home.resolve(".lab/failures"));
+/** The pages in {@code folder} that show failed runs, and the files that belong to them. */
+public record FailurePages(Path folder) {
+    /** The pages of the repository {@code home}. */
+    public static FailurePages of(Path home) {
+        return new FailurePages(home.resolve(".lab/failures"));
     }
 
     /** The files whose names begin with {@code prefix}. The name of a file begins with the name of its test. */

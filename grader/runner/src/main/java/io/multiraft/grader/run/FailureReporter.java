@@ -42,13 +42,14 @@ final class FailureReporter {
     private final AtomicLong traceBytes = new AtomicLong();
     private final Path home;
     private final Purpose purpose;
+    private final FailurePages pages;
     private final ImplementationChoice requested;
     private final Map<TestCase, ImplementationChoice> changedCode;
     private final FaultyLayerFinder faultyLayerFinder;
     private final Workers workers;
 
     /**
-     * Creates a reporter for one grading. It writes schedules and traces to {@code .lab/failures} in the request's home.
+     * Creates a reporter for one grading. It writes schedules and traces to the request's folder for pages.
      *
      * @param changedCode lets the commands that repeat these tests choose other implementations than the request has
      * @param faultyLayerFinder the search for the layer that causes a failure
@@ -60,6 +61,7 @@ final class FailureReporter {
             FaultyLayerFinder faultyLayerFinder,
             Workers workers) {
         this.home = request.home();
+        this.pages = request.pages();
         this.purpose = request.purpose();
         this.requested = request.code();
         this.changedCode = changedCode;
@@ -109,7 +111,7 @@ final class FailureReporter {
             return Failure.Run.NONE;
         }
         String name = test.name() + "-" + failed.endlessRun().seed();
-        Path folder = new FailurePages(home).folder().toAbsolutePath();
+        Path folder = pages.folder().toAbsolutePath();
         folder.toFile().mkdirs();
         Path trace = folder.resolve(name + ".trace.txt");
         Path page = folder.resolve(name + ".html");
@@ -134,7 +136,7 @@ final class FailureReporter {
         TestCase test = planned.test();
         long seed = failed.run().input().seed();
         String name = test.name() + "-" + seed;
-        Path folder = new FailurePages(home).folder();
+        Path folder = pages.folder();
         folder.toFile().mkdirs();
         Path file = folder.resolve(name + ".schedule.json");
         Path originalFile = folder.resolve(name + ".original.json");
@@ -256,7 +258,7 @@ final class FailureReporter {
 
     /** Deletes the files of earlier gradings of {@code test}. */
     void deleteFiles(TestCase test) {
-        new FailurePages(home).delete(test.name());
+        pages.delete(test.name());
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param isolation the sandbox that starts the processes for the code under test. If it is present, the code is judged
  *     in this process. If it is empty, the process that runs the code also judges it
  * @param jobs the maximum number of runs at a time
+ * @param pages where the files of failures go
  * @param skipsBrokenLabs whether a lab that is missing or does not compile costs only its own points, instead of ending
  *     the grading
  */
@@ -28,6 +29,7 @@ public record GradingRequest(
         Optional<Sandbox> isolation,
         int jobs,
         Detail detail,
+        FailurePages pages,
         boolean skipsBrokenLabs) {
 
     /** How much work goes into the description of a failure. */
@@ -53,28 +55,38 @@ public record GradingRequest(
                 Optional.empty(),
                 Runtime.getRuntime().availableProcessors(),
                 Detail.VERDICT,
+                FailurePages.of(home),
                 /* skipsBrokenLabs= */ false);
     }
 
     /** The same request with other seeds. */
     public GradingRequest with(RunSeeds other) {
-        return new GradingRequest(home, purpose, code, selection, other, isolation, jobs, detail, skipsBrokenLabs);
+        return new GradingRequest(
+                home, purpose, code, selection, other, isolation, jobs, detail, pages, skipsBrokenLabs);
     }
 
     /** The same request with another level of detail. */
     public GradingRequest with(Detail other) {
-        return new GradingRequest(home, purpose, code, selection, seeds, isolation, jobs, other, skipsBrokenLabs);
+        return new GradingRequest(
+                home, purpose, code, selection, seeds, isolation, jobs, other, pages, skipsBrokenLabs);
+    }
+
+    /** The same request with another place for the files of failures. */
+    public GradingRequest with(FailurePages other) {
+        return new GradingRequest(
+                home, purpose, code, selection, seeds, isolation, jobs, detail, other, skipsBrokenLabs);
     }
 
     /** The same request, executed with this isolation and this number of jobs. */
     public GradingRequest runWith(Optional<Sandbox> sandbox, int atATime) {
-        return new GradingRequest(home, purpose, code, selection, seeds, sandbox, atATime, detail, skipsBrokenLabs);
+        return new GradingRequest(
+                home, purpose, code, selection, seeds, sandbox, atATime, detail, pages, skipsBrokenLabs);
     }
 
     /** The same request, in which a lab that is missing or does not compile costs only its own points. */
     public GradingRequest skippingBrokenLabs() {
         return new GradingRequest(
-                home, purpose, code, selection, seeds, isolation, jobs, detail, /* skipsBrokenLabs= */ true);
+                home, purpose, code, selection, seeds, isolation, jobs, detail, pages, /* skipsBrokenLabs= */ true);
     }
 
     /** The request that finds out whether a student's earlier lab is correct enough to build on. */
@@ -92,7 +104,10 @@ public record GradingRequest(
         return seeds.isSecret() ? seeds : RunSeeds.from(1);
     }
 
-    /** The code as the reader of the report has it. A submission's points go to its student, but its pages do not. */
+    /**
+     * The code that commands in the report should name. The report of a submission goes to its student, who knows this code
+     * as {@code mine}. A report with pages stays with the person who has graded it.
+     */
     ImplementationChoice codeOfReader() {
         return purpose == Purpose.SUBMISSION && detail != Detail.FULL ? ImplementationChoice.all("mine") : code;
     }

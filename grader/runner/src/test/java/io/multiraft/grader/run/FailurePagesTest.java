@@ -24,7 +24,7 @@ class FailurePagesTest {
 
     @Test
     void theLatestPageIsFound() throws IOException {
-        FailurePages pages = new FailurePages(home);
+        FailurePages pages = FailurePages.of(home);
         assertThat(pages.latest("")).isEmpty();
 
         Path first = createFile("firstTest-1.html", 10);

@@ -14,6 +14,7 @@ import io.multiraft.grader.hunt.PlantedBug;
 import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.hunt.search.SourceFile.Edit;
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.launcher.RunningTime;
 import io.multiraft.grader.load.CompiledLayers;
@@ -34,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -73,9 +73,7 @@ public final class BugSearch implements AutoCloseable {
 
     /** Searches for {@code ./lab class hunt}. The arguments name the submission, the request's file and the bug's file. */
     public static void main(String[] args) {
-        ProcessHandle.current().parent().ifPresent(parent -> {
-            CompletableFuture<?> unused = parent.onExit().thenRun(() -> System.exit(ExitCode.INTERNAL_ERROR));
-        });
+        JavaCommand.endWithParent();
         PlantedBug.Request request = Json.read(Path.of(args[1]), PlantedBug.Request.class);
         try (BugSearch search = new BugSearch(LabHome.path(), Path.of(args[0]).toAbsolutePath(), request)) {
             search.notes().forEach(System.err::println);
