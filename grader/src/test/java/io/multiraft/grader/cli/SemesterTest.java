@@ -141,11 +141,13 @@ class SemesterTest {
                 percent-per-day = 10
                 [days-late.lab1]
                 u1002 = 1.5
+                u1004 = 0
                 [[corrections]]
                 student = "Eli Stone"
                 lab = "lab1"
                 points = 30
-                why = "explained <the> bug"
+                why = "a private reason"
+                feedback = "explained <the> bug"
                 """);
         assertThat(run(0, "table", "--gradebook", path("gradebook.csv"), "--xlsx", path("class.xlsx"))
                         .err())
@@ -170,6 +172,7 @@ class SemesterTest {
                 .doesNotContain(
                         Long.toString(stone.settings().seed()),
                         "./lab replay",
+                        "a private reason",
                         folder.toString(),
                         SampleFiles.HOME.toString());
         stone.report()

@@ -20,7 +20,8 @@ class InstructorsGuideTest {
                 .toList();
 
         assertThat(FILE_OF_CLASS
-                        .matcher(FileAccess.read(GraderSources.HOME.resolve("docs/instructors.md")))
+                        .matcher(FileAccess.read(GraderSources.HOME.resolve("docs/instructors.md"))
+                                + FileAccess.read(GraderSources.HOME.resolve("docs/special-cases.md")))
                         .results()
                         .map(found -> "/" + found.group(1)))
                 .contains("/feedback.zip", "/submissions.zip", "/seed")

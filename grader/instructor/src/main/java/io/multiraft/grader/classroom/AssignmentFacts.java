@@ -17,6 +17,9 @@ import java.util.TreeSet;
  * @param hiddenTests all tests that were hidden in any grading. A later grader may not know them any more
  * @param checksUploads whether a doubt about an upload, such as its owner or its time, leaves a grade open. It is false in the
  *     format without this key, whose grades have been returned despite such doubts
+ * @param choosesBest whether the best attempt counts, unless the rules say otherwise. It is false in the formats without this
+ *     key, whose grades are those of the last attempt
+ * @param imports null until a download is imported with its time
  */
 public record AssignmentFacts(
         LabOptions options,
@@ -26,7 +29,9 @@ public record AssignmentFacts(
         List<AssignedFile> assignments,
         List<UnownedFile> strays,
         Set<String> hiddenTests,
-        boolean checksUploads) {
+        boolean checksUploads,
+        boolean choosesBest,
+        Imports imports) {
     /** A file without an owner. Its {@code fingerprint} is empty if it is not known. */
     public record UnownedFile(String download, String name, String fingerprint) {}
 
@@ -37,16 +42,53 @@ public record AssignmentFacts(
     /** The facts of a lab that has not been graded. */
     static AssignmentFacts of(LabOptions options) {
         return new AssignmentFacts(
-                options, null, false, List.of(), List.of(), List.of(), Set.of(), /* checksUploads= */ true);
+                options,
+                null,
+                false,
+                List.of(),
+                List.of(),
+                List.of(),
+                Set.of(),
+                /* checksUploads= */ true,
+                /* choosesBest= */ true,
+                /* imports= */ null);
     }
 
     /** These facts with another roster. */
     public AssignmentFacts with(Roster other, boolean isOwn) {
-        return new AssignmentFacts(options, other, isOwn, attempts, assignments, strays, hiddenTests, checksUploads);
+        return new AssignmentFacts(
+                options, other, isOwn, attempts, assignments, strays, hiddenTests, checksUploads, choosesBest, imports);
+    }
+
+    /** Whether {@code other} differs at most in the time of the newest download. */
+    public boolean isSameApartFromTime(AssignmentFacts other) {
+        Imports atSameTime = imports == null || other.imports == null
+                ? imports
+                : new Imports(other.imports.lastMillis(), imports.commits(), imports.confirmedTimes());
+        return other.equals(new AssignmentFacts(
+                options,
+                roster,
+                ownsRoster,
+                attempts,
+                assignments,
+                strays,
+                hiddenTests,
+                checksUploads,
+                choosesBest,
+                atSameTime));
     }
 
     AssignmentFacts with(List<Attempt> others) {
         return new AssignmentFacts(
-                options, roster, ownsRoster, others, assignments, strays, hiddenTests, checksUploads);
+                options,
+                roster,
+                ownsRoster,
+                others,
+                assignments,
+                strays,
+                hiddenTests,
+                checksUploads,
+                choosesBest,
+                imports);
     }
 }

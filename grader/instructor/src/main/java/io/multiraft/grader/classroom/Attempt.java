@@ -5,9 +5,12 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
+import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
+import io.multiraft.grader.classroom.download.Uncertainty;
+import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.submission.UploadDetails;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What was handed in at one time. If it has neither a rejection nor code, the {@link OldLayout} had only its name.
+ * What was handed in at one time. If it has neither a rejection nor code, only its name or its time is known.
  *
  * @param rejection the result of an attempt that the tests are not run on; null for the others
  * @param revisions the code that was handed in, and then each regrade; empty if no code was found
@@ -35,6 +38,23 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
                 : Optional.empty();
     }
 
+    /** Whether it may have code that the grader cannot read. */
+    @JsonIgnore
+    public boolean isUnreadable() {
+        return rejection != null && rejection.status() == Status.UNREADABLE;
+    }
+
+    /** Whether its name leaves {@code what} unclear. */
+    public boolean has(Uncertainty what) {
+        return (origin.uncertainties() == null ? Uncertainty.inStored(arrival) : origin.uncertainties()).contains(what);
+    }
+
+    /** An attempt of the same owners, of which only the time is known. {@code commit} is null outside of Git. */
+    Attempt unreadAt(String time, Commit commit) {
+        return new Attempt(
+                origin.at(commit, ""), UploadDetails.of(arrival.file(), time, false, null, List.of()), null, List.of());
+    }
+
     /** Whether nobody knows yet what it contains. */
     @JsonIgnore
     public boolean isUnread() {
@@ -46,7 +66,7 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
     }
 
     /** Whether both are the same upload, seen twice. */
-    boolean isSameAs(Attempt other) {
+    public boolean isSameAs(Attempt other) {
         if (!Objects.equals(code(), other.code()) || !AssignedFile.isSamePath(arrival.file(), other.arrival.file())) {
             return false;
         } else if (arrival.time() != null

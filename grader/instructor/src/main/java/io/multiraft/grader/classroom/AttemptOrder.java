@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.submission.Submission;
 import java.math.BigInteger;
@@ -27,6 +28,18 @@ final class AttemptOrder {
         }
         sortWhereKnown(all, AttemptOrder::sequence);
         sortWhereKnown(all, AttemptOrder::time);
+        return all;
+    }
+
+    /** The attempts {@code sorted}, and each of those {@code dated} after the last one that is not later. */
+    static List<Attempt> merged(List<Attempt> sorted, List<Attempt> dated) {
+        List<Attempt> all = new ArrayList<>(sorted);
+        for (Attempt attempt : dated) {
+            int later = Iterables.indexOf(
+                    Lists.reverse(all),
+                    other -> time(other) != null && time(other).compareTo(time(attempt)) <= 0);
+            all.add(later < 0 ? 0 : all.size() - later, attempt);
+        }
         return all;
     }
 

@@ -2,76 +2,81 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
-import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.Download;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Which of a student's attempts for a lab counts: the last one with code that can still earn points. */
+/** One of a student's attempts for a lab, taken as the one that counts: its result, and what to say about the others. */
 public final class Choice {
     private final GradedAssignment lab;
     private final String submission;
-    private final List<Attempt> all;
-    private final List<Attempt> candidates;
     private final Attempt chosen;
-    private final boolean endsUnreadable;
 
-    /** {@code canEarnPoints} gets the arrival of an attempt, and that of the student's last one. */
-    public Choice(GradedAssignment lab, String submission, BiPredicate<UploadDetails, UploadDetails> canEarnPoints) {
+    /** The stored attempts that could count, the oldest first. */
+    private final List<Attempt> candidates;
+
+    private final List<Attempt> tooLate;
+    private final List<Attempt> outscored;
+
+    private Choice(
+            GradedAssignment lab,
+            String submission,
+            Attempt chosen,
+            List<Attempt> candidates,
+            List<Attempt> tooLate,
+            List<Attempt> outscored) {
         this.lab = lab;
         this.submission = submission;
-        all = lab.attemptsOf(submission);
+        this.chosen = chosen;
+        this.candidates = candidates;
+        this.tooLate = tooLate;
+        this.outscored = outscored;
+    }
+
+    /** A choice for each attempt of {@code submission} that has code or may have some, the oldest first. There is at least one. */
+    public static List<Choice> allOf(GradedAssignment lab, String submission) {
+        List<Attempt> all = lab.attemptsOf(submission);
         List<Attempt> withCode = all.stream()
-                .filter(attempt -> attempt.code() != null || attempt.isUnread())
+                .filter(attempt -> attempt.code() != null
+                        || attempt.isUnread()
+                        || attempt.origin().commit() != null
+                        || (attempt.isUnreadable() && lab.facts().checksUploads()))
                 .toList();
-        candidates = withCode.isEmpty() ? List.of(lastOf(all, Choice::isUnreadable)) : withCode;
-        chosen = lastOf(candidates, attempt -> canEarnPoints.test(firstArrival(attempt), lastArrival()));
-        Attempt last = Iterables.getLast(all);
-        endsUnreadable = isUnreadable(last) && canEarnPoints.test(last.arrival(), last.arrival());
+        List<Attempt> candidates = withCode.isEmpty()
+                ? List.of(Iterables.getLast(Iterables.filter(all, Attempt::isUnreadable), Iterables.getLast(all)))
+                : withCode;
+        return AttemptOrder.merged(candidates, lab.unreadAttemptsOf(submission)).stream()
+                .map(attempt -> new Choice(lab, submission, attempt, candidates, List.of(), List.of()))
+                .toList();
     }
 
-    /** The last one that is {@code preferred}, or else the last one. */
-    private static Attempt lastOf(List<Attempt> attempts, Predicate<Attempt> preferred) {
-        return Lists.reverse(attempts).stream().filter(preferred).findFirst().orElse(Iterables.getLast(attempts));
+    /** The choice of {@code attempt} as it was when its grade was returned. */
+    public static Choice recorded(GradedAssignment lab, String submission, Attempt attempt) {
+        return new Choice(lab, submission, attempt, List.of(attempt), List.of(), List.of());
     }
 
-    private static boolean isUnreadable(Attempt attempt) {
-        return attempt.rejection() != null && attempt.rejection().status() == Status.UNREADABLE;
+    /** This choice, beside the later attempts that are too late for any points, and those that earn no more. */
+    public Choice beside(List<Choice> late, List<Choice> notBetter) {
+        return new Choice(lab, submission, chosen, candidates, storedAttemptsOf(late), storedAttemptsOf(notBetter));
     }
 
-    private List<Attempt> withCodeOf(Attempt attempt) {
-        return attempt.code() == null
-                ? List.of(attempt)
-                : candidates.stream()
-                        .filter(other -> attempt.code().equals(other.code()))
-                        .toList();
+    private List<Attempt> storedAttemptsOf(List<Choice> choices) {
+        return choices.stream()
+                .map(choice -> choice.chosen)
+                .filter(candidates::contains)
+                .toList();
     }
 
-    /** Handing in the same code again does not make it late. */
-    private UploadDetails firstArrival(Attempt attempt) {
-        return withCodeOf(attempt).stream()
-                .map(Attempt::arrival)
-                .reduce((first, again) -> again.repeating(first))
-                .orElseThrow();
-    }
-
-    /** Handing in the same code again does not undo a regrade. */
-    private Attempt withRegrades(Attempt attempt) {
-        return withCodeOf(attempt).stream()
-                .filter(other -> other.revisions().size() > 1)
-                .reduce((first, last) -> last)
-                .orElse(attempt);
+    private Stream<Attempt> withSameCode() {
+        return chosen.code() == null
+                ? Stream.of(chosen)
+                : candidates.stream().filter(other -> chosen.code().equals(other.code()));
     }
 
     /** The name of the student or submission in the results folder. */
@@ -79,27 +84,43 @@ public final class Choice {
         return submission;
     }
 
-    /** All attempts, the oldest first. */
+    /** All stored attempts, the oldest first. */
     public List<Attempt> attempts() {
-        return all;
+        return lab.attemptsOf(submission);
     }
 
-    /** The attempt that counts. */
+    /** The chosen attempt itself. */
+    public Attempt upload() {
+        return chosen;
+    }
+
+    /** The attempt whose result counts. Handing in the same code again does not undo a regrade. */
     public Attempt attempt() {
-        return withRegrades(chosen);
+        return withSameCode()
+                .filter(other -> other.revisions().size() > 1)
+                .reduce((first, last) -> last)
+                .orElse(chosen);
     }
 
-    /** Whether there were several attempts to choose from. */
+    /** When the code was first handed in. Handing it in again does not make it late. */
+    public UploadDetails firstArrival() {
+        return withSameCode()
+                .map(Attempt::arrival)
+                .reduce((first, again) -> again.repeating(first))
+                .orElseThrow();
+    }
+
+    /** Whether no stored attempt with code is newer. */
+    public boolean isNewest() {
+        return chosen.equals(Iterables.getLast(candidates));
+    }
+
+    /** Whether there were earlier attempts to choose from. */
     public boolean isRepeated() {
         return !rivals().isEmpty();
     }
 
-    /** Whether the newest upload would count, but cannot be read. */
-    public boolean endsUnreadable() {
-        return endsUnreadable;
-    }
-
-    /** Whether only the names of the files have put the attempt that counts after one with other code. */
+    /** Whether only the names of the files have put this attempt after one with other code. */
     public boolean isOrderGuessed() {
         return chosen.origin().ownership() != Ownership.INSTRUCTOR
                 && rivals().stream()
@@ -114,38 +135,17 @@ public final class Choice {
                                 && !AttemptOrder.hasOlderFiles(other, chosen));
     }
 
-    /** Whether the attempt that counts has code without a verdict, or has not been read. */
+    /** Whether the attempt has code without a verdict, or has not been read. */
     public boolean needsGrading() {
         return result().filter(SubmissionResult::isVerdict).isEmpty();
     }
 
-    /** When the code of the last attempt was first handed in. */
-    public UploadDetails lastArrival() {
-        return firstArrival(Iterables.getLast(candidates));
-    }
-
-    /** The attempts after the one that counts, which are too late for any points. */
+    /** The later attempts that are too late for any points. */
     public List<Attempt> tooLate() {
-        return candidates.subList(candidates.lastIndexOf(chosen) + 1, candidates.size());
+        return tooLate;
     }
 
-    /**
-     * What is worth grading: the attempt that counts, the last one of each day, and the last one that is not marked as
-     * late. A deadline or an extension that is entered later then rarely needs another grading.
-     */
-    public List<Revision> worthGrading() {
-        Map<String, Attempt> lastByDay = new LinkedHashMap<>();
-        for (Attempt attempt : candidates) {
-            UploadDetails arrival = attempt.arrival();
-            lastByDay.put(Objects.toString(arrival.time(), "").replaceFirst("T.*", "") + arrival.markedLate(), attempt);
-        }
-        return Stream.concat(Stream.of(chosen), lastByDay.values().stream())
-                .flatMap(attempt -> withRegrades(attempt).graded().stream())
-                .distinct()
-                .toList();
-    }
-
-    /** The result of the attempt that counts; empty if it is not graded yet. */
+    /** The result of the attempt; empty if it is not graded yet. */
     public Optional<SubmissionResult> result() {
         Attempt attempt = attempt();
         UploadDetails arrival = arrival();
@@ -161,29 +161,39 @@ public final class Choice {
         return result.map(last -> last.of(submission, last.code(), last.regradeReason(), earlier, arrival));
     }
 
-    /** How the attempt that counts has arrived, with remarks about the others. */
+    /** How the attempt has arrived, with remarks about the others. */
     public UploadDetails arrival() {
-        UploadDetails first = firstArrival(chosen);
+        UploadDetails first = firstArrival();
         List<Text> remarks = new ArrayList<>();
-        if (isRepeated()) {
-            remarks.add(preference());
-        }
-        tooLate()
-                .forEach(attempt -> remarks.add(
-                        Text.of("feedback.attempt-too-late", attempt.arrival().file())));
-        if (chosen.code() != null) {
-            all.stream()
-                    .flatMap(attempt -> remarkIfWithoutCode(attempt).stream())
-                    .forEach(remarks::add);
+        if (chosen.origin().commit() == null) {
+            remarks.addAll(remarksOnOtherUploads());
+        } else if (chosen.code() != null && candidates.size() > 1) {
+            remarks.add(
+                    Text.of("feedback.commit-graded", chosen.origin().commit().shortId()));
         }
         remarks.addAll(chosen.arrival().translatableRemarks());
         return UploadDetails.of(chosen.arrival().file(), first.time(), first.markedLate(), lab.teamOf(chosen), remarks);
     }
 
+    private List<Text> remarksOnOtherUploads() {
+        List<Text> remarks = new ArrayList<>();
+        if (isRepeated()) {
+            remarks.add(preference());
+        }
+        outscored.forEach(attempt -> remarks.add(
+                Text.of("feedback.attempt-not-better", attempt.arrival().file())));
+        tooLate.forEach(attempt -> remarks.add(
+                Text.of("feedback.attempt-too-late", attempt.arrival().file())));
+        if (chosen.code() != null) {
+            attempts().forEach(attempt -> remarkIfWithoutCode(attempt).ifPresent(remarks::add));
+        }
+        return remarks;
+    }
+
     /** A platform may give each member of a team a copy. An attempt of the {@link OldLayout} has its own remarks. */
     private List<Attempt> rivals() {
-        return candidates.subList(0, candidates.lastIndexOf(chosen)).stream()
-                .filter(other -> chosen.origin().ownership() != Ownership.NAME)
+        return candidates.subList(0, Math.max(0, candidates.lastIndexOf(chosen))).stream()
+                .filter(other -> chosen.origin().ownership() != Ownership.NAME && !other.isUnreadable())
                 .filter(other -> !Objects.equals(other.code(), chosen.code())
                         || (lab.teamOf(chosen) == null && !AttemptOrder.haveSameNumber(other, chosen)))
                 .filter(other -> !chosen.origin()
@@ -201,7 +211,7 @@ public final class Choice {
                 .filter(other -> !other.equals(name))
                 .distinct()
                 .toList();
-        int count = rivals.size() + 1 + tooLate().size();
+        int count = rivals.size() + 1 + outscored.size() + tooLate.size();
         Text times = count == 2 ? Text.of("feedback.twice") : Text.of("feedback.times", count);
         Text choice = others.isEmpty()
                 ? Text.of(
@@ -216,12 +226,12 @@ public final class Choice {
 
     private Optional<Text> remarkIfWithoutCode(Attempt attempt) {
         String file = attempt.arrival().file();
-        boolean isLast = attempt.equals(Iterables.getLast(all));
-        if (isUnreadable(attempt) && (isLast || !file.equals(chosen.arrival().file()))) {
+        boolean isLast = attempt.equals(Iterables.getLast(attempts()));
+        if (attempt.isUnreadable() && (isLast || !file.equals(chosen.arrival().file()))) {
             return Optional.of(Text.of(
                     "feedback.attempt-not-graded", file, attempt.rejection().translatableReason()));
         }
-        return isLast && !candidates.contains(attempt) && !file.contains("_assignsubmission_onlinetext")
+        return isLast && attempt.code() == null && !attempt.isUnread() && !file.contains("_assignsubmission_onlinetext")
                 ? Optional.of(Text.of("feedback.attempt-without-code", file, lab.name()))
                 : Optional.empty();
     }

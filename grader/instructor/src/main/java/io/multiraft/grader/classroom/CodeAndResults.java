@@ -112,6 +112,11 @@ public final class CodeAndResults {
         return folder.resolve("hunt");
     }
 
+    /** The folder that records which grades were returned. */
+    public Path recordFolder() {
+        return folder.resolve("returned");
+    }
+
     private Path file(Revision revision) {
         return folder.resolve("graded").resolve(revision.result() + ".json");
     }

@@ -3,6 +3,7 @@ package io.multiraft.grader.classroom;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.download.Label;
@@ -13,11 +14,13 @@ import io.multiraft.grader.classroom.roster.MoodleStatus;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.submission.Scope;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +49,8 @@ public final class GradedAssignment {
         this.name = name;
         this.facts = facts;
         this.store = store;
-        statusesInMoodle = Suppliers.memoize(() -> facts.ownsRoster() ? MoodleStatus.byKey(facts.roster()) : Map.of());
+        statusesInMoodle = Suppliers.memoize(
+                () -> facts.ownsRoster() ? MoodleStatus.byKey(facts.roster(), facts.imports() != null) : Map.of());
         teamsByKey = roster().map(Roster::teamsByKey).orElse(Map.of());
         teams = roster().map(Roster::teams).orElse(Map.of());
         facts.attempts()
@@ -111,10 +115,29 @@ public final class GradedAssignment {
         return attempts.getOrDefault(submission, List.of());
     }
 
-    /** Whether {@code attempt} is stored, and counts for somebody. */
-    public boolean hasOwned(Attempt attempt) {
-        return facts.attempts().stream()
-                .anyMatch(own -> own.isSameAs(attempt) && !Collections.disjoint(membersOf(own), submissions()));
+    /** The attempts of {@code submission} whose code no import has stored: commits, and a newer upload in Moodle's worksheet. */
+    List<Attempt> unreadAttemptsOf(String submission) {
+        List<Attempt> stored = attemptsOf(submission);
+        List<Attempt> unread = new ArrayList<>();
+        if (facts.imports() == null) {
+            return unread;
+        }
+        Set<Commit> known = stored.stream()
+                .map(attempt -> attempt.origin().commit())
+                .collect(Collectors.toCollection(HashSet::new));
+        for (Attempt attempt : Lists.reverse(stored)) {
+            facts.imports().commits().getOrDefault(attempt.arrival().file(), List.of()).stream()
+                    .filter(known::add)
+                    .forEach(commit -> unread.add(attempt.unreadAt(commit.time(), commit)));
+        }
+        statusInMoodle(submission)
+                .time()
+                .filter(time -> !time.equals(facts.imports().confirmedTimes().get(submission)))
+                .filter(time -> stored.stream()
+                        .map(attempt -> attempt.arrival().time())
+                        .allMatch(own -> own != null && own.compareTo(time) < 0))
+                .ifPresent(time -> unread.add(Iterables.getLast(stored).unreadAt(time, /* commit= */ null)));
+        return unread;
     }
 
     /** The newest file of each submission, by its name. */

@@ -91,7 +91,9 @@ final class OldLayout {
                 assignments(attempts),
                 strays,
                 state.hiddenTests(),
-                /* checksUploads= */ false);
+                /* checksUploads= */ false,
+                /* choosesBest= */ false,
+                /* imports= */ null);
         return new GradedAssignment(lab, facts, store, name -> false);
     }
 
@@ -211,6 +213,8 @@ final class OldLayout {
                 List.of(name),
                 null,
                 null,
+                null,
+                0,
                 null);
     }
 

@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
@@ -16,6 +17,7 @@ import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
+import io.multiraft.grader.submission.Commit;
 import io.multiraft.grader.submission.RejectedSubmissionException;
 import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.submission.StudentCode;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -53,11 +56,18 @@ public final class Registration {
     private final Map<String, Student> students;
     private final Map<String, String> timesInRoster;
     private final boolean hasWorksheet;
+    private final List<AssignedFile> decided;
 
-    /** {@code lab} must have the roster with which {@code contents} was read. */
+    /** {@code lab} must have the roster with which {@code contents} was read, and {@code decided} are the owners named for it. */
     public Registration(
-            GradedAssignment lab, DownloadContents contents, LabOptions options, CodeGrader grader, Scope scope) {
+            GradedAssignment lab,
+            DownloadContents contents,
+            List<AssignedFile> decided,
+            LabOptions options,
+            CodeGrader grader,
+            Scope scope) {
         this.lab = lab;
+        this.decided = decided;
         this.scope = scope;
         this.contents = contents;
         this.options = options;
@@ -77,17 +87,17 @@ public final class Registration {
     /**
      * The lab with the download. Nothing is stored.
      *
+     * @param downloadMillis the time of the download
      * @param concernsEverybody whether today's settings and grader also replace the stored results
      */
-    public GradedAssignment result(List<AssignedFile> decided, boolean concernsEverybody) {
+    public GradedAssignment result(long downloadMillis, boolean concernsEverybody) {
         contents.groups().forEach(this::add);
         Map<String, String> owned = new HashMap<>();
         contents.handIns().forEach(handIn -> owned.putAll(handIn.origin().files()));
         List<Attempt> absent =
                 attempts.stream().filter(attempt -> !present.contains(attempt)).toList();
-        attempts.replaceAll(attempt -> present.contains(attempt)
-                ? withTimeOfCommit(withTimeOfRoster(attempt, absent))
-                : reconsidered(attempt, owned));
+        attempts.replaceAll(attempt ->
+                present.contains(attempt) ? withTimeOfRoster(attempt, absent) : reconsidered(attempt, owned));
         if (concernsEverybody && contents.equals(DownloadContents.NONE)) {
             attempts.replaceAll(this::withTodaysRemarks);
         }
@@ -106,8 +116,41 @@ public final class Registration {
                         assignments,
                         strays(owned),
                         Sets.union(old.hiddenTests(), grader.hiddenTests()),
-                        old.checksUploads()),
+                        old.checksUploads(),
+                        old.choosesBest(),
+                        contents.equals(DownloadContents.NONE)
+                                ? old.imports()
+                                : Imports.united(old.imports(), imports(downloadMillis))),
                 contents.names());
+    }
+
+    private Imports imports(long downloadMillis) {
+        // what the instructor imports now counts, even if its archive is older
+        long newest = Math.max(
+                downloadMillis,
+                lab.facts().imports() == null ? 0 : lab.facts().imports().lastMillis());
+        Imports imports = new Imports(newest, new TreeMap<>(), new TreeMap<>());
+        contents.handIns()
+                .filter(this::isDatedByGit)
+                .forEach(handIn -> imports.commits()
+                        .put(handIn.arrival().file(), handIn.history().commits()));
+        contents.strays().stream()
+                .filter(DownloadContents.UnownedFile::isLeftOut)
+                .forEach(stray -> imports.commits().put(stray.name(), List.of()));
+        for (DownloadContents.Group group : contents.groups()) {
+            if (hasWorksheet
+                    && decided.stream().anyMatch(file -> group.uploads().contains(file.file()))) {
+                imports.confirmedTimes().putAll(Maps.filterKeys(timesInRoster, group.names()::contains));
+            }
+        }
+        return imports;
+    }
+
+    /** Students can set the date of a commit, so a time in the roster comes first. */
+    private boolean isDatedByGit(HandIn handIn) {
+        return handIn.history() != null
+                && (hasWorksheet
+                        || !timesInRoster.containsKey(handIn.origin().owners().get(0)));
     }
 
     /** A new attempt is placed before the next one of its download, or else after all others. */
@@ -161,11 +204,12 @@ public final class Registration {
         if (seen.origin().ownership() == Ownership.INSTRUCTOR && old.origin().ownership() == Ownership.ROSTER) {
             return true;
         }
-        return attempts.subList(attempts.indexOf(old) + 1, attempts.size()).stream()
-                .anyMatch(later -> later.origin().download().equals(contents.download())
-                        && later.arrival().file().equals(seen.arrival().file())
-                        && later.sharesOwnerWith(seen)
-                        && !later.isSameAs(seen));
+        return seen.arrival().time() == null
+                && attempts.subList(attempts.indexOf(old) + 1, attempts.size()).stream()
+                        .anyMatch(later -> later.origin().download().equals(contents.download())
+                                && later.arrival().file().equals(seen.arrival().file())
+                                && later.sharesOwnerWith(seen)
+                                && !later.isSameAs(seen));
     }
 
     private static Attempt repeating(Attempt seen, Attempt old) {
@@ -185,15 +229,18 @@ public final class Registration {
     }
 
     private Attempt attemptOf(HandIn handIn) {
+        Commit commit = handIn.origin().commit();
+        UploadDetails arrival =
+                commit != null && isDatedByGit(handIn) ? handIn.arrival().at(commit.time()) : handIn.arrival();
         if (handIn.code() == null) {
             Status status = handIn.failure() instanceof RejectedSubmissionException rejected
                     ? Status.valueOf(rejected.reason().name())
                     : Status.ERROR;
-            return new Attempt(handIn.origin(), handIn.arrival(), rejection(status, handIn.problem()), List.of());
+            return new Attempt(handIn.origin(), arrival, rejection(status, handIn.problem()), List.of());
         }
         Attempt attempt = new Attempt(
                 handIn.origin(),
-                handIn.arrival(),
+                arrival,
                 null,
                 List.of(Revision.of(handIn.code().hash(), settings, null)));
         return withStoredVerdict(attempt).orElse(attempt);
@@ -241,17 +288,6 @@ public final class Registration {
         return isDescribed ? attempt.at(time) : attempt;
     }
 
-    /** Students can set the date of a commit, so it counts only where no platform says anything. */
-    private static Attempt withTimeOfCommit(Attempt attempt) {
-        Origin origin = attempt.origin();
-        boolean isKnown = attempt.arrival().time() != null
-                || attempt.arrival().markedLate()
-                || origin.label().platform() != Label.Platform.OTHER;
-        return isKnown || origin.commit() == null
-                ? attempt
-                : attempt.at(origin.commit().time());
-    }
-
     /** Decides about a stored attempt that this download does not yield, although it may have its files. */
     private Attempt reconsidered(Attempt attempt, Map<String, String> owned) {
         Origin origin = attempt.origin();
@@ -268,9 +304,13 @@ public final class Registration {
             return origin.ownership() == Ownership.NAME && !students.isEmpty() ? adopted(attempt) : attempt;
         }
         boolean isNobodysNow = !strays.isEmpty() && origin.ownership() == Ownership.ROSTER;
-        return isNobodysNow || owned.entrySet().containsAll(origin.files().entrySet())
-                ? attempt.with(origin.ownedBy(origin.ownership(), List.of()))
-                : attempt;
+        boolean isReassigned = origin.commit() == null
+                ? owned.entrySet().containsAll(origin.files().entrySet())
+                : contents.handIns()
+                        .anyMatch(handIn ->
+                                handIn.arrival().file().equals(attempt.arrival().file())
+                                        && !handIn.origin().owners().equals(origin.owners()));
+        return isNobodysNow || isReassigned ? attempt.with(origin.ownedBy(origin.ownership(), List.of())) : attempt;
     }
 
     /** What was graded before there was a roster goes to those who own a file of its name now. */

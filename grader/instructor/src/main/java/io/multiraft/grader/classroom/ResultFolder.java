@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  * lab1/class.json    the names of all submissions; an instructor removes one by deleting it there
  * lab1/code, graded, scorings, releases
  *                    the {@link CodeAndResults}
+ * lab1/returned      the grades that commands have written to files, and the cells of the last gradebook
  * lab1/hunt          the {@link Meetings} and their marks
  * lab1/results, sources, replaced, copied
  *                    the {@link WorkingCopies}
@@ -169,6 +170,14 @@ public record ResultFolder(Path root) {
                 }
             });
         }
+    }
+
+    /** The same for a {@code change} without a result. */
+    public void change(Runnable change) {
+        update(() -> {
+            change.run();
+            return root;
+        });
     }
 
     private static void acquire(FileChannel lock) {

@@ -71,7 +71,7 @@ public final class ResultMerge {
         return all;
     }
 
-    /** Stores the {@link #united} facts, and the rules and the hunts of the {@code sources}. */
+    /** Stores the {@link #united} facts, and the rules, the hunts and the records of the {@code sources}. */
     public void store(Semester united, Map<ResultFolder, Semester> sources) {
         target.writeOrder(united);
         united.roster().ifPresent(target::writeRoster);
@@ -79,9 +79,18 @@ public final class ResultMerge {
             addRules(source);
             for (GradedAssignment lab : theirs.labs().values()) {
                 addHunts(lab, united.lab(lab.name()));
+                addRecords(lab, united.lab(lab.name()));
                 target.write(united.lab(lab.name()));
             }
         });
+    }
+
+    /** Copies the files that say what was returned, unless the target has its own. */
+    private static void addRecords(GradedAssignment source, GradedAssignment own) {
+        SortedMap<String, byte[]> records = FileAccess.readAll(source.store().recordFolder());
+        records.keySet()
+                .removeIf(name -> Files.exists(own.store().recordFolder().resolve(name)));
+        FileAccess.writeAll(own.store().recordFolder(), records);
     }
 
     /** Copies the keys, from which {@code class hunt} restores the folders, and each sheet that the target lacks. */
@@ -148,7 +157,9 @@ public final class ResultMerge {
                 assignments,
                 strays,
                 Sets.union(ours.hiddenTests(), theirs.hiddenTests()),
-                ours.checksUploads());
+                ours.checksUploads(),
+                ours.choosesBest(),
+                Imports.united(theirs.imports(), ours.imports()));
     }
 
     private List<Attempt> united(GradedAssignment lab, CodeAndResults source, List<Attempt> theirs) {

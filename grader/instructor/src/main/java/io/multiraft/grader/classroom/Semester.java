@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.roster.MarkSheets;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.course.LabStep;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * All facts of a class at one moment. Its grades are a function of this and of the instructor's rules.
@@ -38,6 +41,11 @@ public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignme
         return labs.comparator().compare(first, second) < 0;
     }
 
+    /** The earliest of the assignments {@code names}, and all later ones. Their grades depend on it through the free days. */
+    public List<String> from(Collection<String> names) {
+        return labs.keySet().stream().dropWhile(lab -> !names.contains(lab)).toList();
+    }
+
     /** This semester with other facts of one lab. */
     public Semester with(GradedAssignment lab) {
         SortedMap<String, GradedAssignment> all = new TreeMap<>(labs);
@@ -58,6 +66,11 @@ public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignme
         return labs.get(name);
     }
 
+    /** Today's roster, and that of each assignment. */
+    public Stream<Roster> allRosters() {
+        return Stream.concat(roster.stream(), labs.values().stream().flatMap(lab -> lab.roster().stream()));
+    }
+
     /** The roster of {@code lab}, with those who have joined the class since. A new lab begins with today's teams. */
     public Optional<Roster> rosterOf(String lab) {
         return roster.map(today -> labs.containsKey(lab)
@@ -74,6 +87,22 @@ public record Semester(Optional<Roster> roster, SortedMap<String, GradedAssignme
                         .reduce(own, Roster::including))
                 .map(read::replacing)
                 .orElse(read);
+    }
+
+    /** This semester, in which those of the assignments {@code names} have the cells of a newer {@code export} that it describes. */
+    public Semester updatedBy(Roster export, List<String> names) {
+        Semester updated = this;
+        for (GradedAssignment lab : Lists.transform(names, this::lab)) {
+            Optional<Roster> own = lab.roster()
+                    .filter(old -> export.worksheet().isPresent()
+                            ? old.worksheet().isPresent()
+                                    && lab.fitsWorksheet(export).orElse(names.size() == 1)
+                            : old.comesFromCanvas() && export.comesFromCanvas());
+            if (own.isPresent()) {
+                updated = updated.with(lab.with(lab.facts().with(own.get().updatedBy(export), true)));
+            }
+        }
+        return updated;
     }
 
     /** Whether {@code name} is that of a bug hunt, such as {@code lab1-hunt}. */

@@ -180,11 +180,6 @@ public record SubmissionResult(
         return of(ANYBODY, code, null, List.of(), null);
     }
 
-    /** This result without the reason of a regrade, which may concern only one member of a group. */
-    public SubmissionResult forGroup() {
-        return of(submission, code, null, List.of(), arrival);
-    }
-
     /** A text that is the same for all who have handed in this code together; empty for a single student. */
     public Optional<String> team() {
         return Optional.ofNullable(arrival).map(UploadDetails::team).map(team -> team + " " + code);

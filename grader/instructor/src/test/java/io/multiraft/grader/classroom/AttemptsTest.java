@@ -3,9 +3,7 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.files.Json;
 import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
@@ -27,49 +25,22 @@ class AttemptsTest {
         you.write("roster.csv", "ID,Name", "1001,Ada Voss", "1002,Ben Okoro");
     }
 
-    /** Ben's second upload belongs to a part that does not run. */
-    private void openBensGrade() {
+    @Test
+    void aPartThatNeverRunsLeavesAnEmptyCell() {
         you.put("first/1001.zip", 0);
         you.put("first/1002.zip", 0);
         you.put("second/1001.zip", 0);
         you.put("second/1002.zip", 100);
         you.run("grade lab3 first --roster roster.csv");
-        assertThat(you.run("grade lab3 second --part 1/2 --accept-changes"))
-                .contains("1002 Ben Okoro, lab3: 0 -> open");
-    }
-
-    @Test
-    void aPartThatNeverRunsLeavesAnEmptyCellAndTheNextRunNamesTheOldGrade() {
-        openBensGrade();
+        you.run("grade lab3 second --part 1/2");
         assertThat(you.run(1, "merge")).contains("no result: lab3: 1002");
         assertThat(you.run("table --gradebook book.csv")).contains("lab3 is open for 1002");
         assertThat(you.lines("book.csv"))
                 .containsExactly("ID,Name,lab3,total", "1001,Ada Voss,0,0", "1002,Ben Okoro,,");
         assertThat(you.path("results/lab3/results/1002.json")).doesNotExist();
-        assertThat(you.run("grade lab3 first")).contains("1002 Ben Okoro, lab3: 0 -> 100 (1002.zip has other code)");
+        you.run("grade lab3 first");
+        assertThat(you.grades("lab3")).isEqualTo("0,100");
         assertThat(you.path("results/lab3/replaced/1002/1.json")).content().contains("\"score\" : 0");
-    }
-
-    @Test
-    void aGradeThatBecomesOpenIsReportedOnceAndThenWithItsNewValue() {
-        openBensGrade();
-        assertThat(you.run("grade lab3 second --dry-run")).doesNotContain("0 -> open");
-        assertThat(you.run("grade lab3 second --part 1/2"))
-                .contains("lab3 is open for 1002")
-                .doesNotContain("changed grades");
-        assertThat(you.run("grade lab3 second")).contains("1002 Ben Okoro, lab3: 0 -> 100");
-    }
-
-    @Test
-    void anEarlierReleaseHasNotStoredWhichOpenGradesItHasReported() {
-        openBensGrade();
-        Path file = you.path("results/lab3/unreported.json");
-        ObjectNode stored = Json.read(file, ObjectNode.class);
-        assertThat(stored.remove("reportedAsOpen")).isNotEmpty();
-        JsonFiles.write(file, stored);
-
-        assertThat(you.run("grade lab3 second --part 1/2")).contains("1002 Ben Okoro, lab3: 0 -> open");
-        assertThat(you.run("grade lab3 second")).contains("1002 Ben Okoro, lab3: 0 -> 100");
     }
 
     @Test
@@ -104,8 +75,9 @@ class AttemptsTest {
         you.put("mail/x.zip", 100);
         you.run("grade lab3 in --roster roster.csv");
         you.run("grade lab3 mail --assign x.zip=1001 --accept-changes");
+        you.returnGrades();
         assertThat(you.run("grade lab3 mail --assign x.zip=1002 --dry-run"))
-                .contains("100 -> 40 (x.zip no longer belongs");
+                .contains("100 -> 40 (1001.zip counts instead of x.zip)");
         assertThat(you.grades("lab3")).isEqualTo("100,0");
         you.run("grade lab3 mail --assign x.zip=1002 --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("40,100");
@@ -156,7 +128,7 @@ class AttemptsTest {
     }
 
     @Test
-    void theLastAttemptThatCanEarnPointsCountsAlsoWhenTheRulesChange() {
+    void theLastAttemptThatCanEarnPointsCanBeChosenToCount() {
         you.put("in/Lab 3_1001_attempt_2027-03-01-10-00-00_a.zip", 100);
         you.put("in/Lab 3_1001_attempt_2027-03-09-10-00-00_a.zip", 30);
         you.rules(DEADLINE, "late.max-days = 5");
@@ -166,9 +138,12 @@ class AttemptsTest {
         you.rules(DEADLINE, "late.percent-per-day = 20");
         assertThat(you.grades("lab3")).isEqualTo("100,0");
         you.rules(DEADLINE, "late.max-days = 5", "extensions.lab3.1001 = 8");
-        assertThat(you.grades("lab3")).isEqualTo("30,0");
+        assertThat(you.grades("lab3")).isEqualTo("100,0");
+        you.rules(DEADLINE, "late.max-days = 5", "extensions.lab3.1001 = 8", "counting-attempt.lab3 = 'last'");
         you.correct("lab3", "1001", 99);
         assertThat(you.run(2, "regrade 1001 --why typo")).contains("has another attempt");
+        you.run("grade lab3");
+        assertThat(you.grades("lab3")).isEqualTo("30,0");
     }
 
     @Test
@@ -177,6 +152,8 @@ class AttemptsTest {
         you.put("in/vossada_LATE_1001_50009_a.zip", 100);
         you.run("grade lab3 in --roster roster.csv");
         you.rules("late.max-days = 5", "days-late.lab3.1001 = 6");
+        assertThat(you.run("table")).contains("is open for 1001 Ada Voss (not graded yet)");
+        you.run("grade lab3");
         assertThat(you.grades("lab3")).isEqualTo("70,0");
     }
 
@@ -193,6 +170,7 @@ class AttemptsTest {
                 "days-late.lab4 = { 1001 = 2, 1002 = 2 }");
         assertThat(you.grades("lab4")).isEqualTo("100,100");
         assertThat(you.run("table")).contains("uses no free days").doesNotContain("20%");
+        you.returnGrades();
         you.correct("lab3", "1002", 50);
         assertThat(you.run("regrade 1002 --why typo")).contains("lab4: 100 -> 80 (2 days late: -20%)");
     }
@@ -217,6 +195,7 @@ class AttemptsTest {
         you.put("lab4", "next/1002.zip", 0, 0);
         you.run("grade lab3 in --roster roster.csv");
         you.run("grade lab4 next");
+        you.returnGrades();
         you.correct("lab3", "1002", 100);
         assertThat(you.run("regrade 1002 --why typo")).contains("lab3: 0 -> 100 (graded again: typo)");
         you.correct("lab3", "1002", 90);
@@ -232,12 +211,13 @@ class AttemptsTest {
         you.correct("lab3", "1002", 100);
         you.run("grade lab3 in --seed 2 --change-settings");
         you.run("regrade 1002 --why appeal");
+        you.returnGrades();
         assertThat(you.run(2, "grade lab3 in --seed 11")).contains("--change-settings");
-        assertThat(you.run("grade lab3 in --seed 11 --change-settings"))
+        assertThat(you.run("grade lab3 in --seed 11 --change-settings --accept-changes"))
                 .contains("1002 Ben Okoro, lab3: 99 -> 90 (another seed)");
         assertThat(you.path("results/lab3/results/1002.json")).content().contains("\"seed\" : 11");
         you.strictness = 5;
-        assertThat(you.run("grade lab3 in --change-settings")).contains("90 -> 85 (other points");
+        assertThat(you.run("grade lab3 in --change-settings --accept-changes")).contains("90 -> 85 (other points");
         you.put("again/1002-final.zip", 0);
         you.run("grade lab3 again");
         assertThat(you.grades("lab3")).isEqualTo("85,85");
@@ -251,11 +231,12 @@ class AttemptsTest {
         you.correct("lab3", "1001", 100);
         you.run("regrade 1001 --why typo");
         you.rules(DEADLINE, "late = { percent-per-day = 10, free-days = 1 }");
+        you.run("grade lab3");
         assertThat(you.run("explain Ada+Voss"))
                 .containsSubsequence(
                         "lab3: 90 of 100 points",
                         "deadline: 2027-03-01 23:59",
-                        "attempt 1 was replaced",
+                        "attempt 1 does not count",
                         "40/100",
                         "attempt 2 counts",
                         "handed in 2027-03-03 10:00",
@@ -291,9 +272,11 @@ class AttemptsTest {
         you.run("grade lab3 in --assign 1002.zip=nobody --accept-changes");
         you.run("merge a b");
         assertThat(you.grades("lab3")).isEqualTo("90,0");
-        assertThat(you.run("merge results --results a --accept-changes")).contains("10 -> 90 (graded again: typo)");
+        you.run("table --csv a.csv --results a");
+        assertThat(you.run("merge results --results a")).contains("10 -> 90 (graded again: typo)");
         you.put("late/1001.zip", 60);
         you.run("grade lab3 late --results b --accept-changes");
+        you.returnGrades();
         assertThat(you.run("merge b --accept-changes")).contains("90 -> 60");
         you.put("other/1001.zip", 5);
         you.run("grade lab3 other --results a --accept-changes");
@@ -336,8 +319,10 @@ class AttemptsTest {
         you.put("in/okoroben_LATE_1002_2_a.zip", 70);
         you.rules(DEADLINE, "late.percent-per-day = 10");
         you.run("grade lab3 late --roster roster.csv");
-        assertThat(you.run("grade lab3 in --accept-changes")).contains("64 -> 80");
-        assertThat(you.run("table")).contains("handed in twice").doesNotContain("marked");
+        you.returnGrades();
+        assertThat(you.run("grade lab3 in")).contains("64 -> 80");
+        assertThat(you.grades("lab3")).isEqualTo("80,70");
+        assertThat(you.run("table")).doesNotContain("marked", "came later");
     }
 
     @Test
@@ -346,7 +331,7 @@ class AttemptsTest {
         you.put("in/vossada_1001_1_a.zip", 80);
         you.write("in/vossada_1001_2_a.rar", "Rar!");
         you.run("grade lab3 in --roster roster.csv");
-        assertThat(you.run("table")).contains("vossada_1001_2_a.rar was not graded", "is open for 1001");
+        assertThat(you.run("table")).contains("for vossada_1001_2_a.rar, repair it", "is open for 1001");
         you.run("grade lab3 in --assign vossada_1001_2_a.rar=nobody");
         assertThat(you.grades("lab3")).isEqualTo("80,0");
     }
@@ -379,11 +364,10 @@ class AttemptsTest {
     }
 
     @Test
-    void aStoppedRunWithNewPointsLeavesNoOldGradeOrExport() {
+    void aStoppedRunWithNewPointsLeavesNoOutdatedGrade() {
         you.put("in/1001.zip", 80);
         you.put("in/1002.zip", 70);
         you.run("grade lab3 in --roster roster.csv");
-        you.run("export --format csv --to out");
         you.strictness = 10;
         you.gradingsLeft = 1;
         you.run(2, "grade lab3 in --change-settings");
@@ -391,7 +375,8 @@ class AttemptsTest {
         assertThat(you.run("export --format csv --to out")).contains("is open for 1002");
         assertThat(you.files("out")).containsOnlyKeys("lab3/1001.csv");
         you.gradingsLeft = 1;
-        assertThat(you.run("grade lab3 in")).contains("80 -> 70", "70 -> 60");
+        you.run("grade lab3 in");
+        assertThat(you.grades("lab3")).isEqualTo("70,60");
     }
 
     @Test

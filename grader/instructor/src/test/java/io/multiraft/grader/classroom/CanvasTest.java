@@ -54,7 +54,7 @@ class CanvasTest {
                 .contains("grade 0.00 of 1001", "as 85 of 100 points", "percent = 85");
         assertThat(you.lines("book.csv")).endsWith(ADA + "0.00", BEN + "17.00");
         you.rules("[[corrections]]", "student = '1002'", "assignment = 'lab3'", "percent = 85", "why = 'oral exam'");
-        assertThat(you.run("table --gradebook book.csv --accept-changes"))
+        assertThat(you.run("table --gradebook book.csv --roster roster.csv --accept-changes=1001"))
                 .containsOnlyOnce("the gradebook changes")
                 .doesNotContain("keeps");
         assertThat(you.lines("book.csv")).endsWith(ADA + "18", BEN + "17");
@@ -69,12 +69,82 @@ class CanvasTest {
 
         you.put("lab4", "next/vossada_1001_50002_lab4.zip", 50, 0);
         you.run("grade lab4 next --roster roster.csv");
-        assertThat(you.run("table --gradebook book.csv"))
+        assertThat(you.run("table --gradebook book.csv --roster roster.csv"))
                 .containsOnlyOnce("keeps")
                 .doesNotContain("the gradebook changes");
         assertThat(you.lines("book.csv")).endsWith(ADA + "90,50", BEN + "B+,0");
-        you.run("table --gradebook book.csv --lab lab3");
-        assertThat(you.lines("book.csv")).endsWith(BEN + "B+");
+        assertThat(you.run("table --gradebook book.csv --lab lab4 --roster roster.csv"))
+                .contains("keeps the platform's grade B+ of 1002 Okoro, Ben in lab3");
+        assertThat(you.lines("book.csv")).endsWith(ADA + "50", BEN + "0");
+    }
+
+    private String returnIn(String adasCell, String bensCell, String options) {
+        export("Lab 3 (77)", "20.00", adasCell, bensCell);
+        return you.run("table --gradebook book.csv --lab lab3 --roster roster.csv" + options);
+    }
+
+    @Test
+    void aCellThatWeHaveWrittenIsReplacedAndTheSameExportGivesTheSameGradebook() {
+        export("Lab 3 (77)", "20.00", "", "");
+        you.run("grade lab3 in --roster roster.csv");
+        you.run("table --gradebook book.csv");
+        you.put("in/okoroben_LATE_1002_50002_lab3.zip", 50);
+        you.run("grade lab3 in");
+        assertThat(you.run(2, "table --gradebook book.csv")).contains("add --roster FILE");
+
+        for (int repetition = 0; repetition < 2; repetition++) {
+            assertThat(returnIn("18.00", "0.00", ""))
+                    .contains("of 1002 Okoro, Ben from 0.00 to 10")
+                    .doesNotContain("lab: ");
+            assertThat(you.lines("book.csv")).endsWith(ADA + "18", BEN + "10");
+        }
+        assertThat(returnIn("18", "0", " --accept-changes"))
+                .as("somebody has entered 0 since")
+                .contains("lab: the gradebook keeps");
+        assertThat(you.lines("book.csv")).endsWith(BEN + "0");
+        returnIn("18", "0", " --accept-changes=1002");
+        assertThat(returnIn("18", "0", "")).doesNotContain("lab: ");
+        assertThat(you.lines("book.csv")).endsWith(BEN + "10");
+    }
+
+    @Test
+    void theDeductionOfCanvasNeedsNoDecision() {
+        you.put("in/okoroben_LATE_1002_50002_lab3.zip", 50);
+        export("Lab 3 (77)", "20.00", "", "");
+        you.run("grade lab3 in --roster roster.csv");
+        you.run("table --gradebook book.csv");
+        assertThat(returnIn("18.00", "8.00", ""))
+                .contains("Canvas's own deduction")
+                .doesNotContain("lab: ");
+        assertThat(you.lines("book.csv")).endsWith(BEN + "8.00");
+    }
+
+    @Test
+    void theExportOfTheGradebookIsStoredButAdmitsNobody() {
+        export("Lab 3 (77)", "20.00", "", "");
+        you.run("grade lab3 in --roster roster.csv");
+        you.write(
+                "roster.csv",
+                TITLES + "Lab 3 (77)",
+                POSSIBLE + "20.00",
+                ADA,
+                BEN + "EX",
+                "\"Lin, Dov\",1003,S7003,dlin,B,");
+        you.run("table --gradebook book.csv --roster roster.csv");
+        assertThat(you.grades("lab3")).isEqualTo("90,EX");
+        assertThat(you.lines("book.csv")).endsWith(BEN + "EX");
+    }
+
+    @Test
+    void anExportWithoutMaximaTakesTheStoredOnesOrIsRefused() {
+        export("Lab 3 (77)", "20.00", "", "");
+        you.run("grade lab3 in --roster roster.csv");
+        you.write("roster.csv", TITLES + "Lab 3 (77)", ADA, BEN);
+        you.run("table --gradebook book.csv --roster roster.csv");
+        assertThat(you.lines("book.csv")).contains(ADA + "18");
+
+        you.run("grade lab3 in --roster roster.csv --results other");
+        assertThat(you.run(2, "table --gradebook book.csv --results other")).contains("--out-of");
     }
 
     @Test

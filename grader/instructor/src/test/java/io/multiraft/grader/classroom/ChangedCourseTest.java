@@ -31,7 +31,7 @@ class ChangedCourseTest {
         course(FIRST + ", { name = 'second', steps = ['1B'] }", "");
 
         assertThat(you.run("grade second in"))
-                .contains("ada, first: 40 -> open", "1B is no longer a part of it", "grade first --change-settings");
+                .contains("1B is no longer a part of it", "grade first --change-settings");
         assertThat(you.table().rows().get(0).totalText()).isEmpty();
         you.run("export --format csv --to out");
         assertThat(you.files("out")).containsOnlyKeys("second/ada.csv");

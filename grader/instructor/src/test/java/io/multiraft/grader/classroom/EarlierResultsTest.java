@@ -48,10 +48,11 @@ class EarlierResultsTest {
     void tablesAndExportsAreTheSameBeforeAndAfterTheMigration(String release) {
         open(release);
         Map<String, String> untouched = you.files("results");
-        assertSameAsInRelease("results");
+        assertThat(withoutNotes(you.run("table"))).isEqualTo(withoutNotes(FileAccess.read(you.path("table.txt"))));
         you.run("merge results --results merged");
         assertSameAsInRelease("merged");
         assertThat(you.files("results")).isEqualTo(untouched);
+
         you.run("merge merged");
         assertThat(you.path("results/lab3/facts.json")).exists();
         assertSameAsInRelease("results");
@@ -98,7 +99,9 @@ class EarlierResultsTest {
         String command = "grade lab3 submissions --roster roster.csv --change-settings";
         assertThat(you.run(2, command)).contains("a correction in points", "percent = 5 keeps");
         you.rules(FileAccess.read(you.path("results/class.toml")).replace("points = 5", "percent = 5"));
-        assertThat(you.run(command)).contains("with a secret seed", "1 Alice Ames, lab3: 24 -> 0");
+        assertThat(you.run(1, command)).contains("with a secret seed", "1 Alice Ames, lab3: 24 -> 0");
+        assertThat(you.grades("lab3")).isEqualTo("24,5,0");
+        you.run("table --accept-changes");
         assertThat(you.run("table")).contains("graded again: asked for it", "set to 5%");
         assertThat(you.grades("lab3")).isEqualTo("0,5,0");
         assertThat(you.path("results/lab3/replaced/alice/1.json")).content().contains("\"score\" : 30");
@@ -118,7 +121,7 @@ class EarlierResultsTest {
         assertThat(you.run(2, "grade lab3 mail2")).contains("belongs to a student");
         assertThat(you.run("grade lab3 mail")).contains("1005 Eve Lund  final");
         assertThat(you.run("grade lab3 in")).doesNotContain("changed grades");
-        you.run("grade lab3 in --change-settings");
+        you.run("grade lab3 in --change-settings --accept-changes");
         // the stand-in finds these points only in the corrected code
         assertThat(you.grades("lab3")).isEqualTo("0,0,55,55,0,0");
     }
@@ -141,6 +144,19 @@ class EarlierResultsTest {
                 .containsExactly(0L, 1L, 1L, 12L, 10L, 4L, 9L);
     }
 
+    @Test
+    void theLastAttemptOf45dd279dStillCountsAndACorrectedGradeIsListed() {
+        open("45dd279d-late");
+        assertThat(withoutNotes(you.run("table"))).isEqualTo(withoutNotes(FileAccess.read(you.path("table.txt"))));
+
+        assertThat(you.run("grade 3A later --roster roster.csv"))
+                .contains(
+                        "to be returned again: 2",
+                        "Ada Voss, 3A: 21 -> 30 (extension until 2026-03-13 23:59)",
+                        "Gil Hart, 3A: 0 -> open");
+        assertThat(you.grades("3A")).isEqualTo("30,24,24,0,,");
+    }
+
     private void openWithCourse() {
         openWithCourse("a337116f");
     }
@@ -151,7 +167,8 @@ class EarlierResultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a337116f, 3", "dc320376, 3", "59b75270, 3", "21ccc952, 3", "a3c0665c, 3", "80ccaa6e, 4"})
+    @CsvSource({"a337116f, 3", "dc320376, 3", "59b75270, 3", "21ccc952, 3", "a3c0665c, 3", "80ccaa6e, 4", "45dd279d, 4"
+    })
     void theBonusAndTheMarksGiveTheSameTables(String release, int exports) {
         openWithCourse(release);
         Map<String, String> untouched = you.files("results");
@@ -169,7 +186,7 @@ class EarlierResultsTest {
             assertExportsAreSameUnlessRulesApply(results);
             assertThat(you.files("now/config")).hasSize(exports);
         }
-        assertThat(you.files("results")).isEqualTo(untouched);
+        assertThat(you.files("results")).containsAllEntriesOf(untouched);
     }
 
     @Test

@@ -179,7 +179,7 @@ class HuntMarksTest {
         assertThat(instructor.run(2, command)).contains("to begin a new class");
         assertThat(instructor.run(2, command + " --change-settings"))
                 .contains("2 new students", "to begin a new class");
-        instructor.run(command + " --change-settings --accept-changes");
+        instructor.run(command + " --change-settings --same-class");
         assertThat(instructor.run("explain 007")).contains("the marks of 007 still count, but may be outdated");
     }
 }

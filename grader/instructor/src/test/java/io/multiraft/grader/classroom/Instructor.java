@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.cli.ClassCommand;
+import io.multiraft.grader.classroom.table.GradeRecord;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradingRules;
 import io.multiraft.grader.course.Course;
@@ -75,6 +76,9 @@ final class Instructor {
     /** If it is set, each grading ends with this status instead of a verdict. */
     SubmissionResult.Status failure;
 
+    /** The time of the next command. Each takes a second. */
+    Instant now = NOW;
+
     int exitCode;
 
     Instructor(Path folder) {
@@ -128,6 +132,32 @@ final class Instructor {
                 Files.setLastModifiedTime(path(name + "/A.java"), FileTime.from(NOW.minus(Duration.ofDays(ageDays)))));
     }
 
+    /** Runs a script in the folder. It can use {@code commit TIME}, which commits all files of its repository. */
+    String shell(String script) {
+        String functions = """
+        commit() {
+          [ -d .git ] || git init -qb main
+          git add -A
+          GIT_COMMITTER_DATE=$1 git -c user.name=A -c user.email=a@example.org -c commit.gpgsign=false commit -qm "$1"
+        }
+        """;
+        return FileAccess.unchecked(() -> {
+            Process process = new ProcessBuilder("bash", "-ec", functions + script)
+                    .directory(folder.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = SampleFiles.text(process.getInputStream().readAllBytes());
+            assertThat(process.onExit().join().exitValue()).as(output).isZero();
+            return output;
+        });
+    }
+
+    /** Commits code that earns these {@code points} to {@code repository}, at a time in March such as {@code 07T12:00}. */
+    void commit(String lab, String repository, int points, String time) {
+        put(lab, repository, points, 0);
+        shell("cd " + repository + "; commit 2027-03-" + time + ":00Z");
+    }
+
     void correct(String lab, String student, int points) {
         write(
                 "results/" + lab + "/sources/" + student + "/" + StudentCode.folderOf(packageOf(lab)) + "A.java",
@@ -159,9 +189,10 @@ final class Instructor {
                 words.set(i, path(words.get(i)).toString());
             }
         }
+        now = now.plusSeconds(1);
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        exitCode = new CommandLine(new ClassCommand(StandIn::new))
+        exitCode = new CommandLine(new ClassCommand(StandIn::new, () -> now))
                 .setOut(out)
                 .setErr(out)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -187,6 +218,11 @@ final class Instructor {
         return run(0, line);
     }
 
+    /** Writes all grades to a file, so that they count as returned. */
+    String returnGrades() {
+        return run("table --csv returned.csv");
+    }
+
     /** Runs each {@code class grade} command in {@code output}, as it is printed there. Returns how many there were. */
     int followCommandsIn(String output) {
         List<String> commands = PRINTED_COMMAND
@@ -204,12 +240,17 @@ final class Instructor {
     }
 
     GradeTable table(String name) {
+        return table(name, GradeRecord.USUAL);
+    }
+
+    GradeTable table(String name, GradeRecord record) {
         ResultFolder results = new ResultFolder(path(name));
         return GradeTable.of(
                 results.read(),
                 Files.exists(results.rulesFile())
                         ? GradingRules.read(results.rulesFile(), results.assignmentNames(Course.of(folder)))
                         : GradingRules.NONE,
+                record,
                 Course.of(folder));
     }
 

@@ -42,6 +42,7 @@ class MoodleTest {
             2027-03-03 09:15                     | 80
             2027年3月3日 星期三 下午 9:15          | 70
             2027年03月3日 星期三 21:15             | 70
+            2027年 03月 3日(週三) 21:15            | 70
             03/04/2027 21:15                     | ''
             """)
     void theTimeInTheWorksheetCountsIfItIsClear(String time, String grade) {
@@ -162,13 +163,47 @@ class MoodleTest {
     void newCodeDoesNotGetTheTimeOfAnOldWorksheet() {
         you.rules(RULES);
         you.run("grade lab3 in --roster roster.csv");
-        you.put("late" + UPLOAD, 50);
-        you.run("grade lab3 late --accept-changes");
+        you.put("late" + UPLOAD, 99);
+        you.run("grade lab3 late");
         assertThat(you.run("table")).contains("the time of submission is unknown");
-        worksheet(71, "Friday, 5 March 2027, 7:15 PM");
-        assertThat(you.run("grade lab3 late --roster roster.csv")).contains("80 -> 30");
+        worksheet(71, "Monday, 1 March 2027, 7:15 PM");
+        you.run("grade lab3 late --roster roster.csv");
         you.run("grade lab3 in");
-        assertThat(you.grades("lab3")).isEqualTo("30");
+        assertThat(you.grades("lab3")).isEqualTo("99");
+    }
+
+    @Test
+    void aNewerUploadInTheWorksheetLeavesTheGradeOpenUntilItIsDownloadedOrConfirmed() {
+        you.run("grade lab3 in --roster roster.csv");
+        worksheet(71, "Friday, 5 March 2027, 7:15 PM");
+        assertThat(you.run("table --gradebook book.csv --roster roster.csv")).contains("has a newer upload");
+        assertThat(you.grades("lab3")).isEmpty();
+
+        you.run("grade lab3 in --assign Ada+Voss_71_assignsubmission_file=av@example.org");
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.grades("lab3")).isEqualTo("100");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    Identifier,Full name,Status,Allow submissions from,Due date,Cut-off date,Grade,Maximum grade,Last modified (submission),Last modified (grade) | Submitted | ''               | 2027-03-03 20:00 | 100
+    标识符,全名,状态,开始时间,到期日期,截止日期,成绩,最高分,上次修改（作业）,上次修改（评分） | 已提交请评分 | 2027-02-01 08:00 | 2027-03-02 20:00 | 90
+    标识符,全名,状态,开始时间,到期日期,截止日期,成绩,最高分,上次修改（作业）,上次修改（评分） | 已提交请评分 | ''               | 2027-02-27 20:00 | 80
+    """)
+    void aStudentsOwnDueDateIsAnExtension(String titles, String status, String start, String dueDate, String grade) {
+        you.write(
+                "roster.csv",
+                titles,
+                String.join(
+                        ",",
+                        "Participant 71,Ada Voss",
+                        status,
+                        start,
+                        dueDate,
+                        "2027-03-09 20:00,,20.00,2027-03-03 19:15,-"));
+        you.rules(RULES);
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.grades("lab3")).isEqualTo(grade);
     }
 
     @Test
@@ -179,7 +214,7 @@ class MoodleTest {
                 "Participant 71,Ada Voss,,Red,,20,-",
                 "Participant 5,Ben Okoro,,Blue,,20,-");
         you.put("groups/Red_5_assignsubmission_file", 80);
-        you.run("grade lab3 groups --roster roster.csv");
+        you.run("grade lab3 groups --roster roster.csv --teams Group");
         you.run("feedback --to back.zip");
         assertThat(DownloadArchive.pathsInZip(you.path("back.zip")))
                 .singleElement()

@@ -3,38 +3,41 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
+import io.multiraft.grader.classroom.table.GradeRecord;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import io.multiraft.grader.classroom.table.Numbers;
-import io.multiraft.grader.files.Json;
+import io.multiraft.grader.classroom.table.Standing;
 import io.multiraft.grader.testing.RandomCourse;
+import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Enters random commands. After each of them, the table, the gradebook and the exports must have the grades of a {@link
- * SemesterModel}, which knows which grades are open, and which ones the instructor has set. Unless it is asked to, a command
- * must change no existing grade, and no result beneath a correction in points.
+ * Enters random commands, also for a Git repository. After each of them, the computed grades must be those of a {@link
+ * SemesterModel}, or open if something is unknown. Repeating a command changes nothing, and the record of returned grades
+ * changes only held ones. A {@link ReturnedSemester} checks what reaches the students and the platform.
  */
 final class RandomSemester {
     private static final String ACCEPT = " --accept-changes";
-    private static final int KINDS_OF_STEPS = 13;
+    private static final int KINDS_OF_STEPS = 16;
+    private static final GradeRecord NO_RECORD = new GradeRecord("none.json");
 
     private final Instructor you;
     private final Random random;
@@ -52,14 +55,14 @@ final class RandomSemester {
     private final List<Integer> unusedKinds = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
 
-    /** The last grades that the instructor was told. */
-    private final Map<String, String> told = new HashMap<>();
+    private final ReturnedSemester returned;
 
-    /** The grades of which the instructor was last told that they have become open. */
-    private final Set<String> toldOpen = new HashSet<>();
+    /** The commits of each assignment, the oldest first. */
+    private final ListMultimap<String, SemesterModel.Upload> commits = ArrayListMultimap.create();
 
     RandomSemester(Path folder, long seed) {
         you = new Instructor(folder);
+        you.earnsPercentage = true;
         random = new Random(seed);
         Collections.shuffle(unusedCode, random);
         maxima = random.nextInt(4) == 0 ? ImmutableMap.of("lab3", 100, "lab4", 100) : drawCourse();
@@ -68,6 +71,7 @@ final class RandomSemester {
             names.remove(random.nextInt(names.size()));
         }
         model = new SemesterModel(names);
+        returned = new ReturnedSemester(you, random, log);
         writeRules("");
     }
 
@@ -78,10 +82,10 @@ final class RandomSemester {
                 "late = { percent-per-day = 10, free-days = 1, max-days = 3 }"));
         StringBuilder corrections = new StringBuilder(oneMore);
         model.labs.forEach((name, lab) -> {
-            if (lab.enteredDays != null) {
-                lines.add("days-late." + name + "." + SemesterModel.id(SemesterModel.WITHOUT_TIMES) + " = "
-                        + lab.enteredDays);
-            }
+            lab.enteredDays.forEach((upload, days) -> lines.add("days-late.%s.%s.%d = %d"
+                    .formatted(name, SemesterModel.id(upload.student()), 5000 + upload.minute(), days)));
+            lab.extensions.forEach((student, day) -> lines.add("extensions.%s.%s = '2027-03-0%d 10:%d UTC'"
+                    .formatted(name, SemesterModel.id(student), 1 + day, SemesterModel.LAST_MINUTE_OF_EXTENSION)));
             lab.percents.forEach(
                     (student, percent) -> corrections.append(correction(name, student, "percent = " + percent)));
         });
@@ -104,19 +108,30 @@ final class RandomSemester {
     /** Ends the semester: completes the gradings, and compares the maxima of the results with those of the course. */
     void end() {
         for (String lab : names) {
-            complete(lab, grade(lab));
-            model.labs.get(lab).enteredDays = 1;
-            changeRules();
+            String command = grade(lab);
+            enterAllDays(model.labs.get(lab));
+            writeRules("");
+            complete(lab, command);
+            complete(lab, gradeRepository(lab) + ACCEPT);
         }
-        assertThat(model.cells()).doesNotContainValue("");
+        you.run("table" + ACCEPT);
+        assertThat(computedCells()).as("%s", log).doesNotContainValue("");
         you.run("export --format prairielearn");
         for (String lab : names) {
             assertThat(you.table().rows())
                     .allSatisfy(row -> assertThat(row.grades().get(lab).max()).isEqualTo((long) maxima.get(lab)));
             assertThat(you.files("results/exports/prairielearn/" + lab).values())
                     .isNotEmpty()
-                    .allSatisfy(export -> assertThat(export).contains(" of " + maxima.get(lab) + " points"));
+                    .allSatisfy(export -> assertThat(export)
+                            .containsAnyOf(
+                                    " of " + maxima.get(lab) + " points",
+                                    " of " + model.labs.get(lab).outOf + " points"));
         }
+    }
+
+    private static void enterAllDays(SemesterModel.Lab lab) {
+        lab.candidates(SemesterModel.WITHOUT_TIMES)
+                .forEach(upload -> lab.enteredDays.putIfAbsent(upload, upload.minute() % 5));
     }
 
     /** Installs a stricter grader, and grades a known download of each assignment again. No stored grade may change. */
@@ -124,15 +139,12 @@ final class RandomSemester {
         for (String lab : List.copyOf(model.labs.keySet())) {
             gradeKnownDownload(lab); // fills the gaps, which hold free days
         }
-        Map<String, String> before = model.cells();
+        Map<String, String> before = computedCells();
         installGrader();
         for (String lab : List.copyOf(model.labs.keySet())) {
-            assertThat(gradeKnownDownload(lab))
-                    .as("%s", log)
-                    .contains("Another version of the grader")
-                    .doesNotContain("changed grades");
+            assertThat(gradeKnownDownload(lab)).as("%s", log).contains("Another version of the grader");
         }
-        assertThat(model.cells()).as("%s", log).isEqualTo(before);
+        assertThat(computedCells()).as("%s", log).isEqualTo(before);
     }
 
     /** Installs a stricter grader at any moment, also between an interrupted grading and its end. */
@@ -153,7 +165,7 @@ final class RandomSemester {
         }
         String lab = names.get(random.nextInt(2));
         String other = "results/" + names.get(1 - names.indexOf(lab));
-        Map<String, String> untouched = withoutReports(other);
+        Map<String, String> untouched = factsAndResults(other);
         int kind = model.labs.containsKey(lab) ? nextKind() : random.nextInt(4);
         switch (kind) {
             case 0, 1 -> complete(lab, grade(lab));
@@ -161,12 +173,19 @@ final class RandomSemester {
             case 3 -> interrupt(lab);
             case 4 -> merge(lab);
             case 5, 6 -> regrade(lab);
-            case 7, 8, 9 -> gradeUnasked(lab);
+            case 7, 8 -> gradeUnasked(lab);
+            case 9, 12 -> complete(lab, commitAndGrade(lab));
+            case 13 -> extend(lab);
+            case 14 -> removeDeadlines();
             case 10 -> gradeOnSlowMachine(lab);
             case 11 -> decide(lab);
             default -> correctInPoints(lab);
         }
-        assertThat(withoutReports(other)).as("the other lab after %s", log).isEqualTo(untouched);
+        assertThat(factsAndResults(other)).as("the other lab after %s", log).isEqualTo(untouched);
+        if (random.nextInt(3) == 0) {
+            log.add("return");
+            returned.returnGrades();
+        }
     }
 
     /** All kinds of steps occur in a random order before any occurs again, so that a short semester has each of them. */
@@ -178,8 +197,8 @@ final class RandomSemester {
     }
 
     /** Free days can change the grade of a later lab, but not its facts. */
-    private Map<String, String> withoutReports(String folder) {
-        return Maps.filterKeys(you.files(folder), name -> !name.equals("unreported.json"));
+    private Map<String, String> factsAndResults(String folder) {
+        return Maps.filterKeys(you.files(folder), name -> name.matches("facts.json|(code|graded)/.*"));
     }
 
     private String grade(String name) {
@@ -189,10 +208,11 @@ final class RandomSemester {
     private String grade(String name, boolean mayChangeSettings) {
         SemesterModel.Lab lab = model.labs.computeIfAbsent(name, any -> new SemesterModel.Lab());
         lab.outOf = maxima.get(name) > 0 ? maxima.get(name) : bonuses.get(name);
+        lab.allPoints = maxima.get(name) + bonuses.getOrDefault(name, 0);
         String command = "grade " + name + " " + download(name);
         if (lab.teams == null || random.nextInt(3) == 0) {
             lab.teams = IntStream.range(0, SemesterModel.STUDENTS)
-                    .mapToObj(student -> student == SemesterModel.WITHOUT_TIMES ? 3 : random.nextInt(3))
+                    .mapToObj(student -> student >= SemesterModel.WITH_GIT ? student : random.nextInt(2))
                     .toList();
             writeRoster(lab);
             command += " --roster roster.csv --teams Team";
@@ -205,42 +225,89 @@ final class RandomSemester {
         return command;
     }
 
-    /** A download and a roster change no grade of an upload until they are accepted, and then nothing is graded again. */
+    /** An import without consent stores everything, so accepting its changes grades nothing. */
     private void gradeUnasked(String lab) {
-        Map<String, String> before = cellsOfTable(row -> row.choices().keySet());
-        before.values().removeIf(String::isEmpty);
-        String command = grade(lab, /* mayChangeSettings= */ false);
-        String output = run(lab, command);
-        assertThat(cellsOfTable(row -> row.grades().keySet()))
-                .as("%s%n%s", log, output)
-                .containsAllEntriesOf(before);
-        before.forEach((who, cell) -> {
-            if (!cell.equals(model.cells().get(who))) {
-                assertThat(output).as("%s", log).contains(who + ": " + cell + " -> ");
-                assertThat(you.exitCode).isOne();
+        complete(lab, grade(lab, /* mayChangeSettings= */ true));
+        if (random.nextBoolean()) {
+            enter(lab, "table" + ACCEPT);
+        }
+    }
+
+    /** Adds commits, of which some begin a new late day. */
+    private String commitAndGrade(String lab) {
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            SemesterModel.Upload last = Iterables.getLast(commits.get(lab), new SemesterModel.Upload(0, 0, 0, 0));
+            SemesterModel.Upload next = new SemesterModel.Upload(
+                    SemesterModel.WITH_GIT,
+                    last.daysLate() + random.nextInt(2),
+                    last.minute() + 1 + random.nextInt(2),
+                    unusedCode.remove(0));
+            commits.put(lab, next);
+            you.commit(
+                    lab,
+                    repositoryOf(lab),
+                    next.code(),
+                    "%02dT%s".formatted(1 + next.daysLate(), LocalTime.of(10, 0).plusMinutes(next.minute())));
+        }
+        return gradeRepository(lab);
+    }
+
+    private static String repositoryOf(String lab) {
+        return "repositories-" + lab + "/labs-" + SemesterModel.id(SemesterModel.WITH_GIT);
+    }
+
+    private String gradeRepository(String name) {
+        SemesterModel.Lab lab = model.labs.get(name);
+        lab.uploads.addAll(commits.get(name));
+        lab.useGrader(you.strictness, false);
+        return "grade " + name + (commits.containsKey(name) ? " repositories-" + name : "");
+    }
+
+    /** In the first assignment, whose free days are always the same, an extension lowers no grade. */
+    private void extend(String lab) {
+        int student = random.nextInt(SemesterModel.WITHOUT_TIMES);
+        complete(lab, gradeRepository(lab));
+        String before = computedCells().get(SemesterModel.id(student) + ", " + lab);
+        model.labs.get(lab).extensions.merge(student, 1 + random.nextInt(2), (old, more) -> Math.min(5, old + more));
+        changeRules();
+        complete(lab, gradeRepository(lab));
+        if (lab.equals(model.labs.firstKey()) && !model.labs.get(lab).percents.containsKey(student)) {
+            assertThat(Double.valueOf(computedCells().get(SemesterModel.id(student) + ", " + lab)))
+                    .as("%s", log)
+                    .isGreaterThanOrEqualTo(Double.valueOf(before));
+        }
+    }
+
+    /** Without the deadlines and extensions, no grade is higher than with them. */
+    private void removeDeadlines() {
+        Map<String, String> before = computedCells();
+        you.rules(you.lines("results/class.toml").stream()
+                .filter(line -> !line.matches("(deadlines|extensions).*"))
+                .toArray(String[]::new));
+        computedCells().forEach((who, cell) -> {
+            if (!cell.isEmpty() && !before.get(who).isEmpty()) {
+                assertThat(Double.valueOf(cell))
+                        .as("%s after %s", who, log)
+                        .isLessThanOrEqualTo(Double.valueOf(before.get(who)));
             }
         });
-        you.gradingsLeft = 0;
-        assertThat(enter(lab, command + ACCEPT)).doesNotContain("would change");
-        you.gradingsLeft = Integer.MAX_VALUE;
-        assertThat(you.exitCode).as("%s", log).isZero();
-        forgetReports();
+        changeRules();
     }
 
     private void gradeOnSlowMachine(String lab) {
         you.failure = random.nextBoolean() ? Status.TIMED_OUT : Status.ERROR;
         enter(lab, grade(lab));
         you.failure = null;
-        forgetReports();
     }
 
-    /** Enters the late days that the platform does not tell, or sets a grade that has a result. */
+    /** Enters the late days that the platform does not tell, or sets a grade. */
     private void decide(String lab) {
         int student = random.nextInt(SemesterModel.STUDENTS);
         if (student == SemesterModel.WITHOUT_TIMES) {
-            model.labs.get(lab).enteredDays = random.nextInt(4);
+            enterAllDays(model.labs.get(lab));
         } else {
             model.labs.get(lab).percents.put(student, random.nextInt(101));
+            returned.allow(SemesterModel.id(student), lab);
         }
         changeRules();
     }
@@ -249,18 +316,20 @@ final class RandomSemester {
         log.add("change of the rules");
         writeRules("");
         assertFollowsModel("");
-        forgetReports();
     }
 
     /** A correction in points stops each command that would replace its result. The instructor then removes it. */
     private void correctInPoints(String lab) {
         int student = random.nextInt(SemesterModel.STUDENTS);
-        SemesterModel.Grade grade = model.grades(student).get(lab);
-        if (grade.upload() == null
-                || grade.cell().isEmpty()
-                || model.labs.get(lab).percents.containsKey(student)) {
+        Standing standing = you.table().rows().get(student).standings().get(lab);
+        if (standing.choice() == null
+                || standing.computed().isOpen()
+                || standing.isHeld()
+                || standing.computed().isSet()
+                || standing.choice().needsGrading()) {
             return;
         }
+        returned.allow(SemesterModel.id(student), lab);
         writeRules(correction(lab, student, "points = 25"));
         for (String command : List.of(
                 "regrade " + SemesterModel.id(student) + " --why appeal --lab " + lab,
@@ -268,14 +337,6 @@ final class RandomSemester {
             assertThat(you.run(2, command)).contains("a correction in points");
         }
         changeRules();
-    }
-
-    /** Begins the reports about changed grades anew, with today's grades. */
-    private void forgetReports() {
-        names.forEach(
-                lab -> you.path("results/" + lab + "/unreported.json").toFile().delete());
-        model.cells().forEach((who, cell) -> told.put(who, cell.isEmpty() ? null : cell));
-        toldOpen.clear();
     }
 
     private void writeRoster(SemesterModel.Lab lab) {
@@ -296,7 +357,8 @@ final class RandomSemester {
             uploads.removeIf(upload -> random.nextBoolean());
             for (int i = random.nextInt(3); i >= 0; i--) {
                 int code = unusedCode.remove(0);
-                int student = random.nextInt(SemesterModel.STUDENTS);
+                int student = random.nextInt(SemesterModel.STUDENTS - 1);
+                student += student == SemesterModel.WITH_GIT ? 1 : 0;
                 int daysLate = student == SemesterModel.WITHOUT_TIMES ? 0 : random.nextInt(6);
                 uploads.add(new SemesterModel.Upload(student, daysLate, code * 37 % 101, code));
             }
@@ -323,23 +385,32 @@ final class RandomSemester {
 
     private void interrupt(String lab) {
         you.gradingsLeft = random.nextInt(2);
-        String output = enter(lab, grade(lab));
+        enter(lab, grade(lab));
         you.gradingsLeft = Integer.MAX_VALUE;
-        if (you.exitCode == 0) {
-            assertChangesAreNamed(output);
-        }
-        model.cells().forEach((who, cell) -> told.putIfAbsent(who, cell.isEmpty() ? null : cell));
     }
 
     private void regrade(String lab) {
         int student = random.nextInt(SemesterModel.STUDENTS);
-        SemesterModel.Upload upload = model.grades(student).get(lab).upload();
-        if (upload != null) {
+        Standing standing = you.table().rows().get(student).standings().get(lab);
+        Choice choice = standing.choice();
+        if (choice != null
+                && choice.attempt().code() != null
+                && !standing.isHeld()
+                && new ResultFolder(you.path("results")).copies(lab).isCurrent(choice)) {
+            String source = SampleFiles.text(Iterables.getOnlyElement(you.table()
+                    .semester()
+                    .lab(lab)
+                    .store()
+                    .code(choice.attempt().code())
+                    .values()));
+            SemesterModel.Upload upload = Iterables.find(
+                    model.labs.get(lab).uploads, each -> source.contains("// " + each.code() + " points"));
             int code = unusedCode.remove(0);
             you.correct(lab, SemesterModel.id(student), code);
             model.labs.get(lab).corrections.put(upload, code);
             model.labs.get(lab).graders.put(code, you.strictness);
-            complete(lab, "regrade " + SemesterModel.id(student) + " --why appeal --lab " + lab);
+            returned.assertChangesAreNamed(
+                    enter(lab, "regrade " + SemesterModel.id(student) + " --why appeal --lab " + lab));
         }
     }
 
@@ -354,7 +425,8 @@ final class RandomSemester {
         assertThat(output.contains("different results"))
                 .as("%s%n%s", log, output)
                 .isEqualTo(hasConflict);
-        assertThat(you.exitCode).isEqualTo(hasConflict || output.contains("no result: ") ? 1 : 0);
+        assertThat(you.exitCode)
+                .isEqualTo(hasConflict || output.contains("no result: ") || output.contains("lab: held") ? 1 : 0);
     }
 
     /** The other machine has today's grader, whose results only fill gaps. Returns whether one contradicts a stored one. */
@@ -377,14 +449,15 @@ final class RandomSemester {
     private String complete(String lab, String command) {
         String output = enter(lab, command);
         assertThat(you.exitCode).as(output).isLessThan(2);
-        assertChangesAreNamed(output);
+        returned.assertChangesAreNamed(output);
         Map<String, String> files = you.files("results");
-        you.enter(command);
+        int exitCode = you.exitCode;
+        you.enter(command.replace(ACCEPT, ""));
+        you.exitCode = exitCode;
         assertThat(you.files("results"))
                 .as("after repeating the last of %s", log)
                 .isEqualTo(files);
-        assertThat(you.gradings).hasSize(command.startsWith("regrade") ? 1 : 0);
-        you.gradings.clear();
+        assertThat(you.gradings).isEmpty();
         return output;
     }
 
@@ -400,67 +473,61 @@ final class RandomSemester {
         String output = you.enter(command);
         SemesterModel.Lab lab = model.labs.get(name);
         for (List<Integer> codeAndSeed : you.gradings) {
-            (you.failure == null ? lab.gradings : lab.failures)
-                    .add(new SemesterModel.Grading(codeAndSeed.get(0), codeAndSeed.get(1), you.strictness));
+            if (you.failure == null) {
+                lab.gradings.add(new SemesterModel.Grading(codeAndSeed.get(0), codeAndSeed.get(1), you.strictness));
+            }
         }
+        Pattern.compile("accepted: (\\d+), (\\S+): ")
+                .matcher(output)
+                .results()
+                .forEach(line -> returned.allow(line.group(1), line.group(2)));
+        assertThat(command.contains(ACCEPT) || !output.contains("accepted: "))
+                .as(output)
+                .isTrue();
         you.gradings.clear();
         return output;
     }
 
-    private Map<String, String> cellsOfTable(Function<Row, Set<String>> labs) {
+    /** The cells of the table without the record, by a text such as {@code 1001, lab3}. */
+    private Map<String, String> computedCells() {
         Map<String, String> cells = new TreeMap<>();
-        for (Row row : you.table().rows()) {
-            labs.apply(row)
-                    .forEach(lab -> cells.put(
-                            row.name() + ", " + lab, row.grades().get(lab).text()));
-        }
+        you.table("results", NO_RECORD)
+                .rows()
+                .forEach(row -> row.grades().forEach((lab, grade) -> cells.put(row.name() + ", " + lab, grade.text())));
         return cells;
     }
 
     private void assertFollowsModel(String output) {
-        assertThat(cellsOfTable(row -> row.grades().keySet()))
-                .as("%s%n%s", log, output)
-                .isEqualTo(model.cells());
-        int exitCode = you.exitCode;
-        you.run("export --format gradescope --to exports");
-        for (String lab : model.labs.keySet()) {
-            String notes = you.run("table --gradebook book.csv --lab " + lab);
-            for (int student = 0; student < SemesterModel.STUDENTS; student++) {
-                String id = SemesterModel.id(student);
-                SemesterModel.Grade grade = model.grades(student).get(lab);
-                boolean isSet = model.labs.get(lab).percents.containsKey(student);
-                Path export = you.path("exports/" + lab + "/" + id + ".json");
-                assertThat(you.lines("book.csv")).as("%s", log).contains(id + "," + grade.cell());
-                if (grade.cell().isEmpty() || (grade.upload() == null && !isSet)) {
-                    assertThat(export).as("%s", log).doesNotExist();
-                } else {
-                    assertThat(Numbers.text(Json.read(export, JsonNode.class)
-                                    .get("score")
-                                    .asDouble()))
-                            .as("%s", log)
-                            .isEqualTo(grade.cell());
-                }
-                if (grade.cell().isEmpty() && grade.upload() != null) {
-                    assertThat(notes).as("%s", log).containsPattern(lab + " is open for [^(]*" + id);
-                }
+        Map<String, String> computed = computedCells();
+        List<Row> rows = you.table().rows();
+        for (int student = 0; student < SemesterModel.STUDENTS; student++) {
+            Row row = rows.get(student);
+            boolean hasHeldGrade = row.standings().values().stream().anyMatch(Standing::isHeld);
+            for (String lab : model.labs.keySet()) {
+                String who = row.name() + ", " + lab;
+                assertCell(student, lab, computed.get(who), who + " after " + log + "\n" + output);
+                assertThat(hasHeldGrade || row.grades().get(lab).text().equals(computed.get(who)))
+                        .as("%s after %s", who, log)
+                        .isTrue();
             }
         }
-        you.exitCode = exitCode;
     }
 
-    private void assertChangesAreNamed(String output) {
-        model.cells().forEach((who, cell) -> {
-            String old = cell.isEmpty() ? told.get(who) : told.put(who, cell);
-            if (!cell.isEmpty()) {
-                toldOpen.remove(who);
+    /** A grade that is not open is right, whatever the unknown days and the missing results are. */
+    private void assertCell(int student, String lab, String cell, String context) {
+        boolean isSet = model.labs.get(lab).percents.containsKey(student);
+        SemesterModel.Lab first = model.labs.get(model.labs.firstKey());
+        if (cell.isEmpty()) {
+            // the folder learns the maximum, of which a percentage is taken, from a result
+            assertThat(isSet ? you.table().max(lab) == 0 : model.mayBeOpen(student, lab))
+                    .as(context)
+                    .isTrue();
+        } else if (isSet || !first.percents.containsKey(student) || first.knowsAllOf(student)) {
+            for (int unknownDays : List.of(0, 1, 9)) {
+                assertThat(cell)
+                        .as(context)
+                        .isEqualTo(model.grades(student, unknownDays).get(lab).cell());
             }
-            if (old == null || old.equals(cell) || (cell.isEmpty() && !toldOpen.add(who))) {
-                assertThat(output).as("%s", log).doesNotContain(who + ": ");
-            } else {
-                assertThat(output)
-                        .as("%s", log)
-                        .contains(who + ": " + old + " -> " + (cell.isEmpty() ? "open" : cell) + " (");
-            }
-        });
+        }
     }
 }

@@ -1,37 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.table.Numbers;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
- * What the grades of a semester must be, without any files. A submission may be 3 days late, a day costs 10%, and each
- * student has one free day. The code of an upload is the number of points that it earns with the seed 1 and
- * the first grader. A later grader is known by its strictness, which is the number of points that it gives less.
- *
- * <p>One more student works alone, and the platform only marks that student's uploads as late. A grade is open, which is an
- * empty cell, while its result, its late days or its free days are unknown. A grade that the instructor has set is final.
+ * What the grades of a semester must be once everything is known, without any files. A submission may be 3 days late, a day
+ * costs 10%, and each student has one free day. The code of an upload is the percentage of all points that it earns with the seed 1
+ * and the first grader. A later grader is known by its strictness, which is the percentage that it gives less.
  */
 final class SemesterModel {
     static final int STUDENTS = 5;
 
-    /** The student whose uploads have no time. */
+    /** The student who works alone, and hands in a Git repository. */
+    static final int WITH_GIT = STUDENTS - 2;
+
+    /** The student who works alone, and whose uploads the platform only marks as late. */
     static final int WITHOUT_TIMES = STUDENTS - 1;
+
+    /** An extension ends with this minute after 10:00, so it divides the uploads of its last day. */
+    static final int LAST_MINUTE_OF_EXTENSION = 50;
 
     /** {@code minute} is unique, and orders the uploads of a day. */
     record Upload(int student, int daysLate, int minute, int code) {}
 
     record Grading(int code, int seed, int strictness) {}
+
+    /** {@code upload} is null if nothing was handed in. */
+    record Grade(Upload upload, String cell) {}
 
     /** What is known about one lab. */
     static final class Lab {
@@ -42,17 +45,20 @@ final class SemesterModel {
         /** By the code, the strictness of the grader whose result counts, or will count. */
         final Map<Integer, Integer> graders = new HashMap<>();
 
-        /** The gradings that have come to no verdict. */
-        final Set<Grading> failures = new HashSet<>();
-
         /** The grades that the instructor has set, in percent, by student. */
         final Map<Integer, Integer> percents = new HashMap<>();
 
-        /** The late days of the student {@link #WITHOUT_TIMES}; null until the instructor enters them. */
-        Integer enteredDays;
+        /** The late day on which the extension of a student ends. */
+        final Map<Integer, Integer> extensions = new HashMap<>();
+
+        /** The late days that the instructor has entered for the uploads of {@link #WITHOUT_TIMES}. */
+        final Map<Upload, Integer> enteredDays = new HashMap<>();
 
         /** The points that make 100%: the maximum, or the bonus if the assignment has only a bonus. */
         int outOf;
+
+        /** The maximum and the bonus. */
+        int allPoints;
 
         List<Integer> teams;
         int seed;
@@ -66,7 +72,7 @@ final class SemesterModel {
         }
 
         int points(int code, int strictness) {
-            return Math.max(0, code - seed + 1 - strictness);
+            return Math.max(0, code - seed + 1 - strictness) * allPoints / 100;
         }
 
         /** Lets a grader count for the code without a result, or for all code if the instructor asks for it. */
@@ -77,10 +83,40 @@ final class SemesterModel {
                 }
             }
         }
-    }
 
-    /** {@code upload} is null if nothing was handed in. */
-    record Grade(Upload upload, String cell) {}
+        /** The last upload of each day, by the class's deadline and by the student's; the oldest first. */
+        List<Upload> candidates(int student) {
+            List<Upload> own = uploads.stream()
+                    .filter(each -> teams.get(each.student()).equals(teams.get(student)))
+                    .sorted(Comparator.comparing(Upload::daysLate).thenComparing(Upload::minute))
+                    .toList();
+            Map<String, Upload> lastByDay = new HashMap<>();
+            for (Upload upload : own) {
+                lastByDay.put("class " + upload.daysLate(), upload);
+                lastByDay.put("own " + daysLate(student, upload, 0), upload);
+            }
+            return student == WITHOUT_TIMES
+                    ? own
+                    : own.stream().filter(lastByDay::containsValue).toList();
+        }
+
+        int daysLate(int student, Upload upload, int unknownDays) {
+            if (student == WITHOUT_TIMES) {
+                return enteredDays.getOrDefault(upload, unknownDays);
+            }
+            Integer end = extensions.get(student);
+            return end == null
+                    ? upload.daysLate()
+                    : Math.max(0, upload.daysLate() - end + (upload.minute() > LAST_MINUTE_OF_EXTENSION ? 1 : 0));
+        }
+
+        /** Whether the results folder has the points and the days of all candidates. */
+        boolean knowsAllOf(int student) {
+            return candidates(student).stream()
+                    .allMatch(upload ->
+                            isGraded(codeOf(upload)) && (student != WITHOUT_TIMES || enteredDays.containsKey(upload)));
+        }
+    }
 
     final SortedMap<String, Lab> labs;
 
@@ -88,65 +124,42 @@ final class SemesterModel {
         labs = new TreeMap<>(Comparator.comparing(order::indexOf));
     }
 
-    Map<String, Grade> grades(int student) {
+    /** The grades of {@code student} if each upload whose days are not entered is {@code unknownDays} late. */
+    Map<String, Grade> grades(int student, int unknownDays) {
         Map<String, Grade> grades = new TreeMap<>();
-        Set<Integer> freeDays = Set.of(1); // all numbers that are possible
+        int freeDays = 1;
         for (String name : labs.keySet()) {
             Lab lab = labs.get(name);
-            Upload upload = uploadOf(student, lab);
-            boolean isSet = lab.percents.containsKey(student);
-            Set<String> cells = new HashSet<>();
-            Set<Integer> left = new HashSet<>(upload == null ? freeDays : Set.of());
-            for (int available : upload == null ? Set.<Integer>of() : freeDays) {
-                boolean hasDays = student != WITHOUT_TIMES || lab.enteredDays != null;
-                int days =
-                        student == WITHOUT_TIMES ? Objects.requireNonNullElse(lab.enteredDays, 0) : upload.daysLate();
+            Upload best = null;
+            int bestTenths = 0;
+            int usedDays = 0;
+            for (Upload upload : lab.candidates(student)) {
+                int days = lab.daysLate(student, upload, unknownDays);
+                int free = Math.min(days, freeDays);
                 int code = lab.codeOf(upload);
-                boolean isKnown = hasDays && lab.isGraded(code);
-                int points = days > 3 ? 0 : lab.points(code, lab.graders.get(code));
-                int free = days > 3 || (isKnown && points == 0) ? 0 : Math.min(available, days);
-                cells.add(isKnown ? Numbers.text(points * (10 - days + free) / 10.0) : "");
-                left.add(available - free);
-                if (!isKnown && !isSet) {
-                    left.addAll(hasDays ? List.of(available) : List.of(available, 0));
+                int tenths = days > 3 ? 0 : lab.points(code, lab.graders.get(code)) * (10 - days + free);
+                if (best == null || tenths > bestTenths) {
+                    best = upload;
+                    bestTenths = tenths;
+                    usedDays = tenths == 0 ? 0 : free;
                 }
             }
-            freeDays = left;
-            String cell = upload == null ? "0" : cells.size() == 1 ? Iterables.getOnlyElement(cells) : "";
-            if (isSet) {
-                cell = knowsMaximum(lab) ? Numbers.text(lab.outOf * (double) lab.percents.get(student) / 100) : "";
-            }
-            grades.put(name, new Grade(upload, cell));
+            freeDays -= usedDays;
+            Integer percent = lab.percents.get(student);
+            grades.put(
+                    name,
+                    new Grade(
+                            best,
+                            Numbers.text(percent == null ? bestTenths / 10.0 : lab.outOf * (double) percent / 100)));
         }
         return grades;
     }
 
-    private static Upload uploadOf(int student, Lab lab) {
-        return lab.uploads.stream()
-                .filter(each -> lab.teams.get(each.student()).equals(lab.teams.get(student)))
-                .max(Comparator.comparing((Upload each) -> each.daysLate() <= 3)
-                        .thenComparing(Upload::daysLate)
-                        .thenComparing(Upload::minute))
-                .orElse(null);
-    }
-
-    /** The results folder learns the points of an assignment from a result. */
-    private static boolean knowsMaximum(Lab lab) {
-        return IntStream.range(0, STUDENTS)
-                .mapToObj(student -> uploadOf(student, lab))
-                .filter(Objects::nonNull)
-                .map(lab::codeOf)
-                .anyMatch(code -> lab.isGraded(code)
-                        || lab.failures.contains(new Grading(code, lab.seed, lab.graders.get(code))));
-    }
-
-    /** The cells of the table, by a text such as {@code 1001, lab3}. */
-    Map<String, String> cells() {
-        Map<String, String> cells = new TreeMap<>();
-        IntStream.range(0, STUDENTS)
-                .forEach(student ->
-                        grades(student).forEach((lab, grade) -> cells.put(id(student) + ", " + lab, grade.cell())));
-        return cells;
+    /** Whether the grade can depend on something unknown, in this lab or through the free days of an earlier one. */
+    boolean mayBeOpen(int student, String name) {
+        return labs.entrySet().stream()
+                .filter(lab -> labs.comparator().compare(lab.getKey(), name) <= 0)
+                .anyMatch(lab -> !lab.getValue().knowsAllOf(student));
     }
 
     static String id(int student) {

@@ -12,7 +12,7 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
 /**
- * In a {@link RandomSemester}, the table is that of a simple model, each changed grade is reported once, repeating a command
+ * In a {@link RandomSemester}, the table is that of a simple model, no returned grade changes unasked, repeating a command
  * changes nothing, and a command for one lab changes nothing of another. The grader is updated in mid-semester, which
  * changes no grade without {@code --change-settings} or a regrade. Most semesters have a random course file.
  * {@code TranscriptsTest} checks the maxima of the same courses with real gradings, and in the commands of students.
@@ -25,7 +25,7 @@ class SemesterPropertyTest {
 
     @Tag("ci")
     @Example
-    void aShareOfABonusStaysSetWhileNoResultHasAVerdict() {
+    void aSemesterWithAnAssignmentThatHasOnlyABonusFollowsTheModel() {
         play(-8942, 20);
     }
 

@@ -12,6 +12,8 @@ import org.dhatim.fastexcel.Worksheet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each lab has its own students and teams. */
 class TeamsTest {
@@ -30,15 +32,16 @@ class TeamsTest {
     void newTeamsMoveNoPenaltyOrResultOfAnEarlierLab() {
         you.put("in/1004.zip", 100);
         you.run("grade lab3 in --roster roster.csv");
-        you.rules("late.percent-per-day = 10", "days-late.lab3.Red = 3");
+        you.rules("late.percent-per-day = 10", "days-late.lab3.Red = 3", "[days-late.lab4]");
         you.run("grade lab4 next --roster later.csv");
         assertThat(you.grades("lab3")).isEqualTo("70,70,100,100");
         you.run("grade lab3 in");
         assertThat(you.run("grade lab3 in --roster later.csv")).contains("lab3 keeps its teams");
         assertThat(you.grades("lab3")).isEqualTo("70,70,100,100");
         assertThat(you.grades("lab4")).isEqualTo("50,0,50,0");
+        you.returnGrades();
         assertThat(you.run("grade lab3 in --roster later.csv --teams Team --accept-changes"))
-                .contains("1002, lab3: 70 -> 100 (in the team Blue");
+                .contains("1002, lab3: 70 -> 100 (handed in as a team (Blue)");
     }
 
     @Test
@@ -55,6 +58,7 @@ class TeamsTest {
         you.run("grade lab3 in --roster roster.csv");
         assertThat(you.run("grade lab3 in --roster plain.csv")).contains("no longer in the roster: 1003");
         assertThat(you.grades("lab3")).isEqualTo("100,100,0");
+        you.returnGrades();
         assertThat(you.run("grade lab3 in --teams none --accept-changes")).contains("1002, lab3: 100 -> 0");
     }
 
@@ -116,12 +120,30 @@ class TeamsTest {
         assertThat(you.grades("lab3")).isEqualTo("100,100,0");
     }
 
-    @Test
-    void groupsWhoseMembersHandInDifferentCodeAreNotTakenForTeams() {
+    @ParameterizedTest
+    @CsvSource({"Group, '100,100'", "none, '100,0'"})
+    void aColumnThatMayListTutorialsIsAskedAboutOnce(String answer, String grades) {
         you.write("roster.csv", "ID,Group", "1001,Monday", "1002,Monday");
-        you.put("in/1002.zip", 10);
         assertThat(you.run(2, "grade lab3 in --roster roster.csv")).contains("--teams none");
         assertThat(you.path("results")).doesNotExist();
+
+        you.run("grade lab3 in --roster roster.csv --teams " + answer);
+        you.run("grade lab4 next --roster roster.csv");
+        assertThat(you.grades("lab3")).isEqualTo(grades);
+        assertThat(you.grades("lab4")).isEqualTo(grades.replace("100", "50"));
+    }
+
+    @Test
+    void severalRostersFormOneClassAndNoneRemovesGradedStudentsSilently() {
+        you.write("other.csv", "Team,ID", "Green,2001", "Green,2002");
+        you.put("more/2001.zip", 70);
+        you.run("grade lab3 in --roster roster.csv");
+        assertThat(you.run(2, "grade lab3 more --roster other.csv --accept-changes"))
+                .contains("all sections");
+
+        you.run("grade lab3 more --roster roster.csv --roster other.csv");
+        assertThat(you.grades("lab3")).isEqualTo("100,100,0,0,70,70");
+        assertThat(you.run("grade lab4 next --roster roster.csv")).contains("lab: gradebooks now leave out 2001; 2002");
     }
 
     @Test

@@ -98,7 +98,7 @@ class UpdatedGraderTest {
 
         you.put("late/1001.zip", 79);
         you.run("grade lab3 late --accept-changes");
-        you.run("grade lab3 --change-settings --seed 11");
+        you.run("grade lab3 --change-settings --seed 11 --accept-changes");
         you.run("feedback --no-diagrams");
         assertThat(you.path("results/feedback/1001.html"))
                 .content()
@@ -108,6 +108,7 @@ class UpdatedGraderTest {
 
     @Test
     void aRegradeSaysThatItUsesAnotherGrader() {
+        you.returnGrades();
         assertThat(you.run("regrade 1001 --why appeal")).contains("the regrade uses today's", "80 -> 70");
     }
 }

@@ -1,11 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.submission;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.google.common.base.Ascii;
+import java.time.Instant;
+
 /**
- * The last commit that has changed the code of a Git repository.
+ * A commit that has changed the code of a Git repository.
  *
- * @param id its abbreviated hash
+ * @param id its hash, which is abbreviated in some stored attempts
  * @param time the date of the committer, in ISO 8601 and UTC
- * @param hasPredecessor whether an earlier commit has changed the code, too
  */
-public record Commit(String id, String time, boolean hasPredecessor) {}
+@JsonIgnoreProperties("hasPredecessor") // stored commits may have this key
+public record Commit(String id, String time) {
+    /** Stands for all commits that a shallow clone lacks. Any of them may have been in time. */
+    public static final Commit CUT_OFF = new Commit("", Instant.EPOCH.toString());
+
+    private static final int SHORT_ID_LENGTH = 7;
+
+    /** The beginning of the hash, as Git shows it. */
+    public String shortId() {
+        return Ascii.truncate(id, SHORT_ID_LENGTH, "");
+    }
+}

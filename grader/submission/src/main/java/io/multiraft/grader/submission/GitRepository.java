@@ -4,7 +4,6 @@ package io.multiraft.grader.submission;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.launcher.RunningTime;
-import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -16,17 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads a Git repository that has no working tree, for example a copy made with {@code git clone --bare}.
+ * Runs Git on a repository that a student has handed in.
  *
  * <p>The configuration of a repository can make Git start programs, and other files of the repository can refer to
  * somebody else's repository. Git therefore works on a temporary repository. It has its own configuration and a copy of
@@ -36,8 +30,7 @@ final class GitRepository {
     private static final List<String> REF_PATHS = List.of("HEAD", "packed-refs", "refs", "reftable", "shallow");
     private static final long MAX_REF_BYTES = 10_000_000;
     private static final int MAX_CONFIGURATION_BYTES = 100_000;
-    private static final int MAX_OUTPUT_BYTES = 300;
-    private static final Pattern COMMIT = Pattern.compile("(\\p{XDigit}+) (\\d{1,11})");
+    private static final int MAX_OUTPUT_BYTES = 1_000_000;
     private static final Pattern SHA_256 = Pattern.compile("(?i)objectformat\\s*=\\s*\"?sha256");
 
     /**
@@ -71,11 +64,17 @@ final class GitRepository {
     /** Adds the source files in the last commit of the current branch to {@code sources}. */
     static void readLastCommit(Path repository, SourceFiles sources, Duration timeLimit)
             throws RejectedSubmissionException {
+        readCommit(repository, "HEAD", sources, timeLimit);
+    }
+
+    /** Adds the source files in {@code commit} to {@code sources}. */
+    static void readCommit(Path repository, String commit, SourceFiles sources, Duration timeLimit)
+            throws RejectedSubmissionException {
         try (TemporaryFolder folder = new TemporaryFolder("lab-git-")) {
             // Git begins the archive of a commit with its own header. The archive of a tree would begin with a file
             // name, which a student could make look like the start of another, compressed archive.
             readArchive(
-                    start(repository, folder.path(), timeLimit, "archive", "--format=tar", "HEAD^{commit}"),
+                    start(repository, folder.path(), timeLimit, "archive", "--format=tar", commit + "^{commit}"),
                     sources,
                     timeLimit);
         } catch (IOException | UncheckedIOException e) {
@@ -83,60 +82,29 @@ final class GitRepository {
         }
     }
 
-    /** Some of the branches with commits that the current one lacks; none if Git cannot tell. */
-    static List<String> unmergedBranches(Path repository) {
-        return linesOf(
-                repository,
-                List.of(
-                        "for-each-ref",
-                        "--no-merged=HEAD",
-                        "--count=3",
-                        "--format=%(refname:short)",
-                        "refs/heads",
-                        "refs/remotes/origin"));
-    }
-
-    /** The last commit of the current branch that has changed a file which matches one of the {@code patterns}; empty if Git cannot tell. */
-    static Optional<Commit> lastChangeOf(Path repository, Collection<String> patterns) {
-        List<String> arguments = new ArrayList<>(List.of("log", "--max-count=2", "--format=%h %ct", "HEAD", "--"));
-        patterns.forEach(pattern -> arguments.add(":(top)" + pattern));
-        List<String> commits = linesOf(repository, arguments);
-        return commits.stream()
-                .limit(1)
-                .map(COMMIT::matcher)
-                .filter(Matcher::matches)
-                .map(commit -> new Commit(
-                        commit.group(1),
-                        Instant.ofEpochSecond(Long.parseLong(commit.group(2))).toString(),
-                        commits.size() > 1))
-                .findFirst();
-    }
-
-    /** The pattern that matches only {@code path}. */
-    static String escaped(String path) {
-        return path.replaceAll("[*?\\[\\\\]", "\\\\$0");
-    }
-
-    /** The beginning of what a command of Git prints; nothing if it fails. */
-    private static List<String> linesOf(Path repository, List<String> arguments) {
+    /** What a command of Git prints. */
+    static List<String> linesOf(Path repository, String... arguments) throws RejectedSubmissionException {
         try (TemporaryFolder folder = new TemporaryFolder("lab-git-")) {
-            Process git = start(repository, folder.path(), TIME_LIMIT, arguments.toArray(String[]::new));
+            Process git = start(repository, folder.path(), TIME_LIMIT, arguments);
             try (InputStream lines = git.getInputStream()) {
-                return new String(lines.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8)
-                        .lines()
-                        .map(UntrustedText::printable)
-                        .toList();
+                byte[] output = lines.readNBytes(MAX_OUTPUT_BYTES);
+                if (output.length == MAX_OUTPUT_BYTES || git.onExit().join().exitValue() != 0) {
+                    throw new IOException();
+                }
+                return new String(output, StandardCharsets.UTF_8).lines().toList();
             } finally {
                 git.destroyForcibly();
             }
-        } catch (IOException | UncheckedIOException | RejectedSubmissionException e) {
-            return List.of(); // a working tree can be graded without its history
+        } catch (IOException | UncheckedIOException e) {
+            throw new RejectedSubmissionException(Text.of("feedback.unreadable-history"));
         }
     }
 
     private static void requireSelfContained(Path repository) throws IOException, RejectedSubmissionException {
         try (Stream<Path> files = Files.walk(repository)) {
-            if (files.anyMatch(GitRepository::isLinkOrSpecialFile)
+            // hooks are often links, and Git never sees them
+            if (files.filter(file -> !file.startsWith(repository.resolve("hooks")))
+                            .anyMatch(GitRepository::isLinkOrSpecialFile)
                     || Files.exists(repository.resolve("objects/info/alternates"))) {
                 throw new RejectedSubmissionException(Text.of("feedback.incomplete-repository"));
             }

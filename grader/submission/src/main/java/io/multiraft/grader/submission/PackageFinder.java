@@ -8,7 +8,6 @@ import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +49,6 @@ final class PackageFinder {
     private final Map<String, Declaration> declarations = new HashMap<>();
     private final Map<String, String> chosenFolders = new HashMap<>();
     private final List<Text> remarks = new ArrayList<>();
-    private final Set<String> usedPaths = new TreeSet<>();
 
     /** {@code home} is the root of the repository with the skeletons and the given code. */
     PackageFinder(SortedMap<String, byte[]> submitted, Path home) {
@@ -89,23 +87,13 @@ final class PackageFinder {
                 .limit(3)
                 .forEach(path -> remarks.add(Text.of("feedback.copy-not-used", path)));
         files.keySet().retainAll(selected);
-        selected.forEach(path -> usedPaths.add(folder + path));
+
         return files;
     }
 
     /** The root of the repository from which {@link #filesOf} has taken {@code lab}. */
     String chosenRoot(String lab) {
         return rootOf(chosenFolders.getOrDefault(lab, ""), lab);
-    }
-
-    /** The paths in the submission of all that {@link #filesOf} has returned. */
-    Set<String> usedPaths() {
-        return usedPaths;
-    }
-
-    /** The folders of the packages that {@link #filesOf} has returned. */
-    Collection<String> usedFolders() {
-        return chosenFolders.values();
     }
 
     static boolean isBackup(String folder) {

@@ -5,22 +5,13 @@ import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The source files and runs of one submission, by path. All other files are ignored. The number and size of the source
@@ -34,75 +25,15 @@ final class SourceFiles {
 
     private final SortedMap<String, byte[]> contents = new TreeMap<>();
     private final List<Text> problems = new ArrayList<>();
-    private final List<Text> remarks = new ArrayList<>();
+
     private long totalBytes;
-    private Path repository;
-    private String workingTree;
+    private String fileWithLink;
 
-    /** What the instructor should know, although all files were read. */
-    List<Text> remarks() {
-        return Collections.unmodifiableList(remarks);
-    }
-
-    void addRemark(Text remark) {
-        remarks.add(remark);
-    }
-
-    /** Names the Git repository with these files, and the path of its working tree; null if the files are those of its last commit. */
-    void setRepository(Path gitFolder, String pathOfWorkingTree) {
-        repository = gitFolder;
-        workingTree = pathOfWorkingTree;
-    }
-
-    /**
-     * The last commit that has changed the files at these {@code paths}, or has deleted one in the {@code folders} of
-     * their packages. It is empty unless all of this is committed.
-     */
-    Optional<Commit> lastCommitOf(Set<String> paths, Collection<String> folders) {
-        String prefix = Objects.requireNonNullElse(workingTree, "");
-        if (repository == null
-                || paths.isEmpty()
-                || !paths.stream().allMatch(path -> path.startsWith(prefix))
-                || (workingTree != null && !areCommitted(paths, folders))) {
-            return Optional.empty();
-        }
-        List<String> patterns = Stream.concat(
-                        paths.stream()
-                                .filter(path -> path.endsWith(RunFile.EXTENSION))
-                                .map(path -> GitRepository.escaped(path.substring(prefix.length()))),
-                        folders.stream()
-                                .filter(folder -> folder.startsWith(prefix))
-                                .map(folder -> GitRepository.escaped(folder.substring(prefix.length())) + "*.java"))
-                .toList();
-        return GitRepository.lastChangeOf(repository, patterns);
-    }
-
-    /** Git may change the line ends of a working tree. */
-    private boolean areCommitted(Set<String> paths, Collection<String> folders) {
-        SourceFiles lastCommit = new SourceFiles();
-        try {
-            GitRepository.readLastCommit(repository, lastCommit, GitRepository.TIME_LIMIT);
-        } catch (RejectedSubmissionException e) {
-            return false;
-        }
-        Map<String, byte[]> committed = new HashMap<>();
-        lastCommit.contents.forEach((path, content) -> committed.put(workingTree + path, content));
-        boolean lacksFile = committed.keySet().stream()
-                .anyMatch(
-                        path -> !contents.containsKey(path) && folders.stream().anyMatch(path::startsWith));
-        return !lacksFile
-                && paths.stream()
-                        .allMatch(path -> committed.containsKey(path)
-                                && linesOf(contents.get(path)).equals(linesOf(committed.get(path))));
-    }
-
-    private static List<String> linesOf(byte[] content) {
-        return new String(content, StandardCharsets.ISO_8859_1).lines().toList();
-    }
-
-    /** Why archives within the submission were not read, one line each. */
+    /** Why code of the submission may be missing, one line each. */
     List<Text> problems() {
-        return Collections.unmodifiableList(problems);
+        return problems.isEmpty() && isEmpty() && fileWithLink != null
+                ? List.of(Links.problem(fileWithLink))
+                : Collections.unmodifiableList(problems);
     }
 
     void addProblem(Text problem) {
@@ -118,11 +49,14 @@ final class SourceFiles {
         return contents.keySet().stream().allMatch(path -> path.endsWith(RunFile.EXTENSION));
     }
 
-    /** Adds the file {@code name} if it is a source file. Only then is its content read. */
+    /** Adds the file {@code name} if it is a source file. Of other files, only links are noted. */
     void add(String name, InputStream content) throws IOException, RejectedSubmissionException {
         String path = name.replaceFirst("(?i)\\.run(\\.txt)?$", RunFile.EXTENSION); // Notepad adds its own extension
         List<String> segments = segments(path);
         if (!isSourceFile(segments)) {
+            if (fileWithLink == null && isEmpty() && !isGeneratedOrHidden(segments) && Links.isIn(path, content)) {
+                fileWithLink = path;
+            }
             return;
         }
         if (segments.contains("..")) {

@@ -15,13 +15,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -33,10 +31,8 @@ import java.util.stream.Stream;
  * @param remarks what the instructor should know, for example about a copy that was not used
  * @param packedIn the folders and archives within the submission that contain all of its source files, as a path
  * @param isRepository whether the submission also contains given code
- * @param commit the last commit that has changed the files; null unless they are committed in a Git repository
  */
-public record StudentCode(
-        SortedMap<String, byte[]> files, List<Text> remarks, String packedIn, boolean isRepository, Commit commit) {
+public record StudentCode(SortedMap<String, byte[]> files, List<Text> remarks, String packedIn, boolean isRepository) {
     private static final int MAX_NAME_BYTES = 200;
 
     /** Limits the depth of paths: two bytes of a path are enough to create a folder that takes kilobytes on disk. */
@@ -44,7 +40,7 @@ public record StudentCode(
 
     /** Code that does not come from a single folder or archive. */
     public StudentCode(SortedMap<String, byte[]> files, List<Text> remarks) {
-        this(files, remarks, "", /* isRepository= */ false, /* commit= */ null);
+        this(files, remarks, "", /* isRepository= */ false);
     }
 
     /**
@@ -85,7 +81,7 @@ public record StudentCode(
         return find(LooseFiles.read(files), scope);
     }
 
-    private static StudentCode find(SourceFiles sources, Scope scope) throws RejectedSubmissionException {
+    static StudentCode find(SourceFiles sources, Scope scope) throws RejectedSubmissionException {
         String lab = scope.lastLab();
         PackageFinder finder = new PackageFinder(sources.contents(), scope.home());
         SortedMap<String, byte[]> code = new TreeMap<>();
@@ -98,7 +94,7 @@ public record StudentCode(
         requireValidNames(code);
         List<Text> remarks = new ArrayList<>(finder.remarks());
         remarks.addAll(answers.remarks());
-        remarks.addAll(sources.remarks());
+
         sources.problems().stream()
                 .limit(3)
                 .map(problem -> problem.withStrings(UntrustedText::printable))
@@ -111,18 +107,12 @@ public record StudentCode(
                     .toList();
             remarks.add(Text.of("feedback.given-code-not-used", Text.list(names)));
         }
-        Set<String> used = new TreeSet<>(finder.usedPaths());
-        sources.contents().forEach((path, content) -> {
-            if (answers.answers().values().stream().anyMatch(answer -> Arrays.equals(answer, content))) {
-                used.add(path);
-            }
-        });
+
         StudentCode found = new StudentCode(
                 code,
                 remarks,
                 commonFolder(sources.contents().keySet()),
-                sources.contents().keySet().stream().anyMatch(GivenSources::isGivenSourceInAnyFolder),
-                sources.lastCommitOf(used, finder.usedFolders()).orElse(null));
+                sources.contents().keySet().stream().anyMatch(GivenSources::isGivenSourceInAnyFolder));
         if (!scope.accepts(found) && !sources.problems().isEmpty()) {
             throw new RejectedSubmissionException(sources.problems().get(0));
         }

@@ -15,6 +15,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Reads the source files of a submission: a folder, an archive, or a Git repository without a working tree. */
 final class SubmissionReader {
@@ -63,24 +64,25 @@ final class SubmissionReader {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        boolean isBare = sources.isEmpty() && !content.repositories.isEmpty();
-        if (isBare) {
+        if (sources.isEmpty() && !content.repositories.isEmpty()) {
             GitRepository.readLastCommit(
                     requireValidEncoding(content.repositories.get(0)), sources, GitRepository.TIME_LIMIT);
         } else {
             readArchives(folder, content.archives, sources);
         }
-        content.repositories.stream()
-                .limit(1)
-                .filter(repository -> !repository.toString().contains(REPLACEMENT_CHARACTER))
-                .forEach(repository -> {
-                    String root = FileAccess.relativePath(folder, repository).replaceFirst("[^/]*$", "");
-                    sources.setRepository(repository, isBare ? null : root);
-                    List<String> branches = GitRepository.unmergedBranches(repository);
-                    if (!branches.isEmpty()) {
-                        sources.addRemark(Text.of("feedback.unmerged-branches", String.join(", ", branches)));
-                    }
-                });
+    }
+
+    /** The first Git repository in {@code path}; empty if this is no folder, or has none. */
+    static Optional<Path> repositoryIn(Path path) throws RejectedSubmissionException {
+        FolderContent content = new FolderContent();
+        try {
+            Files.walkFileTree(path, content);
+        } catch (IOException e) {
+            throw new RejectedSubmissionException(Text.of("feedback.unreadable-history"));
+        }
+        return content.repositories.isEmpty()
+                ? Optional.empty()
+                : Optional.of(requireValidEncoding(content.repositories.get(0)));
     }
 
     /** A jar is opened only if it is all there is. */

@@ -2,16 +2,19 @@
 package io.multiraft.grader.classroom.cli;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** The option with which an instructor lets existing grades change. */
+/** The option with which an instructor lets held grades change. */
 final class AcceptOption {
     static final String NAME = "--accept-changes";
 
@@ -22,13 +25,10 @@ final class AcceptOption {
         return who != null;
     }
 
-    /** Whether the grades of a row of {@code table} may change. A team is one of the assignment {@code lab}. */
-    Predicate<Row> rowsIn(GradeTable table, String lab) {
-        if (who == null || who.isEmpty()) {
-            return row -> isUsed();
-        }
+    /** The rows of {@code table} that the option names. A team is one of the assignment {@code lab}. */
+    Predicate<Row> namedIn(GradeTable table, String lab) {
         Set<String> keys = new HashSet<>();
-        for (String name : Splitter.on(',').trimResults().omitEmptyStrings().split(who)) {
+        for (String name : Splitter.on(',').trimResults().omitEmptyStrings().split(Strings.nullToEmpty(who))) {
             List<Row> rows = table.named(name, lab);
             if (rows.isEmpty()) {
                 throw new IllegalArgumentException(
@@ -39,16 +39,19 @@ final class AcceptOption {
         return row -> keys.contains(row.name());
     }
 
-    /** The lines that list the {@code changes} which a command has left out; {@code hasStoredRest} if it has made all others. */
-    static List<String> report(List<String> changes, boolean hasStoredRest) {
-        List<String> lines = new ArrayList<>();
-        lines.add("grades that would change, and stay as they are: " + changes.size());
-        lines.addAll(changes);
-        if (!hasStoredRest) {
-            lines.add("The other changes depend on these, so no grade has changed.");
+    /** The rows whose changes are accepted. A team has one upload, so a change for one member is accepted for all. */
+    Predicate<Row> acceptedIn(GradeTable table, String lab) {
+        if (Strings.isNullOrEmpty(who)) {
+            return row -> isUsed();
         }
-        lines.add("To accept them, repeat this command with " + NAME + ", or with " + NAME
-                + "=ID,ID for some. Nothing is graded twice.");
-        return lines;
+        Predicate<Row> isNamed = namedIn(table, lab);
+        Function<Row, Optional<String>> teamOf =
+                row -> Optional.ofNullable(row.standings().get(lab).choice())
+                        .map(choice -> choice.arrival().team());
+        Set<String> teams = table.rows().stream()
+                .filter(isNamed)
+                .flatMap(row -> teamOf.apply(row).stream())
+                .collect(Collectors.toSet());
+        return isNamed.or(row -> teamOf.apply(row).filter(teams::contains).isPresent());
     }
 }

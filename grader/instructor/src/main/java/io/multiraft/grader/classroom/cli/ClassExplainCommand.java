@@ -4,10 +4,7 @@ package io.multiraft.grader.classroom.cli;
 import io.multiraft.grader.classroom.table.Explanation;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import io.multiraft.grader.classroom.table.GradingRules;
-import io.multiraft.grader.classroom.table.OutdatedWork;
 import io.multiraft.grader.launcher.ExitCode;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.options.Subcommand;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -22,15 +19,12 @@ final class ClassExplainCommand extends Subcommand {
     private String who;
 
     @Mixin
-    private ClassOptions options;
-
-    @Mixin
-    private RulesOptions rulesOptions;
+    private RulesOptions options;
 
     @Override
     public Integer call() {
-        GradingRules rules = rulesOptions.rules(options.results());
-        GradeTable table = rulesOptions.table(options.results());
+        ClassState state = options.state(this::printNotice);
+        GradeTable table = state.completeTable(state.results().readGraded());
         List<Row> rows = table.labs().stream()
                 .flatMap(lab -> table.named(who, lab).stream())
                 .distinct()
@@ -41,9 +35,9 @@ final class ClassExplainCommand extends Subcommand {
             throw new IllegalArgumentException(who + " is a team; name one of "
                     + rows.stream().map(Row::name).collect(Collectors.joining(", ")));
         }
-        Explanation.lines(options.results(), table, rules, rows.get(0)).forEach(this::printLine);
+        Explanation.lines(options.results(), table, state.rules(), rows.get(0)).forEach(this::printLine);
         out().flush();
-        OutdatedWork.notes(LabHome.path(), options.results(), table).forEach(this::printNotice);
+        state.printOutdated(table);
         return ExitCode.OK;
     }
 }

@@ -31,10 +31,7 @@ final class ClassExportCommand extends Subcommand {
     private ExportFormat format;
 
     @Mixin
-    private ClassOptions options;
-
-    @Mixin
-    private RulesOptions rules;
+    private RulesOptions options;
 
     @Option(names = "--to", paramLabel = "DIR")
     private Path target;
@@ -43,7 +40,8 @@ final class ClassExportCommand extends Subcommand {
     public Integer call() {
         ResultFolder results = options.results();
         Path folder = target == null ? results.root().resolve("exports").resolve(format.toString()) : target;
-        GradeTable table = rules.table(results);
+        ClassState state = options.state(this::printNotice);
+        GradeTable table = state.completeTable(results.readGraded());
         table.notes().forEach(this::printNotice);
         if (format == ExportFormat.CLASSROOM50
                 && table.rows().stream().filter(row -> !row.choices().isEmpty()).count() > 1) {
@@ -53,7 +51,8 @@ final class ClassExportCommand extends Subcommand {
         }
         ExportFormat.Context context =
                 new ExportFormat.Context(ClassOptions.hiddenTests(table.semester()), System.getenv(), Instant.now());
-        OutputFiles files = new OutputFiles(results, rules.file());
+        OutputFiles files = state.outputFiles(/* roster= */ null);
+        results.change(() -> state.recordAsReturned(table, table.labs()));
         int count = 0;
         for (String name : table.columns()) {
             Map<String, MarkSheets.Marks> marks = Semester.isHunt(name)

@@ -32,10 +32,7 @@ import picocli.CommandLine.Option;
 @Command(name = "feedback")
 final class ClassFeedbackCommand extends Subcommand {
     @Mixin
-    private ClassOptions options;
-
-    @Mixin
-    private RulesOptions rules;
+    private RulesOptions options;
 
     @Option(names = "--lab", paramLabel = "ASSIGNMENT")
     private String lab;
@@ -61,18 +58,21 @@ final class ClassFeedbackCommand extends Subcommand {
             throw new IllegalArgumentException("--jobs must be positive");
         }
         ResultFolder results = options.results();
-        GradeTable table = rules.table(results);
+        ClassState state = options.state(this::printNotice);
+        GradeTable table = state.completeTable(results.readGraded());
         table.notes().forEach(this::printNotice);
         semester = table.semester();
-        files = new OutputFiles(results, rules.file());
+        files = state.outputFiles(/* roster= */ null);
         Optional<String> onlyLab = Optional.ofNullable(lab).map(table::column);
         hiddenTests = ClassOptions.hiddenTests(semester);
         diagrams = new FailureDiagrams(LabHome.path(), results, semester);
         Path folder = target == null ? results.root().resolve("feedback") : target;
         if (folder.toString().toLowerCase(Locale.ROOT).endsWith(".zip") && !Files.isDirectory(folder)) {
             files.requireFree(target);
-            writeArchive(table);
+            writeArchive(table, state);
         } else {
+            results.change(
+                    () -> state.recordAsReturned(table, onlyLab.map(List::of).orElse(table.labs())));
             Jobs.forEach(
                     table.rows(),
                     jobs,
@@ -84,7 +84,7 @@ final class ClassFeedbackCommand extends Subcommand {
         return ExitCode.OK;
     }
 
-    private void writeArchive(GradeTable table) {
+    private void writeArchive(GradeTable table, ClassState state) {
         if (lab == null && table.labs().size() > 1) {
             throw new IllegalArgumentException(
                     "an archive holds one lab; choose it with --lab " + String.join(" or --lab ", table.labs()));
@@ -118,6 +118,7 @@ final class ClassFeedbackCommand extends Subcommand {
                                         this::diagram)
                                 : FeedbackPage.of(
                                         options.results(), row, Optional.of(chosen), hiddenTests, this::diagram)));
+        state.results().change(() -> state.recordAsReturned(table, List.of(chosen)));
         files.write(target, archive.bytes());
         archive.notes().forEach(this::printLine);
         printLine("wrote " + Quantity.of(rows.size(), "page") + " about " + chosen + " to " + target);

@@ -1,21 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.ResultMerge;
 import io.multiraft.grader.classroom.Semester;
-import io.multiraft.grader.classroom.table.ChangeGuard;
-import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.classroom.table.Standing;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -37,12 +34,7 @@ final class ClassMergeCommand extends Subcommand {
         ResultFolder results = options.results();
         ClassState state = new ClassState(results, this::printNotice);
         ResultMerge merge = new ResultMerge(results);
-        Optional<GradeTable> merged =
-                sources.isEmpty() ? Optional.of(state.table(results.readGraded())) : merge(merge, results, state);
-        if (merged.isEmpty()) {
-            return ExitCode.FAILURE;
-        }
-        GradeTable table = merged.get();
+        GradeTable table = sources.isEmpty() ? state.table(results.readGraded()) : merge(merge, results, state);
         if (sources.isEmpty()) {
             state.printOutdated(table);
         }
@@ -64,42 +56,32 @@ final class ClassMergeCommand extends Subcommand {
         return missing.isEmpty()
                         && merge.conflicts().isEmpty()
                         && merge.otherOptions().isEmpty()
+                        && !table.holdsGradeIn(table.labs())
                 ? ExitCode.OK
                 : ExitCode.FAILURE;
     }
 
     private static boolean lacksResult(Row row, String lab) {
-        return row.grades().get(lab).isOpen()
-                && row.choices().containsKey(lab)
-                && row.choices().get(lab).needsGrading();
+        Standing standing = row.standings().get(lab);
+        return standing.computed().isOpen() && standing.lacksVerdict();
     }
 
-    /** Empty if nothing was merged, because grades would have changed unasked. */
-    private Optional<GradeTable> merge(ResultMerge merge, ResultFolder results, ClassState state) {
+    private GradeTable merge(ResultMerge merge, ResultFolder results, ClassState state) {
         Map<ResultFolder, Semester> semesters =
                 Maps.toMap(sources.stream().map(ResultFolder::new).toList(), ResultFolder::readGraded);
         List<String> labs = semesters.values().stream()
                 .flatMap(semester -> semester.labs().keySet().stream())
                 .distinct()
                 .toList();
-        Optional<GradeChanges> changes = results.update(() -> {
+        results.change(() -> {
             Semester united = results.read();
-            GradeTable before = state.beforeChange(united, labs);
-            GradeChanges reported = new GradeChanges(results, before);
-            ChangeGuard guard = new ChangeGuard(before);
+            state.beforeChange(united, labs);
             for (Map.Entry<ResultFolder, Semester> source : semesters.entrySet()) {
                 united = merge.united(united, source.getKey(), source.getValue());
             }
-            GradeTable after = state.table(united);
-            List<String> unasked = guard.lines(after, accepted.rowsIn(after, Iterables.getLast(labs)));
-            if (!unasked.isEmpty()) {
-                AcceptOption.report(unasked, /* hasStoredRest= */ false).forEach(this::printLine);
-                return Optional.empty();
-            }
-            guard.requireSameResults(after, Map.of());
             merge.store(united, semesters);
-            return Optional.of(reported);
         });
-        return changes.map(each -> state.finish(labs, each, this::printLine));
+        // the merge may have brought the rules
+        return new ClassState(results, this::printNotice).finish(labs, accepted, this::printLine);
     }
 }

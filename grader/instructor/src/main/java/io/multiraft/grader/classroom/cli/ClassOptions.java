@@ -11,7 +11,7 @@ import java.util.Set;
 import picocli.CommandLine.Option;
 
 /** What the commands that evaluate the results of a class have in common. */
-final class ClassOptions {
+class ClassOptions {
     static final String DEFAULT_RESULTS = LabHome.CLASS_RESULTS;
 
     @Option(names = "--results", paramLabel = "DIR", defaultValue = DEFAULT_RESULTS)

@@ -12,8 +12,6 @@ import io.multiraft.grader.classroom.Revision;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.WorkingCopies;
-import io.multiraft.grader.classroom.table.ChangeGuard;
-import io.multiraft.grader.classroom.table.GradeChanges;
 import io.multiraft.grader.classroom.table.GradeTable;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
@@ -68,9 +66,11 @@ final class ClassRegradeCommand extends Subcommand {
         LabOptions chosen = gradingOptions.over(record.facts()
                 .options()
                 .with(Iterables.getLast(choice.attempt().revisions()).settings()));
-        new ChangeGuard(table)
-                .requireNoPoints(
-                        record.name(), team.stream().map(Choice::submission).collect(Collectors.toSet()));
+        ClassState.requireNoAddedPoints(
+                table,
+                record.name(),
+                row -> row.choices().containsKey(record.name())
+                        && team.contains(row.choices().get(record.name())));
         Sandbox.Mode sandbox = ClassGradingOptions.checkSandbox(chosen, ClassGradingOptions.NO_SANDBOX);
         printLine("grading " + record.name() + " of "
                 + team.stream().map(Choice::submission).collect(Collectors.joining(" + ")) + " again");
@@ -90,20 +90,19 @@ final class ClassRegradeCommand extends Subcommand {
                     "the regrade has come to no verdict, so nothing has changed; repeat it, perhaps with a higher --time-limit");
             return ExitCode.INTERNAL_ERROR;
         }
-        state.finish(List.of(record.name()), results.update(() -> store(result, code, team, state)), this::printLine);
+        results.change(() -> store(result, code, team, state));
+        state.finish(List.of(record.name()), new AcceptOption(), this::printLine);
         return ExitCode.OK;
     }
 
-    private GradeChanges store(
-            SubmissionResult result, SortedMap<String, byte[]> code, List<Choice> team, ClassState state) {
+    private void store(SubmissionResult result, SortedMap<String, byte[]> code, List<Choice> team, ClassState state) {
         Semester semester = results.read();
-        GradeChanges changes = new GradeChanges(results, state.beforeChange(semester, List.of(result.lab())));
+        state.beforeChange(semester, List.of(result.lab()));
         GradedAssignment record = semester.lab(result.lab());
         Revision revision = Revision.of(record.store().add(code), result.settings(), why);
         record.store().addGrader(grader);
         record.store().add(revision, result);
         results.write(record.regraded(team.stream().map(Choice::attempt).toList(), revision));
-        return changes;
     }
 
     /** The lab whose code was corrected. Without a correction, the student must have only one. */

@@ -1,41 +1,162 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.MeetingKeys;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.roster.MarkSheets;
-import io.multiraft.grader.classroom.table.GradeChanges;
+import io.multiraft.grader.classroom.table.GradeRecord;
 import io.multiraft.grader.classroom.table.GradeTable;
+import io.multiraft.grader.classroom.table.GradeTable.Row;
+import io.multiraft.grader.classroom.table.GradingRules;
 import io.multiraft.grader.classroom.table.OpenGrades;
 import io.multiraft.grader.classroom.table.OutdatedWork;
+import io.multiraft.grader.classroom.table.Standing;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.report.ShellWords;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
-/** Computes grades for the commands that change results. For these, the rules may name students who are not known yet. */
+/** The grades of a results folder, and the record of those that were returned. */
 final class ClassState {
     private final ResultFolder results;
+    private final Path rulesFile;
+    private final GradingRules rules;
+    private final GradeRecord record;
     private final Consumer<String> notices;
     private final Course course = Course.of(LabHome.path());
 
+    /** With the rules of the folder. */
     ClassState(ResultFolder results, Consumer<String> notices) {
+        this(results, /* otherRules= */ null, notices);
+    }
+
+    /** With the rules in the file {@code otherRules}, unless that is null. */
+    ClassState(ResultFolder results, Path otherRules, Consumer<String> notices) {
         this.results = results;
         this.notices = notices;
+        rulesFile = Objects.requireNonNullElse(otherRules, results.rulesFile());
+        rules = otherRules == null && !Files.exists(rulesFile)
+                ? GradingRules.NONE
+                : GradingRules.read(rulesFile, results.assignmentNames(course));
+        String name = results.nameOf(rulesFile);
+        record = name.equals(results.nameOf(results.rulesFile())) ? GradeRecord.USUAL : GradeRecord.forRules(name);
     }
 
+    ResultFolder results() {
+        return results;
+    }
+
+    GradingRules rules() {
+        return rules;
+    }
+
+    Course course() {
+        return course;
+    }
+
+    /** Writes the files of a command that also reads {@code roster}, which may be null. */
+    OutputFiles outputFiles(Path roster) {
+        return new OutputFiles(results, rulesFile, roster);
+    }
+
+    /** The table for the commands that change facts. For these, the rules may name students who are not known yet. */
     GradeTable table(Semester semester) {
-        return GradeTable.provisional(semester, RulesOptions.stored(results), course);
+        return GradeTable.provisional(semester, rules, record, course);
     }
 
-    /** The table of the stored {@code semester}. Remembers what the marks of {@code labs} belong to, before these change. */
+    /** The table to show or to return, with all notes. */
+    GradeTable completeTable(Semester semester) {
+        GradeTable table = GradeTable.of(semester, rules, record, course);
+        return OutdatedWork.addedTo(table.withNotes(heldNotes(table)), LabHome.path(), results);
+    }
+
+    private List<String> heldNotes(GradeTable table) {
+        List<String> notes = new ArrayList<>(
+                Lists.transform(table.changes(Standing::isHeld), change -> "held, because it was returned: " + change));
+        if (!notes.isEmpty()) {
+            String words = record.equals(GradeRecord.USUAL)
+                    ? "table "
+                    : "table --rules " + ShellWords.quoted(rulesFile.toString()) + " ";
+            notes.add(
+                    "to accept these changes, run " + results.command(words + AcceptOption.NAME)
+                            + ", or name some with =ID,ID;"
+                            + " to reject one, leave its upload out with --assign FILE=nobody, or set the grade with a correction in percent");
+        }
+        return notes;
+    }
+
+    /** Records the grades of {@code columns}, which are about to be written to a file. Use it within {@link ResultFolder#update}. */
+    void recordAsReturned(GradeTable table, Collection<String> columns) {
+        table.labs().stream().filter(columns::contains).forEach(lab -> record.add(table, lab, row -> true));
+    }
+
+    /**
+     * Lets the held grades of {@code labs} change, as far as {@code option} says. Use it within {@link ResultFolder#update}.
+     *
+     * @throws IllegalArgumentException if a correction has added points to a result that would be replaced
+     */
+    void accept(AcceptOption option, Semester semester, List<String> labs, Consumer<String> out) {
+        if (!option.isUsed()) {
+            return;
+        }
+        GradeTable table = table(semester);
+        Map<String, Predicate<Row>> accepted = Maps.toMap(
+                labs,
+                lab -> option.acceptedIn(table, lab)
+                        .and(row -> row.standings().get(lab).isHeld()));
+        accepted.forEach((lab, isAccepted) -> requireNoAddedPoints(
+                table, lab, isAccepted.and(row -> row.standings().get(lab).replacesCorrectedResult())));
+        accepted.forEach((lab, isAccepted) -> {
+            table.rows().stream().filter(isAccepted).forEach(row -> out.accept("accepted: " + row.changeIn(lab)));
+            record.write(table, lab, isAccepted);
+        });
+        GradeTable after = table(semester);
+        labs.forEach(lab -> updateCopies(after, lab));
+    }
+
+    /** Stops a command that would replace the results of the rows {@code replaced} beneath a correction that adds points. */
+    static void requireNoAddedPoints(GradeTable table, String lab, Predicate<Row> replaced) {
+        List<String> corrected = table.rows().stream()
+                .filter(row -> row.grades().get(lab).hasAddedPoints() && replaced.test(row))
+                .map(row -> row.who() + " in " + lab
+                        + row.grades()
+                                .get(lab)
+                                .percent()
+                                .map(percent -> " (percent = " + percent + " keeps today's grade)")
+                                .orElse(""))
+                .toList();
+        if (!corrected.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "no grade was changed, because a correction in points was meant for the result that would be replaced; in "
+                            + ResultFolder.RULES + ", remove it, or set the grade in percent instead: "
+                            + String.join("; ", corrected));
+        }
+    }
+
+    /**
+     * The table of the stored {@code semester}. It first records the grades that must not change unnoticed: those with added
+     * points, and those that an earlier release may have returned. It also remembers what the marks of {@code labs} belong to.
+     */
     GradeTable beforeChange(Semester semester, Collection<String> labs) {
         GradeTable table = table(semester);
         for (GradedAssignment lab : semester.labs().values()) {
+            boolean isUnrecorded = !lab.facts().choosesBest() && !record.has(lab);
+            record.add(
+                    table,
+                    lab.name(),
+                    row -> isUnrecorded || row.grades().get(lab.name()).hasAddedPoints());
             if (labs.contains(lab.name()) && Files.exists(lab.store().huntFolder())) {
                 lab.marks().ifReadable(table.names()).ifPresent(marks -> remember(lab, marks, table));
             }
@@ -58,18 +179,32 @@ final class ClassState {
         OutdatedWork.notes(LabHome.path(), results, table).forEach(notices);
     }
 
-    /** Brings the working copies of {@code labs} up to date, and prints what has changed, and what is open or outdated. */
-    GradeTable finish(Collection<String> labs, GradeChanges changes, Consumer<String> out) {
+    /**
+     * Ends a command that has changed the facts of {@code labs}. It accepts changes of these and all later assignments, brings
+     * the working copies up to date, and prints what has changed, and what is held, open or outdated.
+     */
+    GradeTable finish(Collection<String> labs, AcceptOption option, Consumer<String> out) {
         return results.update(() -> {
-            GradeTable table = table(results.read());
+            Semester semester = results.read();
+            accept(option, semester, semester.from(labs), out);
+            GradeTable table = table(semester);
             labs.forEach(lab -> updateCopies(table, lab));
-            changes.lines("changed grades", table).forEach(out);
-            changes.markAsReported(table);
+            printChanges(table, out);
             labs.forEach(lab -> OpenGrades.notes(lab, table.rows()).forEach(notices));
+            heldNotes(table).forEach(notices);
             printOutdated(table);
             OutdatedWork.uncheckedMeetings(results, table).forEach(notices);
             return table;
         });
+    }
+
+    /** Lists the grades that are no longer the returned ones. */
+    static void printChanges(GradeTable table, Consumer<String> out) {
+        List<String> changes = table.changes(standing -> !standing.isHeld());
+        if (!changes.isEmpty()) {
+            out.accept("changed grades, to be returned again: " + changes.size());
+            changes.forEach(change -> out.accept("  " + change));
+        }
     }
 
     void updateCopies(GradeTable table, String lab) {

@@ -14,9 +14,11 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.Subcommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,10 +27,7 @@ import picocli.CommandLine.Option;
 @Command(name = "table")
 final class ClassTableCommand extends Subcommand {
     @Mixin
-    private ClassOptions options;
-
-    @Mixin
-    private RulesOptions rules;
+    private RulesOptions options;
 
     @Option(names = "--csv", paramLabel = "FILE")
     private Path csv;
@@ -59,25 +58,72 @@ final class ClassTableCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        GradeTable table = rules.table(options.results());
-        OutputFiles files = new OutputFiles(options.results(), roster, rules.file());
-        files.requireFree(gradebook, csv, html, xlsx);
-        List<String> lines = new ArrayList<>(TextTable.lines(table));
-        List<String> notes = new ArrayList<>(table.notes());
         if (gradebook != null && gradebook.toString().toLowerCase(Locale.ROOT).endsWith(".xlsx")) {
             throw new IllegalArgumentException("--gradebook writes CSV; for " + gradebook + ", use --xlsx");
-        } else if (gradebook != null) {
-            List<String> choices = new ArrayList<>();
-            files.write(gradebook, Gradebook.csv(table, request(table), choices::add, notes::add));
-            lines.addAll(choices.isEmpty() ? List.of() : List.of(""));
-            lines.addAll(choices);
-        } else if (lab != null || column != null || outOf != null || roster != null || accepted.isUsed()) {
+        } else if (gradebook == null
+                && ((lab != null && !accepted.isUsed()) || column != null || outOf != null || roster != null)) {
             throw new IllegalArgumentException(
-                    "--lab, --column, --out-of, --roster and --accept-changes describe the file for the platform; add --gradebook FILE");
+                    "--lab, --column, --out-of and --roster describe the file for the platform; add --gradebook FILE");
         }
-        lines.forEach(this::printLine);
+        ClassState state = options.state(this::printNotice);
+        GradeTable table = state.completeTable(state.results().readGraded());
+        if (lab != null) {
+            table.column(lab);
+        }
+        state.outputFiles(roster).requireFree(gradebook, csv, html, xlsx);
+        if (accepted.isUsed() || Stream.of(gradebook, csv, html, xlsx).anyMatch(Objects::nonNull)) {
+            state.results().change(() -> write(state));
+        } else {
+            print(table, List.of(), table.notes());
+        }
+        return ExitCode.OK;
+    }
+
+    private void print(GradeTable table, List<String> choices, List<String> notes) {
+        TextTable.lines(table).forEach(this::printLine);
+        if (!choices.isEmpty() || !table.changes(standing -> !standing.isHeld()).isEmpty()) {
+            printLine("");
+        }
+        ClassState.printChanges(table, this::printLine);
+        choices.forEach(this::printLine);
         out().flush();
         notes.forEach(this::printNotice);
+    }
+
+    /** The export is stored only if it gives a gradebook. The record comes before the files, which must never be ahead of it. */
+    private void write(ClassState state) {
+        Semester stored = state.results().read();
+        String assignment = lab == null ? stored.labs().lastKey() : Semester.assignmentOf(lab);
+        List<String> labs = lab == null ? List.copyOf(stored.labs().keySet()) : List.of(assignment);
+        Roster export = export(stored, assignment);
+        Semester semester = stored;
+        if (export != null && (lab == null || !Semester.isHunt(lab))) {
+            state.beforeChange(stored, List.of());
+            semester = stored.updatedBy(export, labs);
+        }
+        List<String> choices = new ArrayList<>();
+        state.accept(accepted, semester, semester.from(labs), choices::add);
+        GradeTable table = state.completeTable(semester);
+        List<String> notes = new ArrayList<>(table.notes());
+        OutputFiles files = state.outputFiles(roster);
+        if (gradebook != null) {
+            GradebookRequest request =
+                    new GradebookRequest(lab, column, outOf, export, accepted.namedIn(table, assignment));
+            Gradebook book = new Gradebook(table, request, choices::add, notes::add);
+            String text = book.csv();
+            labs.stream()
+                    .map(semester::lab)
+                    .filter(updated ->
+                            !updated.facts().equals(stored.lab(updated.name()).facts()))
+                    .forEach(state.results()::write);
+            state.recordAsReturned(table, book.labs());
+            book.record();
+            files.write(gradebook, text);
+        }
+        print(table, choices, notes);
+        if (csv != null || html != null || xlsx != null) {
+            state.recordAsReturned(table, table.labs());
+        }
         if (csv != null) {
             files.write(csv, TextTable.csv(table));
         }
@@ -87,18 +133,21 @@ final class ClassTableCommand extends Subcommand {
         if (xlsx != null) {
             files.write(xlsx, XlsxTable.of(table));
         }
-        return ExitCode.OK;
     }
 
-    private GradebookRequest request(GradeTable table) {
-        Semester semester = table.semester();
-        String assignment = lab == null ? semester.labs().lastKey() : Semester.assignmentOf(table.column(lab));
-        Roster export = null;
-        if (roster != null && semester.roster().isPresent()) {
-            export = semester.recognised(
-                    RosterReader.read(roster, semester.roster().get().namedColumns(), this::printLine),
-                    Objects.requireNonNullElse(lab, assignment));
+    /** The list of {@code --roster}; null if there is none. */
+    private Roster export(Semester semester, String assignment) {
+        if (roster == null || semester.roster().isEmpty()) {
+            return null;
         }
-        return new GradebookRequest(lab, column, outOf, export, accepted.rowsIn(table, assignment));
+        Roster export = semester.recognised(
+                RosterReader.read(roster, semester.roster().get().namedColumns(), this::printLine),
+                Objects.requireNonNullElse(lab, assignment));
+        if (Collections.disjoint(
+                export.byKey().keySet(), semester.roster().get().byKey().keySet())) {
+            throw new IllegalArgumentException(
+                    roster + " lists no student of this class; name the export of this course");
+        }
+        return export;
     }
 }

@@ -37,7 +37,7 @@ final class DownloadReport {
         this.contents = contents;
         this.misnamed = misnamed;
         students = table.semester().rosterOf(lab).map(Roster::byKey).orElse(Map.of());
-        choices = table.choices(lab);
+        choices = table.computedChoices(lab);
     }
 
     /** The remarks need no decision. The table has them too, so only a dry run lists them. */
@@ -51,7 +51,9 @@ final class DownloadReport {
         section("handed in more than once", (group, choice) -> choice.isRepeated() ? remarks(choice) : "");
         section(
                 "an attempt from another download counts",
-                (group, choice) -> isIn(group, choice) ? "" : choice.arrival().file());
+                (group, choice) -> isIn(group, choice) || choice.attempt().isUnread()
+                        ? ""
+                        : choice.arrival().file());
         section(
                 "cannot be opened or graded",
                 (group, choice) -> choice.attempt().graded().isPresent()

@@ -14,7 +14,7 @@ import java.util.List;
 record KeptResults(ResultFolder results, GradeTable table, String lab, Settings today) {
     /** The lines to print; none if all results were made alike. */
     List<String> lines(boolean isDryRun) {
-        List<SubmissionResult> all = table.choices(lab).values().stream()
+        List<SubmissionResult> all = table.computedChoices(lab).values().stream()
                 .flatMap(choice -> choice.result().stream())
                 .filter(SubmissionResult::dependsOnSettings)
                 .toList();
@@ -40,7 +40,7 @@ record KeptResults(ResultFolder results, GradeTable table, String lab, Settings 
                 "Stored results stay as they are, and only new code is graded with today's version. "
                         + (isDryRun ? "After the grading, you can:" : "You can:"),
                 "  - leave it so;",
-                "  - grade everybody with today's version, which may lower grades that you have returned:",
+                "  - grade everybody with today's version; a returned grade then falls only if you accept it:",
                 "      " + results.commandToGradeAgain(lab),
                 "  - grade late students as the others were graded, in a clone that has the version of that time:"));
         CodeAndResults store = table.semester().lab(lab).store();

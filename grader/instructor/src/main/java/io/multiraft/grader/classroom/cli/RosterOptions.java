@@ -8,6 +8,7 @@ import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.RosterReader;
+import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.text.Quantity;
 import java.nio.file.Path;
@@ -24,8 +25,13 @@ import picocli.CommandLine.Option;
 
 /** Who is in the class, and which student each file belongs to. The results folder remembers these options. */
 final class RosterOptions {
+    private static final String ALL_SECTIONS = "name the rosters of all sections, each with --roster";
+
     @Option(names = "--roster", paramLabel = "FILE")
-    private Path file;
+    private List<Path> files = List.of();
+
+    @Option(names = "--same-class")
+    private boolean isSameClass;
 
     @Option(names = "--roster-column", paramLabel = "KIND=TITLE")
     private List<String> columns = List.of();
@@ -38,32 +44,104 @@ final class RosterOptions {
 
     /** Whether the command line has one of these options. */
     boolean isUsed() {
-        return file != null || teams != null || !columns.isEmpty() || !assignments.isEmpty();
+        return !files.isEmpty() || teams != null || !columns.isEmpty() || !assignments.isEmpty();
     }
 
-    Optional<Path> file() {
-        return Optional.ofNullable(file);
+    List<Path> files() {
+        return files;
     }
 
-    /** The roster of this grading, which is not stored yet. {@code out} receives what the instructor should check. */
-    Optional<Roster> roster(Semester semester, String lab, Consumer<String> out) {
-        Optional<Roster> roster = file == null ? semester.rosterOf(lab) : Optional.of(read(semester, lab, out));
-        if ((roster.isEmpty() && (teams != null || !assignments.isEmpty())) || (file == null && !columns.isEmpty())) {
+    /**
+     * The roster of this grading, which is not stored yet.
+     *
+     * @param out receives what the instructor should check
+     * @param notices receives what the instructor has to decide
+     * @throws IllegalArgumentException if it seems to be that of another class, or if its teams are not clear
+     */
+    Optional<Roster> roster(Semester semester, String lab, Consumer<String> out, Consumer<String> notices) {
+        Optional<Roster> roster = files.stream()
+                .map(file -> read(file, semester, lab, out))
+                .reduce(RosterOptions::joined)
+                .map(all -> semester.recognised(all, lab))
+                .or(() -> semester.rosterOf(lab));
+        if ((roster.isEmpty() && (teams != null || !assignments.isEmpty()))
+                || (files.isEmpty() && !columns.isEmpty())) {
             throw new IllegalArgumentException("--teams, --assign and --roster-column need --roster");
         }
         roster = roster.map(each -> teams == null ? keepingTeams(each, semester, lab, out) : each.withTeams(teams));
         roster.ifPresent(each -> {
+            requireSameClass(semester, each);
+            requireClearTeams(semester, each);
             out.accept(describe(each));
             semester.roster()
-                    .ifPresent(stored -> stored.without(
-                                    today(semester, lab, each).byKey().keySet())
-                            .students()
-                            .forEach(student -> out.accept("  no longer in the roster: " + student)));
+                    .ifPresent(old -> reportRemoved(
+                            semester,
+                            old.without(today(semester, lab, each).byKey().keySet()),
+                            out,
+                            notices));
         });
         return roster;
     }
 
-    private Roster read(Semester semester, String lab, Consumer<String> out) {
+    private static Roster joined(Roster first, Roster second) {
+        Map<String, Student> known = first.byKey();
+        for (Student student : second.students()) {
+            if (!known.getOrDefault(student.key(), student).names().equals(student.names())) {
+                throw new IllegalArgumentException("the rosters give the id of " + known.get(student.key())
+                        + " also to " + student + "; correct one of them");
+            }
+        }
+        return first.withSection(second);
+    }
+
+    /** A student who repeats the course would keep last year's attempts and marks, and all would get last year's rules. */
+    private void requireSameClass(Semester semester, Roster given) {
+        Set<String> known = semester.allRosters()
+                .flatMap(old -> old.byKey().keySet().stream())
+                .collect(Collectors.toSet());
+        int newcomers = given.without(known).students().size();
+        int others = given.students().size() - newcomers;
+        boolean isAnother = newcomers > others || (newcomers == others && others < known.size());
+        if (!known.isEmpty() && isAnother && !isSameClass) {
+            throw new IllegalArgumentException("the roster has " + Quantity.of(newcomers, "new student") + " among "
+                    + given.students().size()
+                    + ", so nothing was graded; if it is another section, " + ALL_SECTIONS + "; "
+                    + DownloadImport.NEW_CLASS
+                    + "; if it replaces the list of this class, add --same-class");
+        }
+    }
+
+    /** A column such as "Group" may also list tutorials, whose members must not share a grade. The folder keeps the answer. */
+    private void requireClearTeams(Semester semester, Roster roster) {
+        String title = roster.teamColumn();
+        boolean isClear = teams != null
+                || title.matches("(?i)|.*(team|小组|队).*")
+                || roster.teams().values().stream().allMatch(members -> members.size() == 1)
+                || semester.allRosters()
+                        .anyMatch(old -> old.teamColumn().equals(title)
+                                && old.teams().values().stream().anyMatch(members -> members.size() > 1));
+        if (!isClear) {
+            throw new IllegalArgumentException(
+                    "the roster's column " + title + " may list teams or tutorials; add --teams \"" + title
+                            + "\" if its groups hand in together, or --teams none if students work alone");
+        }
+    }
+
+    private static void reportRemoved(
+            Semester semester, Roster removed, Consumer<String> out, Consumer<String> notices) {
+        removed.students().forEach(student -> out.accept("  no longer in the roster: " + student));
+        List<String> graded = removed.students().stream()
+                .filter(student -> semester.labs().values().stream()
+                        .anyMatch(lab -> lab.submissions().contains(student.key())))
+                .map(Student::toString)
+                .toList();
+        if (!graded.isEmpty()) {
+            notices.accept("gradebooks now leave out " + String.join("; ", graded)
+                    + ", whose grades stay in the table; if they are in another section, " + ALL_SECTIONS);
+        }
+    }
+
+    private Roster read(Path file, Semester semester, String lab, Consumer<String> out) {
         Map<String, String> named =
                 new TreeMap<>(semester.rosterOf(lab).map(Roster::namedColumns).orElse(Map.of()));
         List<String> titles = new ArrayList<>();
@@ -78,7 +156,7 @@ final class RosterOptions {
             throw new IllegalArgumentException("--roster-column: " + file + " has no column " + titles.get(0)
                     + "; choose one of: " + String.join(", ", roster.header()));
         }
-        return semester.recognised(roster, lab);
+        return roster;
     }
 
     /** A lab keeps its teams if a new list has none, or if its teams are those of a later lab. */
@@ -109,9 +187,9 @@ final class RosterOptions {
     /** The list of an earlier lab can add students to the class, but it takes nobody out and brings nobody back. */
     private Roster today(Semester semester, String lab, Roster roster) {
         if (semester.roster().isEmpty()
-                || ((file != null || teams != null)
+                || ((!files.isEmpty() || teams != null)
                         && laterLabs(semester, lab).findAny().isEmpty())) {
-            return file == null ? semester.roster().orElseThrow().withTeamsOf(roster) : roster;
+            return files.isEmpty() ? semester.roster().orElseThrow().withTeamsOf(roster) : roster;
         }
         return semester.roster()
                 .get()
@@ -130,7 +208,7 @@ final class RosterOptions {
                             .including(today);
                     return new Semester(Optional.of(today), semester.labs(), semester.order())
                             .with(lab.with(lab.facts()
-                                    .with(own, file != null || lab.facts().ownsRoster())));
+                                    .with(own, !files.isEmpty() || lab.facts().ownsRoster())));
                 })
                 .orElseGet(() -> semester.with(lab));
     }
@@ -142,34 +220,6 @@ final class RosterOptions {
                         ? ""
                         : " and " + Quantity.of(teams, "team") + " from the column " + roster.teamColumn()
                                 + " (if they do not hand in together, add --teams none)");
-    }
-
-    /**
-     * A column "Group" may also list small tutorials. If most groups have a file for each member, with different code,
-     * the instructor has to decide.
-     */
-    void requireRealTeams(Roster roster, DownloadContents contents, Optional<Roster> earlier) {
-        boolean isGuess = teams == null
-                && !roster.teamColumn().matches("(?i)|.*(team|小组|队).*")
-                && earlier.filter(stored -> stored.teamColumn().equals(roster.teamColumn()))
-                        .isEmpty();
-        List<DownloadContents.Group> groups = contents.groups().stream()
-                .filter(group -> group.names().size() > 1)
-                .toList();
-        long workingAlone = groups.stream()
-                .filter(group -> group.uploads().size() >= group.names().size() - 1)
-                .filter(group -> group.attempts().stream()
-                                .flatMap(attempt -> Stream.ofNullable(attempt.code()))
-                                .map(code -> code.hash())
-                                .distinct()
-                                .count()
-                        > 1)
-                .count();
-        if (isGuess && workingAlone > 0 && 2 * workingAlone >= groups.size()) {
-            throw new IllegalArgumentException("students with the same " + roster.teamColumn()
-                    + " have handed in different code;" + " add --teams none if they work alone, or --teams \""
-                    + roster.teamColumn() + "\" if they are teams");
-        }
     }
 
     /** The owners that {@code --assign} names, by file. */

@@ -9,6 +9,8 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.submission.Commit;
+import io.multiraft.grader.submission.GitClone;
+import io.multiraft.grader.submission.RejectedSubmissionException;
 import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.submission.Skeletons;
 import io.multiraft.grader.submission.StudentCode;
@@ -25,7 +27,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,6 +41,15 @@ import java.util.stream.IntStream;
  */
 final class Attempts {
     private static final Pattern NUMBER = Pattern.compile("\\d+");
+
+    /**
+     * What Git says about an upload.
+     *
+     * @param repository null if there is no history
+     * @param commit null if the code is not that of a commit
+     * @param remarks what to say about it, for example why it gives no time
+     */
+    private record History(GitClone repository, Commit commit, List<Text> remarks) {}
 
     /** Uploads that were handed in together. */
     private record Batch(List<Upload> uploads, UploadReader.Content content) {
@@ -73,10 +86,15 @@ final class Attempts {
 
     /** The attempts in {@code uploads}, the oldest first. There is at least one of each. */
     List<HandIn> in(List<Upload> uploads) {
-        List<Upload> code = uploads.stream().filter(Upload::mayContainCode).toList();
+        List<Upload> code =
+                new ArrayList<>(uploads.stream().filter(Upload::mayContainCode).toList());
+        if (!code.stream().allMatch(Upload::isOnlineText)) {
+            code.removeIf(upload ->
+                    upload.isOnlineText() && reader.read(List.of(upload)).code() == null);
+        }
         List<List<Upload>> groups = new ArrayList<>();
         for (Upload upload : code.isEmpty()
-                ? List.of(Iterables.getLast(uploads))
+                ? List.of(uploads.stream().filter(Upload::isLink).findFirst().orElse(Iterables.getLast(uploads)))
                 : code.stream().sorted(oldestFirst(code)).toList()) {
             if (groups.isEmpty() || !areOneAttempt(Iterables.getLast(groups).get(0), upload)) {
                 groups.add(new ArrayList<>());
@@ -121,6 +139,7 @@ final class Attempts {
     private HandIn lastOf(List<Batch> batches) {
         Batch last = Iterables.getLast(batches);
         Optional<String> namedFor = assignmentNames.of(last.last(), last.code());
+        History history = historyOf(last);
         Set<Batch> used = new HashSet<>();
         SortedMap<String, byte[]> files = new TreeMap<>();
         StudentCode.labsUpTo(scope.lastLab()).forEach(each -> addPackage(each, batches, files, used));
@@ -132,7 +151,13 @@ final class Attempts {
                 .forEach(used::add);
         if (!used.contains(last) || used.stream().map(Batch::code).noneMatch(scope::accepts)) {
             Throwable failure = last.code() == null ? last.content().failure() : scope.rejection();
-            return new HandIn(origin(List.of(last)), arrival(List.of(last), List.of()), null, failure, namedFor);
+            return new HandIn(
+                    origin(List.of(last), history),
+                    arrival(List.of(last), List.of()),
+                    null,
+                    failure,
+                    namedFor,
+                    history.repository());
         }
         List<Batch> parts = batches.stream().filter(used::contains).toList();
         parts.forEach(part -> files.putAll(part.code().answers()));
@@ -144,11 +169,32 @@ final class Attempts {
                         .toList());
         List<Text> remarks = new ArrayList<>(code.remarks());
         remarks.addAll(scope.remarks(code));
+        remarks.addAll(history.remarks());
         batches.stream()
                 .filter(batch ->
                         !used.contains(batch) && Submission.isRun(batch.last().name()))
                 .forEach(batch -> remarks.add(Text.of("feedback.run-not-used", batch.name())));
-        return new HandIn(origin(parts), arrival(parts, remarks), code, null, namedFor);
+        return new HandIn(origin(parts, history), arrival(parts, remarks), code, null, namedFor, history.repository());
+    }
+
+    /** Students can set the date of a commit, so the history counts only where no platform says anything. */
+    private History historyOf(Batch batch) {
+        Label label = Label.inPath(batch.last().name());
+        boolean isFromPlatform = label.platform() != Label.Platform.OTHER
+                || batch.last().label().time() != null
+                || batch.last().label().isLate();
+        try {
+            GitClone clone =
+                    isFromPlatform ? null : GitClone.in(batch.last().path()).orElse(null);
+            if (clone == null || batch.code() == null) {
+                return new History(clone, clone == null ? null : clone.checkedOut(), List.of());
+            }
+            Commit commit = clone.commitOf(batch.code(), scope).orElse(null);
+            return new History(
+                    clone, commit, commit == null ? List.of(Text.of("feedback.not-committed")) : clone.remarks());
+        } catch (RejectedSubmissionException e) {
+            return new History(null, null, List.of(Text.of("feedback.no-commit-time", e.text())));
+        }
     }
 
     /** Single files that are not a whole package replace their namesakes in the attempt before. */
@@ -177,18 +223,28 @@ final class Attempts {
                     batch.code().files().size(),
                     batch.uploads().size()));
         }
-        if (!last.match().isCertain()) {
-            remarks.add(Text.of("feedback.owner-uncertain", batch.name()));
-        }
-        List<Student> owners = last.match().students();
-        if (owners.size() == 1
-                && !last.isAssigned()
-                && last.label().namesGroupOf(owners.get(0))
-                && index.orElseThrow().teamOf(owners.get(0)).isEmpty()) {
-            remarks.add(Text.of("feedback.group-without-team", batch.name()));
+        for (Uncertainty uncertainty : uncertaintiesOf(last)) {
+            remarks.add(Text.of(
+                    uncertainty == Uncertainty.OWNER ? "feedback.owner-uncertain" : "feedback.group-without-team",
+                    batch.name()));
         }
         remarks.addAll(batch.code().remarks());
         return remarks;
+    }
+
+    private SortedSet<Uncertainty> uncertaintiesOf(Upload upload) {
+        SortedSet<Uncertainty> all = new TreeSet<>();
+        if (!upload.match().isCertain()) {
+            all.add(Uncertainty.OWNER);
+        }
+        List<Student> owners = upload.match().students();
+        if (owners.size() == 1
+                && !upload.isAssigned()
+                && upload.label().namesGroupOf(owners.get(0))
+                && index.orElseThrow().teamOf(owners.get(0)).isEmpty()) {
+            all.add(Uncertainty.TEAM);
+        }
+        return all;
     }
 
     private UploadDetails arrival(List<Batch> parts, List<Text> remarks) {
@@ -199,34 +255,27 @@ final class Attempts {
         return UploadDetails.of(name, last.label().time(), last.label().isLate(), null, remarks);
     }
 
-    private Origin origin(List<Batch> parts) {
+    private Origin origin(List<Batch> parts, History history) {
         Map<String, String> files = new LinkedHashMap<>();
         parts.forEach(part -> part.uploads().forEach(upload -> files.put(upload.name(), reader.fingerprint(upload))));
         Upload last = Iterables.getLast(parts).last();
-        StudentCode code = Iterables.getLast(parts).code();
-        Commit commit = code == null ? null : code.commit();
-        Long modified = last.isAssigned() ? null : last.modifiedMillis().orElse(null);
-        if (index.isEmpty()) {
-            return new Origin(
-                    reader.download(),
-                    files,
-                    Ownership.NAME,
-                    List.of(last.label().who()),
-                    null,
-                    modified,
-                    commit);
-        }
+        SortedSet<Uncertainty> uncertainties = new TreeSet<>();
+        parts.forEach(part -> uncertainties.addAll(uncertaintiesOf(part.last())));
         List<Student> owners = last.match().students();
+        Ownership byRoster = last.isAssigned() ? Ownership.INSTRUCTOR : Ownership.ROSTER;
         return new Origin(
                 reader.download(),
                 files,
-                last.isAssigned() ? Ownership.INSTRUCTOR : Ownership.ROSTER,
-                owners.stream().map(Student::key).toList(),
-                index.get()
-                        .teamIn(last.label().who())
-                        .filter(team -> index.get().named(team).equals(owners))
+                index.isEmpty() ? Ownership.NAME : byRoster,
+                index.isEmpty()
+                        ? List.of(last.label().who())
+                        : owners.stream().map(Student::key).toList(),
+                index.flatMap(each -> each.teamIn(last.label().who())
+                                .filter(team -> each.named(team).equals(owners)))
                         .orElse(null),
-                modified,
-                commit);
+                last.isAssigned() ? null : last.modifiedMillis().orElse(null),
+                history.commit(),
+                reader.time().toEpochMilli(),
+                uncertainties);
     }
 }

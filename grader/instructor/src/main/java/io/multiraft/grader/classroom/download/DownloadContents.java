@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.classroom.roster.Match;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.submission.Commit;
+import io.multiraft.grader.submission.GitClone;
+import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.submission.Submission;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -147,15 +151,33 @@ public record DownloadContents(String download, List<Group> groups, List<Student
         return groups.stream().flatMap(group -> group.attempts().stream());
     }
 
-    /** These contents without what the students {@code names} and their teams have handed in. */
-    public DownloadContents without(Set<String> names) {
-        return new DownloadContents(
-                download,
-                groups.stream()
-                        .filter(group -> Collections.disjoint(group.names(), names))
-                        .toList(),
-                missing,
-                strays);
+    /** These contents with more attempts: the commits {@code wanted}, by the name of their repository. */
+    public DownloadContents withCommits(SetMultimap<String, Commit> wanted, Scope scope) {
+        List<Group> all = groups.parallelStream()
+                .map(group -> new Group(
+                        group.names(),
+                        group.uploads(),
+                        group.attempts().stream()
+                                .flatMap(handIn -> withCommits(
+                                        handIn, wanted.get(handIn.arrival().file()), scope))
+                                .toList()))
+                .toList();
+        return new DownloadContents(download, all, missing, strays);
+    }
+
+    /** The newest commit of the default branch takes the place of a checkout of another branch. */
+    private static Stream<HandIn> withCommits(HandIn checkout, Set<Commit> wanted, Scope scope) {
+        GitClone history = checkout.history();
+        if (history == null) {
+            return Stream.of(checkout);
+        }
+        HandIn last = history.isOnOtherBranch() ? checkout.at(Iterables.getLast(history.commits()), scope) : checkout;
+        Stream<HandIn> others = history.commits().stream()
+                .filter(commit -> wanted.contains(commit)
+                        && !commit.equals(Commit.CUT_OFF)
+                        && !commit.equals(last.origin().commit()))
+                .map(commit -> checkout.at(commit, scope));
+        return Stream.concat(others, Stream.of(last));
     }
 
     /** The names of all who have a file in this download. */

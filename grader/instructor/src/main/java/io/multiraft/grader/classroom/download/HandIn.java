@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import io.multiraft.grader.submission.Commit;
+import io.multiraft.grader.submission.GitClone;
 import io.multiraft.grader.submission.RejectedSubmissionException;
+import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.submission.StudentCode;
 import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,9 +17,38 @@ import java.util.Optional;
  *
  * @param failure why there is no code: a {@link RejectedSubmissionException}, or a failure of this machine
  * @param namedFor the assignment that its last upload is named for, if there is one
+ * @param history null unless the upload is a Git repository without a time of its own
  */
 public record HandIn(
-        Origin origin, UploadDetails arrival, StudentCode code, Throwable failure, Optional<String> namedFor) {
+        Origin origin,
+        UploadDetails arrival,
+        StudentCode code,
+        Throwable failure,
+        Optional<String> namedFor,
+        GitClone history) {
+    /** The attempt that is one {@code commit} of the {@link #history}. */
+    HandIn at(Commit commit, Scope scope) {
+        StudentCode found = null;
+        RejectedSubmissionException rejection;
+        List<Text> remarks = new ArrayList<>(history.remarks());
+        try {
+            StudentCode committed = history.codeIn(commit, scope);
+            found = scope.accepts(committed) ? committed : null;
+            rejection = found == null ? scope.rejection() : null;
+            remarks.addAll(committed.remarks());
+            remarks.addAll(scope.remarks(committed));
+        } catch (RejectedSubmissionException e) {
+            rejection = e;
+        }
+        return new HandIn(
+                origin.at(commit, found == null ? commit.id() : found.hash()),
+                UploadDetails.of(arrival.file(), null, false, null, remarks),
+                found,
+                rejection,
+                namedFor,
+                history);
+    }
+
     /** Why there is no code. */
     public Text problem() {
         return failure instanceof RejectedSubmissionException rejected

@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import io.multiraft.grader.submission.Commit;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 
 /**
  * Where an attempt comes from, and whose it is.
@@ -16,6 +17,8 @@ import java.util.Map;
  * @param team the team that the upload is named after; null if it names students
  * @param modifiedMillis the age of the files; null if it means nothing
  * @param commit null unless the code is committed in a Git repository
+ * @param importedMillis when it was first imported; 0 in the formats without this key
+ * @param uncertainties null in the formats without this key
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Origin(
@@ -25,7 +28,9 @@ public record Origin(
         List<String> owners,
         String team,
         Long modifiedMillis,
-        Commit commit) {
+        Commit commit,
+        long importedMillis,
+        SortedSet<Uncertainty> uncertainties) {
     /** Files that were copied or unpacked together differ by less than this. */
     public static final long MIN_AGE_DIFFERENCE_MILLIS = 60_000;
 
@@ -44,7 +49,14 @@ public record Origin(
 
     /** The same origin with other owners. */
     public Origin ownedBy(Ownership newOwnership, List<String> newOwners) {
-        return new Origin(download, files, newOwnership, newOwners, null, modifiedMillis, commit);
+        return new Origin(
+                download, files, newOwnership, newOwners, null, modifiedMillis, commit, importedMillis, uncertainties);
+    }
+
+    /** The origin of {@code other}, which is a commit of the same repository, and whose code has this {@code fingerprint}. */
+    public Origin at(Commit other, String fingerprint) {
+        Map<String, String> repository = Map.of(Iterables.getLast(files.keySet()), fingerprint);
+        return new Origin(download, repository, ownership, owners, team, null, other, importedMillis, uncertainties);
     }
 
     /** This origin of an attempt that was seen before as {@code first}. A new download makes no file newer. */
@@ -56,6 +68,8 @@ public record Origin(
                 owners,
                 team,
                 first.modifiedMillis,
-                first.commit == null ? commit : first.commit);
+                commit == null ? first.commit : commit,
+                first.importedMillis,
+                uncertainties);
     }
 }

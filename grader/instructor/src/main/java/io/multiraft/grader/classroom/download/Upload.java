@@ -2,6 +2,7 @@
 package io.multiraft.grader.classroom.download;
 
 import io.multiraft.grader.classroom.roster.Match;
+import io.multiraft.grader.submission.Links;
 import io.multiraft.grader.submission.Submission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,6 +60,15 @@ record Upload(Path path, String name, Label label, Match match, boolean isAssign
                 || Files.isSymbolicLink(path)
                 || Submission.isArchive(name)
                 || (!path.getFileName().toString().contains(".") && Files.isRegularFile(path));
+    }
+
+    boolean isLink() {
+        return Links.isIn(path);
+    }
+
+    /** Whether it is the text that a student has typed into Moodle. */
+    boolean isOnlineText() {
+        return name.contains("_assignsubmission_onlinetext");
     }
 
     boolean mayContainCode() {

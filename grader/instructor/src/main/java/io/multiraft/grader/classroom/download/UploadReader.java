@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
+import io.multiraft.grader.submission.Links;
 import io.multiraft.grader.submission.RejectedSubmissionException;
 import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.submission.StudentCode;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,21 +19,27 @@ public final class UploadReader {
 
     private final String download;
     private final Scope scope;
+    private final Instant time;
     private final Map<List<Path>, Content> contents = new ConcurrentHashMap<>();
 
     /**
-     * Creates a reader for the submissions for {@code assignment}.
+     * Creates a reader for the submissions for the assignment of {@code scope}.
      *
      * @param download as in {@link Origin#download}
-     * @param home root of this repository
+     * @param time when the download is imported
      */
-    public UploadReader(String download, String assignment, Path home) {
+    public UploadReader(String download, Scope scope, Instant time) {
         this.download = download;
-        this.scope = Scope.of(home, assignment);
+        this.scope = scope;
+        this.time = time;
     }
 
     String download() {
         return download;
+    }
+
+    Instant time() {
+        return time;
     }
 
     Scope scope() {
@@ -43,7 +51,11 @@ public final class UploadReader {
         return contents.computeIfAbsent(uploads.stream().map(Upload::path).toList(), paths -> {
             try {
                 if (!uploads.get(0).mayContainCode()) {
-                    return new Content(null, RejectedSubmissionException.empty());
+                    return new Content(
+                            null,
+                            uploads.get(0).isLink()
+                                    ? Links.rejection(uploads.get(0).name())
+                                    : RejectedSubmissionException.empty());
                 }
                 return new Content(
                         uploads.get(0).isLooseFile()

@@ -94,7 +94,7 @@ public final class FeedbackPage {
         page.add("title", title);
         page.add("h1", title);
         page.add("p", Text.format("feedback.shared-page"));
-        page.addLab(result.lab(), LabGrade.of(result.forGroup()));
+        page.addLab(result.lab(), LabGrade.of(result));
         return page.html.append("</html>\n").toString();
     }
 
@@ -124,7 +124,7 @@ public final class FeedbackPage {
                             result.arrival().file()));
         }
         html.append("<ul>\n");
-        grade.remarkTexts().forEach(remark -> add("li", remark.shown()));
+        grade.remarksForStudent().forEach(remark -> add("li", remark.shown()));
         html.append("</ul>\n");
         if (result != null) {
             UpdateNote.of(results, result).ifPresent(note -> add("p", note.shown()));

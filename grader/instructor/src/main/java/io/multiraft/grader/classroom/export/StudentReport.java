@@ -110,11 +110,11 @@ record StudentReport(String submission, boolean gradable, GradeReport report, Ma
         if (Numbers.exact(difference).equals("0")) {
             return this;
         }
-        List<String> reasons = new ArrayList<>(grade.remarks());
+        List<Text> reasons = new ArrayList<>(grade.remarksForStudent());
         if (grade.result() != null) {
-            reasons.removeAll(LabGrade.of(grade.result()).remarks());
+            reasons.removeAll(LabGrade.of(grade.result()).remarksForStudent());
         }
-        String title = Text.english("feedback.rules-applied", String.join(", ", reasons));
+        String title = Text.english("feedback.rules-applied", Text.list(reasons));
         GradeReport.Test test =
                 test(title, title, Math.round(grade.points()) - report.score(), 0, GradeReport.Status.PASSED, null);
         Map<String, Double> exact = new HashMap<>(marks);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.roster;
 
+import com.google.common.collect.Sets;
 import io.multiraft.grader.submission.FileNames;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -87,7 +89,8 @@ public record Roster(
         return MoodleWorksheet.of(header, rows());
     }
 
-    private List<List<String>> rows() {
+    /** The cells of all students. */
+    public List<List<String>> rows() {
         return students.stream().map(Student::cells).toList();
     }
 
@@ -126,6 +129,11 @@ public record Roster(
         return header.contains("ID")
                 && header.contains("Section")
                 && (header.contains("Student") || header.contains("LastName"));
+    }
+
+    /** Whether it comes from Canvas, or at least has its row "Points Possible". */
+    public boolean hasFormOfCanvas() {
+        return comesFromCanvas() || !pointsPossible.isEmpty();
     }
 
     /**
@@ -196,43 +204,40 @@ public record Roster(
                 namedColumns);
     }
 
-    /** This list, in which the students {@code keys} have their teams in {@code earlier}, and all their cells if the columns are equal. */
-    public Roster keeping(Set<String> keys, Roster earlier) {
-        Map<String, Student> old = earlier.byKey();
-        Map<String, String> teams = earlier.teamsByKey();
-        List<Student> all = new ArrayList<>();
-        for (Student student : students) {
-            if (!keys.contains(student.key()) || !old.containsKey(student.key())) {
-                all.add(student);
-            } else if (header.equals(earlier.header)) {
-                all.add(student.withCells(old.get(student.key()).cells()));
-            } else {
-                all.add(student.withCells(
-                        withCell(student.cells(), header.indexOf(teamColumn), teams.getOrDefault(student.key(), ""))));
-            }
-        }
+    /** This list and the students that only {@code other} has. These bring no team, grade or number of Moodle. */
+    public Roster including(Roster other) {
+        Set<Integer> copied = new HashSet<>(other.identifyingColumns());
+        other.worksheet().ifPresent(worksheet -> copied.remove(0));
+        return adding(other, copied::contains);
+    }
+
+    /** The same for another section of the class, whose students bring all their cells. */
+    public Roster withSection(Roster other) {
+        return adding(other, column -> column >= 0);
+    }
+
+    private Roster adding(Roster other, IntPredicate isCopied) {
+        List<Student> all = new ArrayList<>(students);
+        other.without(byKey().keySet())
+                .students
+                .forEach(student -> all.add(student.withCells(header.stream()
+                        .map(other.header::indexOf)
+                        .map(i -> isCopied.test(i) ? student.cells().get(i) : "")
+                        .toList())));
         return new Roster(header, pointsPossible, teamColumn, all, namedColumns);
     }
 
-    /** This list and the students that only {@code other} has. These bring no team, grade or number of Moodle. */
-    public Roster including(Roster other) {
-        List<Student> missing = other.without(byKey().keySet()).students;
-        if (missing.isEmpty()) {
-            return this;
-        }
-        Set<Integer> copied = new HashSet<>(other.identifyingColumns());
-        other.worksheet().ifPresent(worksheet -> copied.remove(0));
-        List<Student> all = new ArrayList<>(students);
-        missing.forEach(student -> all.add(student.withCells(header.stream()
-                .map(other.header::indexOf)
-                .map(i -> copied.contains(i) ? student.cells().get(i) : "")
-                .toList())));
-        return new Roster(header, pointsPossible, teamColumn, all, namedColumns);
+    /** The same students and teams, with the cells of a newer {@code export} from the platform. */
+    public Roster updatedBy(Roster export) {
+        return export.without(Sets.difference(export.byKey().keySet(), byKey().keySet()))
+                .withSection(this)
+                .withTeamsOf(this);
     }
 
     /**
      * This list as the successor of {@code earlier}: each student who is on both lists keeps the key under which the
-     * results are stored, even if the lists have different columns. The choice of the teams' column is kept, too.
+     * results are stored, even if the lists have different columns. The choice of the teams' column is kept, too,
+     * and so are Canvas's maxima if their row was deleted.
      */
     public Roster replacing(Roster earlier) {
         Map<Student, String> keys = earlierKeys(earlier, Student::lastingAccounts, true);
@@ -256,12 +261,15 @@ public record Roster(
         }
         boolean keepsTeams = header.contains(earlier.teamColumn) && !earlier.teamColumn.isEmpty();
         boolean keepsNoTeams = earlier.teamColumn.isEmpty() && earlier.header.contains(teamColumn);
+        List<String> maxima = pointsPossible.isEmpty() && comesFromCanvas() && !earlier.pointsPossible.isEmpty()
+                ? header.stream()
+                        .map(title -> earlier.header.contains(title)
+                                ? earlier.pointsPossible.get(earlier.header.indexOf(title))
+                                : "")
+                        .toList()
+                : pointsPossible;
         return new Roster(
-                header,
-                pointsPossible,
-                keepsTeams || keepsNoTeams ? earlier.teamColumn : teamColumn,
-                renamed,
-                namedColumns);
+                header, maxima, keepsTeams || keepsNoTeams ? earlier.teamColumn : teamColumn, renamed, namedColumns);
     }
 
     /** The earlier key of each student who shares {@code values} with exactly one student of {@code earlier}. */

@@ -36,12 +36,18 @@ final class WrittenTime {
                 .withResolverStyle(ResolverStyle.STRICT);
     }
 
+    /** Traditional Chinese has the day of the week in parentheses. */
+    private static String plain(String text) {
+        return text.replaceFirst("[(（]\\p{IsHan}+[)）]", " ")
+                .replaceAll("\\h+", " ")
+                .strip();
+    }
+
     /** The time in ISO 8601, without an offset; empty if it has none of these forms. */
     static Optional<String> parse(String text) {
         for (DateTimeFormatter format : FORMATS) {
             try {
-                LocalDateTime time =
-                        LocalDateTime.parse(text.replaceAll("\\h+", " ").strip(), format);
+                LocalDateTime time = LocalDateTime.parse(plain(text), format);
                 return Optional.of(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(time));
             } catch (DateTimeParseException e) {
                 // another form may fit

@@ -6,7 +6,9 @@ import io.multiraft.grader.classroom.download.DownloadContents;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
+import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.text.Names;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -69,9 +71,13 @@ final class ClassMembers {
         return submissions.keySet();
     }
 
+    boolean hasRoster() {
+        return !rosterKeys.isEmpty();
+    }
+
     /** Whether there is a roster, and {@code key} is not on it. */
     boolean isStranger(String key) {
-        return !rosterKeys.isEmpty() && !rosterKeys.contains(key);
+        return hasRoster() && !rosterKeys.contains(key);
     }
 
     /** The name of the submission of the row {@code key} for {@code lab}; empty if there is none. */
@@ -104,6 +110,25 @@ final class ClassMembers {
                     + index.map(each -> each.suggestion(who)).orElseGet(() -> Names.suggestion(who, keys().stream())));
         }
         return keys;
+    }
+
+    /** The corrections for the assignment or hunt {@code lab}, by the keys of the rows. */
+    Map<String, List<Correction>> corrections(String lab, GradingRules rules) {
+        Map<String, List<Correction>> byRow = new HashMap<>();
+        for (Correction correction : rules.corrections()) {
+            if (correction.lab().equals(lab)) {
+                named(correction.submission(), lab)
+                        .forEach(key -> byRow.computeIfAbsent(key, any -> new ArrayList<>())
+                                .add(correction));
+            }
+        }
+        byRow.forEach((key, entries) -> {
+            if (entries.size() > 1 && entries.stream().anyMatch(Correction::setsGrade)) {
+                throw new IllegalArgumentException("the rules set the grade of " + key + " in " + lab
+                        + " in percent, and have another correction for it; keep one of them");
+            }
+        });
+        return byRow;
     }
 
     /** The entries of one section of the rules for {@code lab}, by the keys of the rows. */

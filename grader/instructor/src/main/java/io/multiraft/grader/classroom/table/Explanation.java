@@ -28,7 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Shows how the grades of one student came about. It contains no seed and no test, so the student may read it. */
+/** Shows how the grades of one student came about. It has the instructor's private reasons, but no seed and no test. */
 public final class Explanation {
     private static final int SHOWN_HASH_LENGTH = 8;
 
@@ -105,7 +105,7 @@ public final class Explanation {
         } else if (attempt.code().equals(choice.attempt().code())) {
             return "has the code that counts";
         }
-        return choice.tooLate().contains(attempt) ? "is too late" : "was replaced";
+        return choice.tooLate().contains(attempt) ? "is too late" : "does not count";
     }
 
     private static String describe(Attempt attempt) {
@@ -116,7 +116,7 @@ public final class Explanation {
                 + (arrival.time() == null
                         ? ""
                         : ", handed in " + arrival.time().replace('T', ' ').replace("Z", " UTC"))
-                + (origin.commit() == null ? "" : ", commit " + origin.commit().id())
+                + (origin.commit() == null ? "" : ", commit " + origin.commit().shortId())
                 + (arrival.markedLate() ? ", marked as late" : "")
                 + (origin.ownership() == Ownership.INSTRUCTOR ? ", named with --assign" : "");
     }
@@ -150,7 +150,7 @@ public final class Explanation {
                         + store.releaseOf(old)
                                 .map(release -> ", by release " + release.describe())
                                 .orElse("") + "; replaced by a grading with "
-                        + GradeChanges.otherSettings(old.settings(), next));
+                        + Standing.otherSettings(old.settings(), next));
                 next = old.settings();
             }
         }

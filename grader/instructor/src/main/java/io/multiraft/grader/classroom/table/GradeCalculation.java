@@ -4,6 +4,7 @@ package io.multiraft.grader.classroom.table;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.AssignmentFacts;
 import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
@@ -14,8 +15,6 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules.Correction;
 import io.multiraft.grader.course.Course;
-import io.multiraft.grader.text.Quantity;
-import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +35,7 @@ final class GradeCalculation {
     private final Course course;
     private final boolean isStrict;
     private final GradingRules rules;
+    private final GradeRecord record;
     private final Optional<Roster> roster;
     private final List<String> labs;
     private final List<String> hunts;
@@ -44,12 +44,11 @@ final class GradeCalculation {
     private final Map<String, FreeDays> freeDays = new HashMap<>();
     private final Map<String, Map<String, LabGrade>> grades = new LinkedHashMap<>();
     private final Map<String, Map<String, Choice>> choices = new HashMap<>();
+    private final Map<String, Map<String, Standing>> standings = new HashMap<>();
     private final List<StepStatistics> steps = new ArrayList<>();
 
-    /** The free days that a student has left. The bounds differ if an open grade may use some. */
-    private record FreeDays(double atLeast, double atMost) {}
-
-    GradeCalculation(Semester semester, GradingRules rules, Course course, boolean isStrict) {
+    GradeCalculation(Semester semester, GradingRules rules, GradeRecord record, Course course, boolean isStrict) {
+        this.record = record;
         this.course = course;
         this.semester = semester;
         this.rules = rules;
@@ -78,6 +77,7 @@ final class GradeCalculation {
         for (String key : members.keys()) {
             grades.put(key, new LinkedHashMap<>());
             choices.put(key, new HashMap<>());
+            standings.put(key, new HashMap<>());
             freeDays.put(key, new FreeDays(rules.late().freeDays(), rules.late().freeDays()));
         }
         labs.forEach(this::addLab);
@@ -91,6 +91,7 @@ final class GradeCalculation {
                         Optional.ofNullable(students.get(row.getKey())),
                         row.getValue(),
                         choices.get(row.getKey()),
+                        standings.get(row.getKey()),
                         total(row.getValue())))
                 .toList();
         List<String> open = labs.stream()
@@ -99,53 +100,45 @@ final class GradeCalculation {
         return new GradeTable(semester, rows, steps, open, List.of()).with(notes);
     }
 
-    private void addLab(String lab) {
-        Lateness lateness = new Lateness(semester.lab(lab), rules, members, notes);
-        OpenGrades open = new OpenGrades(semester.lab(lab), members, lateness);
-        Map<String, SubmissionResult> byRow = choose(lab, lateness);
+    private void addLab(String name) {
+        GradedAssignment lab = semester.lab(name);
+        AssignmentCalculation calculation = new AssignmentCalculation(lab, rules, members, freeDays, notes);
+        GradeRecord.Entries returned = record.read(lab);
+        for (String key : members.keys()) {
+            AssignmentCalculation.Computed computed = calculation.of(key);
+            add(lab, key, returned.standingOf(key, computed, members.keys()), computed.left());
+        }
         Set<String> teams = new HashSet<>();
         steps.addAll(StepStatistics.of(
-                lab,
-                byRow.values().stream()
+                name,
+                calculation.results().stream()
                         .filter(SubmissionResult::isVerdict)
                         .filter(result -> result.team().map(teams::add).orElse(true))
                         .toList()));
-        long max =
-                byRow.values().stream().mapToLong(SubmissionResult::max).max().orElse(0);
-        long bonus = byRow.values().stream()
-                .mapToLong(semester.lab(lab).store()::bonusOf)
-                .max()
-                .orElse(0);
-        PossiblePoints possible = new PossiblePoints(max, bonus);
-        if (possible.kind() == PossiblePoints.Kind.ONLY_BONUS && rules.weights().isEmpty()) {
-            notes.toDecide(lab + " has only a bonus of " + Quantity.of(bonus, "point")
-                    + ", but without weights it adds as much to the total as a whole assignment; set weights in "
-                    + ResultFolder.RULES);
+        addNotes(name, calculation.results(), calculation.hasUnclaimedFiles());
+    }
+
+    /** Adds the computed grade, or else the held one with its attempt and its free days. Today's corrections apply to both. */
+    private void add(GradedAssignment lab, String key, Standing standing, FreeDays leftByComputed) {
+        LabGrade grade = standing.computed();
+        Choice choice = standing.choice();
+        FreeDays left = leftByComputed;
+        if (standing.isHeld()) {
+            ReturnedGrade old = standing.returned();
+            choice = old.attempt() == null
+                    ? null
+                    : Choice.recorded(lab, members.submission(key, lab.name()).orElse(key), old.attempt());
+            LabGrade kept = old.grade(choice == null ? null : choice.result().orElse(null));
+            grade = kept.settled(kept.state() == LabGrade.State.FINAL ? grade.corrections() : List.of(), List.of())
+                    .heldAgainst(grade);
+            left = freeDays.get(key).minus(old.freeDays(), old.freeDays());
         }
-        Map<String, List<Correction>> corrections = corrections(lab);
-        Map<String, Text> excuses = excuses(lab);
-        for (String key : members.keys()) {
-            List<Correction> entries = corrections.getOrDefault(key, List.of());
-            Choice choice = choices.get(key).get(lab);
-            LabGrade grade;
-            if (excuses.containsKey(key)) {
-                lateness.skip(key, "the student is excused");
-                entries.forEach(entry ->
-                        notes.toExplain(key, lab + ": the correction has no effect, because the student is excused"));
-                grade = LabGrade.withoutResult(excuses.get(key), possible, LabGrade.State.EXCUSED);
-            } else if (choice == null) {
-                lateness.skip(key, "there is no result");
-                List<Doubt> doubts = members.isStranger(key) ? List.of() : open.withoutUpload(key);
-                grade = withoutUpload(possible, doubts.isEmpty()).settled(entries, doubts);
-            } else {
-                grade = choice.needsGrading()
-                        ? new LabGrade(null, 0, possible, LabGrade.State.FINAL, List.of())
-                        : graded(byRow.get(key), key).withBonus(bonus);
-                grade = withDelay(grade, key, lateness.of(key, choice), open, open.of(key, choice), entries);
-            }
-            grades.get(key).put(lab, grade);
+        grades.get(key).put(lab.name(), grade);
+        standings.get(key).put(lab.name(), standing);
+        freeDays.put(key, left);
+        if (choice != null) {
+            choices.get(key).put(lab.name(), choice);
         }
-        addNotes(lab, byRow.values());
     }
 
     private void holdBackRepeatedParts() {
@@ -175,7 +168,7 @@ final class GradeCalculation {
         String lab = Semester.assignmentOf(hunt);
         HuntGrades marks = new HuntGrades(semester.lab(lab).marks(), members.keys(), notes::toDecide);
         Map<String, String> excuses = members.byRow("excused", hunt, rules.excused());
-        Map<String, List<Correction>> corrections = corrections(hunt);
+        Map<String, List<Correction>> corrections = members.corrections(hunt, rules);
         grades.forEach((key, row) -> row.put(
                 hunt,
                 marks.of(key, row.get(lab), Optional.ofNullable(excuses.get(key)))
@@ -189,7 +182,7 @@ final class GradeCalculation {
             notes.toDecide(hunt + " has a weight, but no sheet with marks in " + sheets.folder()
                     + "; to prepare the meetings, run " + results(lab).command("hunt " + lab));
         } else if (!open.isEmpty()) {
-            notes.toDecide(hunt + " has no marks yet for " + Lateness.some(open) + "; enter them in "
+            notes.toDecide(hunt + " has no marks yet for " + Notes.some(open) + "; enter them in "
                     + (Files.exists(sheets.first()) ? sheets.first() : "a sheet in " + sheets.folder()));
         }
         if (!rules.weights().containsKey(hunt)) {
@@ -198,106 +191,7 @@ final class GradeCalculation {
         }
     }
 
-    /** Chooses the attempt of each row, and returns the results that exist. */
-    private Map<String, SubmissionResult> choose(String lab, Lateness lateness) {
-        Map<String, SubmissionResult> byRow = new LinkedHashMap<>();
-        for (String key : members.keys()) {
-            members.submission(key, lab).ifPresent(name -> {
-                Choice choice = new Choice(
-                        semester.lab(lab),
-                        name,
-                        (arrival, last) -> rules.late()
-                                .leavesPoints(
-                                        lateness.days(key, arrival, last),
-                                        freeDays.get(key).atMost()));
-                choices.get(key).put(lab, choice);
-                choice.result().ifPresent(result -> byRow.put(key, result));
-            });
-        }
-        return byRow;
-    }
-
-    /** Deducts for the delay, and settles the grade. A lab without points uses no free days. */
-    private LabGrade withDelay(
-            LabGrade grade,
-            String key,
-            Lateness.Delay delay,
-            OpenGrades open,
-            List<Doubt> aboutAttempt,
-            List<Correction> entries) {
-        List<Doubt> doubts = new ArrayList<>(aboutAttempt);
-        Optional<Doubt> aboutDelay = open.aboutDelay(delay);
-        aboutDelay.ifPresent(doubts::add);
-        FreeDays left = freeDays.get(key);
-        double least = usableDays(delay, left.atLeast());
-        double most = usableDays(delay, left.atMost());
-        if (doubts.isEmpty() && most > 0 && grade.points() == 0) {
-            return grade.with(0, Text.of("feedback.late-without-points", delay.text()))
-                    .settled(entries, doubts);
-        } else if (doubts.isEmpty() || entries.stream().anyMatch(Correction::setsGrade)) {
-            freeDays.put(key, new FreeDays(Math.max(0, left.atLeast() - most), left.atMost() - least));
-        } else {
-            freeDays.put(
-                    key, new FreeDays(aboutDelay.isPresent() ? 0 : Math.max(0, left.atLeast() - most), left.atMost()));
-        }
-        if (rules.late().percent(delay.days(), least) != rules.late().percent(delay.days(), most)) {
-            doubts.add(OpenGrades.aboutFreeDays());
-            return grade.with(grade.points(), delay.text()).settled(entries, doubts);
-        }
-        return (aboutDelay.isPresent() ? grade : grade.late(delay, rules.late(), most)).settled(entries, doubts);
-    }
-
-    private double usableDays(Lateness.Delay delay, double left) {
-        return rules.late().leavesPoints(delay.days(), left) ? Math.min(delay.days(), left) : 0;
-    }
-
-    private Map<String, Text> excuses(String lab) {
-        Map<String, Text> byRow = new TreeMap<>();
-        semester.lab(lab)
-                .roster()
-                .ifPresent(own -> GradeColumn.ofLab(lab, own)
-                        .ifPresent(column -> column.excusedIn(own)
-                                .forEach(key -> byRow.put(key, Text.of("feedback.excused-by-platform")))));
-        members.byRow("excused", lab, rules.excused())
-                .forEach((key, why) -> byRow.put(key, Text.of("feedback.excused", why)));
-        return byRow;
-    }
-
-    private LabGrade graded(SubmissionResult result, String key) {
-        LabGrade grade = LabGrade.of(result);
-        if (members.isStranger(key)) {
-            return grade.with(grade.points(), Text.of("feedback.not-in-roster"));
-        }
-        return result.submission().equals(key)
-                ? grade
-                : grade.with(grade.points(), Text.of("feedback.graded-as", result.submission()));
-    }
-
-    private LabGrade withoutUpload(PossiblePoints possible, boolean isCertain) {
-        Text remark = roster.isPresent() ? Text.of("feedback.nothing-handed-in") : Text.of("feedback.not-handed-in");
-        return LabGrade.withoutResult(
-                isCertain ? remark : Text.of("feedback.no-upload-found"), possible, LabGrade.State.FINAL);
-    }
-
-    private Map<String, List<Correction>> corrections(String lab) {
-        Map<String, List<Correction>> byRow = new HashMap<>();
-        for (Correction correction : rules.corrections()) {
-            if (correction.lab().equals(lab)) {
-                members.named(correction.submission(), lab)
-                        .forEach(key -> byRow.computeIfAbsent(key, any -> new ArrayList<>())
-                                .add(correction));
-            }
-        }
-        byRow.forEach((key, entries) -> {
-            if (entries.size() > 1 && entries.stream().anyMatch(Correction::setsGrade)) {
-                throw new IllegalArgumentException("the rules set the grade of " + key + " in " + lab
-                        + " in percent, and have another correction for it; keep one of them");
-            }
-        });
-        return byRow;
-    }
-
-    private void addNotes(String lab, Collection<SubmissionResult> all) {
+    private void addNotes(String lab, Collection<SubmissionResult> all, boolean hasUnclaimedFiles) {
 
         if (all.stream()
                         .filter(SubmissionResult::dependsOnSettings)
@@ -309,8 +203,10 @@ final class GradeCalculation {
                     "the results of " + lab + " come from different seeds, options or versions of the grader; to grade"
                             + " all alike, run " + results(lab).commandToGradeAgain(lab));
         }
-        Text withoutOwner = Text.of("feedback.files-without-owner");
-        if (grades.values().stream().anyMatch(row -> row.get(lab).remarkTexts().contains(withoutOwner))) {
+        if (hasUnclaimedFiles
+                && members.keys().stream()
+                        .anyMatch(key -> grades.get(key).get(lab).isOpen()
+                                && !choices.get(key).containsKey(lab))) {
             return; // the note about these open grades names the files
         }
         semester.lab(lab).facts().strays().stream()
@@ -319,7 +215,7 @@ final class GradeCalculation {
                         TreeMap::new,
                         Collectors.mapping(AssignmentFacts.UnownedFile::name, Collectors.toList())))
                 .forEach((download, files) -> notes.toDecide(lab + ": these files in " + Download.shortName(download)
-                        + " belong to nobody, and are not graded: " + Lateness.some(files)
+                        + " belong to nobody, and are not graded: " + Notes.some(files)
                         + "; grade that download again with --assign FILE=ID or --assign FILE=nobody"));
     }
 
@@ -370,6 +266,7 @@ final class GradeCalculation {
                 unused.computeIfAbsent(lab, any -> new ArrayList<>()).add(entry);
         rules.weights().keySet().forEach(lab -> add.accept(lab, "its weight"));
         rules.deadlines().keySet().forEach(lab -> add.accept(lab, "its deadline"));
+        rules.countsBest().keySet().forEach(lab -> add.accept(lab, "its counting attempt"));
         unused.keySet()
                 .removeIf(name -> semester.order()
                         .contains(

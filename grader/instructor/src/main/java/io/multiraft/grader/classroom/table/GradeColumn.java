@@ -73,6 +73,11 @@ record GradeColumn(String title, double max, boolean exists) {
         return titles.size() == 1 ? Optional.of(at(roster.header().indexOf(titles.get(0)), roster)) : Optional.empty();
     }
 
+    /** Whether this is the column that was written as {@code other}. Canvas adds a number to the title of a new one. */
+    boolean isCalled(String other) {
+        return title.equals(other) || nameIn(title).equalsIgnoreCase(other);
+    }
+
     private static String nameIn(String title) {
         return DECORATION.matcher(title).replaceAll("");
     }

@@ -8,12 +8,16 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Names;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,7 +40,8 @@ public record GradeTable(
      *
      * @param name the key of the student, or the name of the submission
      * @param grades by lab
-     * @param choices by lab, where something was handed in
+     * @param choices by lab, where something was handed in. A held grade has the attempt that was returned
+     * @param standings by lab
      * @param total weighted average of the labs that are not excused, in percent of the possible points; NaN if there is none
      */
     public record Row(
@@ -44,10 +49,17 @@ public record GradeTable(
             Optional<Student> student,
             Map<String, LabGrade> grades,
             Map<String, Choice> choices,
+            Map<String, Standing> standings,
             double total) {
         /** The total as a cell of a table; empty while a grade is open, or if all are excused. */
         public String totalText() {
             return Double.isNaN(total) ? "" : Numbers.text(total);
+        }
+
+        /** How the grade in {@code lab} differs from the returned one. */
+        public String changeIn(String lab) {
+            return UntrustedText.printable(
+                    who() + ", " + lab + ": " + standings.get(lab).change());
         }
 
         /** The key and the name, for messages. */
@@ -61,13 +73,13 @@ public record GradeTable(
      *
      * @throws IllegalArgumentException if the rules name an unknown student or team, or lack a weight
      */
-    public static GradeTable of(Semester semester, GradingRules rules, Course course) {
-        return new GradeCalculation(semester, rules, course, true).table();
+    public static GradeTable of(Semester semester, GradingRules rules, GradeRecord record, Course course) {
+        return new GradeCalculation(semester, rules, record, course, true).table();
     }
 
     /** The same with rules that do not fit the class yet: unknown names are skipped, and weights may be missing. */
-    public static GradeTable provisional(Semester semester, GradingRules rules, Course course) {
-        return new GradeCalculation(semester, rules, course, false).table();
+    public static GradeTable provisional(Semester semester, GradingRules rules, GradeRecord record, Course course) {
+        return new GradeCalculation(semester, rules, record, course, false).table();
     }
 
     /** Who is in the class today. */
@@ -108,6 +120,23 @@ public record GradeTable(
         return rows.stream().map(Row::name).collect(Collectors.toSet());
     }
 
+    /** This table with more notes. */
+    public GradeTable withNotes(List<String> more) {
+        return new GradeTable(
+                semester,
+                rows,
+                steps,
+                Stream.concat(notes.stream(), more.stream()).toList(),
+                details);
+    }
+
+    /** Whether a grade of {@code someLabs} is held. */
+    public boolean holdsGradeIn(List<String> someLabs) {
+        return rows.stream()
+                .anyMatch(row -> someLabs.stream()
+                        .anyMatch(lab -> row.standings().get(lab).isHeld()));
+    }
+
     /** This table with more notes and details. */
     GradeTable with(Notes more) {
         return new GradeTable(
@@ -120,11 +149,33 @@ public record GradeTable(
 
     /** What counts in {@code lab}, by the name of the submission. */
     public SortedMap<String, Choice> choices(String lab) {
+        return bySubmission(row -> row.choices().get(lab));
+    }
+
+    /** The same as it would be if no grade were held. */
+    public SortedMap<String, Choice> computedChoices(String lab) {
+        return bySubmission(row -> row.standings().get(lab).choice());
+    }
+
+    private SortedMap<String, Choice> bySubmission(Function<Row, Choice> choiceOf) {
         SortedMap<String, Choice> all = new TreeMap<>();
         rows.stream()
-                .flatMap(row -> Stream.ofNullable(row.choices().get(lab)))
+                .map(choiceOf)
+                .filter(Objects::nonNull)
                 .forEach(choice -> all.putIfAbsent(choice.submission(), choice));
         return all;
+    }
+
+    /** A line for each grade that {@linkplain Standing#differs differs} from the returned one, and is {@code selected}. */
+    public List<String> changes(Predicate<Standing> selected) {
+        List<String> lines = new ArrayList<>();
+        for (String lab : labs()) {
+            rows.stream()
+                    .filter(row -> row.standings().get(lab).differs()
+                            && selected.test(row.standings().get(lab)))
+                    .forEach(row -> lines.add(row.changeIn(lab)));
+        }
+        return lines;
     }
 
     /** The rows that an instructor means by {@code who}: a submission, a student, or a team of {@code lab}. */

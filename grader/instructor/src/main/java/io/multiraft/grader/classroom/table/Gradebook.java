@@ -6,14 +6,12 @@ import io.multiraft.grader.classroom.roster.MoodleWorksheet;
 import io.multiraft.grader.classroom.roster.Roster;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.table.GradeTable.Row;
-import io.multiraft.grader.report.ShellWords;
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,8 +41,16 @@ public final class Gradebook {
     private final Optional<MoodleWorksheet> worksheet;
     private final boolean isCanvas;
     private final Map<String, Row> rows;
+    private final List<GradebookColumn> filled = new ArrayList<>();
 
-    private Gradebook(GradeTable table, GradebookRequest request, Consumer<String> out, Consumer<String> notes) {
+    /**
+     * Prepares the gradebook.
+     *
+     * @param out receives what was chosen, what was left out, and what is replaced
+     * @param notes receives what the instructor has to decide
+     * @throws IllegalArgumentException if there is no roster, or if the request is not clear
+     */
+    public Gradebook(GradeTable table, GradebookRequest request, Consumer<String> out, Consumer<String> notes) {
         this.out = line -> out.accept(UntrustedText.printable(line));
         this.table = table;
         this.request = request;
@@ -56,7 +62,7 @@ public final class Gradebook {
             throw new IllegalArgumentException("the columns or identifiers of Moodle's worksheet were changed;"
                     + " download it again, and add --roster FILE");
         }
-        isCanvas = roster.comesFromCanvas() || !roster.pointsPossible().isEmpty();
+        isCanvas = roster.hasFormOfCanvas();
         rows = Maps.uniqueIndex(table.rows(), Row::name);
         for (String hunt : table.hunts()) {
             if (request.lab() == null && !labs.contains(hunt)) {
@@ -74,18 +80,18 @@ public final class Gradebook {
         }
     }
 
-    /**
-     * The text of the file.
-     *
-     * @param out receives what was chosen, what was left out, and what is replaced
-     * @param notes receives what the instructor has to decide
-     * @throws IllegalArgumentException if there is no roster, or if the request is not clear
-     */
-    public static String csv(GradeTable table, GradebookRequest request, Consumer<String> out, Consumer<String> notes) {
-        return Csv.file(new Gradebook(table, request, out, notes).lines());
+    /** The assignments and hunts whose grades it has. */
+    public List<String> labs() {
+        return labs;
     }
 
-    private List<List<String>> lines() {
+    /** Records the cells of the {@link #csv} as ours. */
+    public void record() {
+        filled.forEach(GradebookColumn::record);
+    }
+
+    /** The text of the file. Call this once. */
+    public String csv() {
         List<Column> columns = columns();
         List<List<String>> lines = new ArrayList<>();
         lines.add(columns.stream().map(Column::title).toList());
@@ -99,7 +105,20 @@ public final class Gradebook {
                 .forEach(student -> lines.add(columns.stream()
                         .map(column -> column.cell().apply(student))
                         .toList()));
-        return lines;
+        if (request.export() != null && worksheet.isEmpty()) {
+            table.columns().stream().filter(other -> !labs.contains(other)).forEach(this::checkOtherColumn);
+        }
+        return Csv.file(lines);
+    }
+
+    /** The export also shows what others have entered for the assignments that are not returned now. */
+    private void checkOtherColumn(String lab) {
+        GradebookRequest.usualColumn(table.semester(), lab, roster)
+                .filter(target -> !target.isAnonymousIn(roster))
+                .map(target -> new GradebookColumn(table, lab, target, roster, true, out, notes))
+                .ifPresent(column -> roster.students().stream()
+                        .filter(student -> rows.containsKey(student.key()))
+                        .forEach(student -> column.check(student, rows.get(student.key()))));
     }
 
     private List<Column> columns() {
@@ -119,7 +138,7 @@ public final class Gradebook {
                         i,
                         new Column(header.get(i), "", student -> student.cells().get(i))));
         for (String lab : labs) {
-            GradeColumn target = request.columnOf(lab, roster, notes);
+            GradeColumn target = request.columnOf(table.semester(), lab, roster, notes);
             byPlace.put(
                     target.exists() ? header.indexOf(target.title()) : header.size() + labs.indexOf(lab),
                     filled(lab, target));
@@ -174,101 +193,23 @@ public final class Gradebook {
         List<String> keys =
                 students.stream().filter(isLeftOut).map(Student::key).toList();
         if (students.removeIf(isLeftOut)) {
-            lines.accept("the gradebook leaves out " + Lateness.some(keys) + ", because " + reason);
+            lines.accept("the gradebook leaves out " + Notes.some(keys) + ", because " + reason);
         }
     }
 
-    /** Canvas would take a number in the row "Points Possible" as the new maximum of an existing assignment. */
     private Column filled(String lab, GradeColumn target) {
-        long ownMax = table.rows().stream()
-                .mapToLong(row -> row.grades().get(lab).outOf())
-                .max()
-                .orElse(0);
-        double max = target.max() == 0 ? (double) ownMax : target.max();
-        if (!target.title().equals(lab)
-                || max != ownMax
-                || roster.header().stream().anyMatch(roster::hasGradesIn)) {
-            out.accept("the gradebook has " + lab + " in the " + (target.exists() ? "" : "new ") + "column "
-                    + target.title() + (max == ownMax ? ", out of " : ", scaled from " + ownMax + " to ")
-                    + Numbers.exact(max) + " points");
+        GradebookColumn column = new GradebookColumn(table, lab, target, roster, request.export() != null, out, notes);
+        boolean isForPlatform = isCanvas || target.exists() || roster.header().contains(END_OF_BRIGHTSPACE);
+        if (isForPlatform && column.wasWritten() && request.export() == null) {
+            throw new IllegalArgumentException("a gradebook for " + lab
+                    + " was written before, and this one would overwrite grades that were entered on the platform since;"
+                    + " export the roster again, and add --roster FILE");
         }
-        Set<String> excused = new HashSet<>(target.excusedIn(roster));
-        table.roster()
-                .filter(today -> request.export() == null)
-                .ifPresent(today -> excused.addAll(target.excusedIn(today)));
-        String maxInMoodle = worksheet
-                .map(each -> GradeColumn.writtenMax(each.grade(), roster))
-                .orElse("");
-        double limit = worksheet
-                .flatMap(each -> GradeColumn.ofLab(lab, roster))
-                .map(GradeColumn::max)
-                .filter(each -> each > 0)
-                .orElse(max);
-        if (limit < max) {
-            throw new IllegalArgumentException("--out-of is above the worksheet's maximum of " + maxInMoodle
-                    + "; change it in Moodle, and add --roster with a new worksheet");
-        }
-        // in Canvas, extra credit is an assignment with no possible points
-        String possible = table.max(lab) == 0 && target.max() == 0 ? "0" : Numbers.exact(max);
-        ExistingGrades existing = new ExistingGrades(table.semester(), lab, target, roster, request.export() != null);
-        return new Column(target.title(), target.exists() ? "" : possible, student -> {
-            LabGrade grade = rows.get(student.key()).grades().get(lab);
-            if (excused.contains(student.key()) && grade.state() != LabGrade.State.EXCUSED) {
-                notes.accept(student + " stays excused from " + lab
-                        + " on the platform; for the total in this table, add the student to [excused." + lab + "]");
-                return LabGrade.EXCUSED;
-            }
-            char decimalSign = maxInMoodle.matches(".*,\\d+") ? ',' : '.';
-            String computed = grade.state() == LabGrade.State.EXCUSED
-                    ? excused(student, lab)
-                    : points(student, grade, max, limit).replace('.', decimalSign);
-            return existing.otherThan(computed, student)
-                    .map(other -> choose(student, lab, other, computed, max))
-                    .orElse(computed);
+        column.describe();
+        filled.add(column);
+        return new Column(target.title(), column.pointsPossible(), student -> {
+            Row row = rows.get(student.key());
+            return column.cell(student, row, request.isNamed().test(row));
         });
-    }
-
-    /** The cell of a student whose grade on the platform is not the computed one. An empty cell could delete that grade. */
-    private String choose(Student student, String lab, String existing, String computed, double max) {
-        Row row = rows.get(student.key());
-        if (computed.isEmpty()) {
-            out.accept(student + " has no grade for " + lab + " here, so the gradebook keeps " + existing);
-            return existing;
-        } else if (request.acceptsChange().test(row)) {
-            out.accept("the gradebook changes " + lab + " of " + student + " from " + existing + " to " + computed);
-            return computed;
-        }
-        OptionalDouble number = GradeColumn.numberIn(existing);
-        String adoption = "";
-        if (number.isPresent() && max > 0) {
-            double fraction = number.getAsDouble() / max;
-            long outOf = row.grades().get(lab).outOf();
-            adoption = "; to count " + existing + " in the table as " + Numbers.exact(fraction * outOf) + " of " + outOf
-                    + " points, enter a correction with percent = " + Numbers.exact(100 * fraction);
-        }
-        notes.accept("the gradebook keeps the platform's grade " + existing + " of " + student + " in " + lab
-                + ", instead of " + computed + "; to replace it, add --accept-changes="
-                + ShellWords.quoted(student.key()) + adoption);
-        return existing;
-    }
-
-    private String excused(Student student, String lab) {
-        if (!isCanvas) {
-            out.accept(student + " is excused from " + lab + ", which a gradebook can say only for Canvas");
-            return "";
-        }
-        return LabGrade.EXCUSED;
-    }
-
-    private String points(Student student, LabGrade grade, double max, double limitOfMoodle) {
-        double scaled = grade.fractionOfMax() * max;
-        if (grade.isOpen()) {
-            return "";
-        } else if (worksheet.isPresent() && scaled > limitOfMoodle) {
-            out.accept(student + " gets " + Numbers.exact(limitOfMoodle) + " instead of " + Numbers.exact(scaled)
-                    + " points, because Moodle skips a grade above the maximum");
-            return Numbers.exact(limitOfMoodle);
-        }
-        return max == grade.outOf() ? grade.text() : Numbers.exact(scaled);
     }
 }

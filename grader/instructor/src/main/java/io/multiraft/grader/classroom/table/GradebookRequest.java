@@ -17,9 +17,9 @@ import java.util.function.Predicate;
  * then taken from the rosters, if they allow exactly one reading.
  *
  * @param export a list from the platform, in place of the stored rosters
- * @param acceptsChange whether the grade of a row may replace a different one on the platform
+ * @param isNamed whether the instructor has named a row, so that its grade may replace a foreign one on the platform
  */
-public record GradebookRequest(String lab, String column, Double outOf, Roster export, Predicate<Row> acceptsChange) {
+public record GradebookRequest(String lab, String column, Double outOf, Roster export, Predicate<Row> isNamed) {
     public GradebookRequest {
         if (outOf != null && !(outOf > 0 && Double.isFinite(outOf))) {
             throw new IllegalArgumentException("--out-of must be a positive number");
@@ -75,22 +75,30 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
                         "Moodle has a worksheet for each assignment, and the roster is not that of " + record.name()
                                 + "; download the right one, and add --roster FILE");
             }
-        } else if (export == null && existing(record.name(), roster).isEmpty()) {
+        } else if (export == null && existing(semester, record.name(), roster).isEmpty()) {
             return semester.roster()
                     .filter(today -> today.worksheet().isEmpty()
-                            && existing(record.name(), today).isPresent())
+                            && existing(semester, record.name(), today).isPresent())
                     .orElse(roster);
         }
         return roster;
     }
 
-    private Optional<GradeColumn> existing(String each, Roster roster) {
-        return column == null ? GradeColumn.ofLab(each, roster) : GradeColumn.named(column, roster);
+    private Optional<GradeColumn> existing(Semester semester, String each, Roster roster) {
+        return column == null ? usualColumn(semester, each, roster) : GradeColumn.named(column, roster);
+    }
+
+    /** The column that the last gradebook has filled, with its maximum unless the roster has one; or else that with the name of {@code lab}. */
+    static Optional<GradeColumn> usualColumn(Semester semester, String lab, Roster roster) {
+        return WrittenColumn.read(semester, lab)
+                .flatMap(last -> GradeColumn.named(last.title(), roster)
+                        .map(found -> found.max() == 0 ? new GradeColumn(found.title(), last.max(), true) : found))
+                .or(() -> GradeColumn.ofLab(lab, roster));
     }
 
     /** The column of the lab {@code each}. No column of the platform is overwritten on a guess. */
-    GradeColumn columnOf(String each, Roster roster, Consumer<String> notes) {
-        Optional<GradeColumn> existing = existing(each, roster);
+    GradeColumn columnOf(Semester semester, String each, Roster roster, Consumer<String> notes) {
+        Optional<GradeColumn> existing = existing(semester, each, roster);
         List<String> graded = roster.worksheet()
                 .map(worksheet -> List.of(roster.header().get(worksheet.grade())))
                 .orElseGet(() ->
@@ -128,9 +136,13 @@ public record GradebookRequest(String lab, String column, Double outOf, Roster e
                         || (!graded.isEmpty() && !graded.contains(found.title())))) {
             throw new IllegalArgumentException(
                     "--column: " + found.title() + " is not the column of an assignment; choose another one");
-        } else if (outOf == null && found.max() == 0 && roster.worksheet().isPresent()) {
-            throw new IllegalArgumentException(
-                    "the worksheet has no maximum grade; if the assignment uses points, add --out-of POINTS");
+        } else if (outOf == null
+                && found.max() == 0
+                && graded.contains(found.title())
+                && GradeColumn.numberIn(GradeColumn.writtenMax(roster.header().indexOf(found.title()), roster))
+                        .isEmpty()) {
+            throw new IllegalArgumentException("the roster has no maximum for the column " + found.title()
+                    + "; if the assignment uses points, add --out-of POINTS");
         }
         return outOf == null ? found : new GradeColumn(found.title(), outOf, true);
     }

@@ -19,7 +19,9 @@ import java.util.Optional;
  * @param timeZone the zone of the times that a platform gives without one; if empty, it is that of the deadline
  * @param deadlines by lab
  * @param extensions by lab and then by student
- * @param daysLate how many days late each submission was, by lab and then by student; this overrides a deadline
+ * @param countsBest by lab, whether the best attempt counts, and not the last one
+ * @param daysLate how many days after the class's deadline an upload came: by lab, by student, and by the name of the upload,
+ *     which may be {@link #ANY_UPLOAD}
  * @param excused why a lab does not count for a student, by lab and then by student
  * @param corrections grades that an instructor sets, and points that an instructor adds or takes away
  */
@@ -29,13 +31,17 @@ public record GradingRules(
         Optional<ZoneId> timeZone,
         Map<String, ZonedDateTime> deadlines,
         Map<String, Map<String, Extension>> extensions,
-        Map<String, Map<String, Double>> daysLate,
+        Map<String, Boolean> countsBest,
+        Map<String, Map<String, Map<String, Double>>> daysLate,
         Map<String, Map<String, String>> excused,
         List<Correction> corrections) {
 
+    /** Stands for the name in an entry of late days that names no upload. */
+    static final String ANY_UPLOAD = "";
+
     /** The rules that apply if there is no file: all labs count the same, and no points are deducted or added. */
     public static final GradingRules NONE = new GradingRules(
-            Map.of(), LateRule.NONE, Optional.empty(), Map.of(), Map.of(), Map.of(), Map.of(), List.of());
+            Map.of(), LateRule.NONE, Optional.empty(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), List.of());
 
     /**
      * The penalty for late submissions.
@@ -57,9 +63,14 @@ public record GradingRules(
             return maxDays != null || (percentPerDay != null && percentPerDay > 0);
         }
 
-        /** Whether a submission can still earn points. */
-        boolean leavesPoints(double daysLate, double freeDaysLeft) {
-            return percent(daysLate, Math.min(daysLate, freeDaysLeft)) < 100;
+        /** The percentage of its points that a submission keeps if its student has so many free days left. */
+        double percentKept(double daysLate, double freeDaysLeft) {
+            return 100 - percent(daysLate, Math.min(daysLate, freeDaysLeft));
+        }
+
+        /** The free days that it uses. One that is too late for any points uses none. */
+        double freeDaysUsed(double daysLate, double freeDaysLeft) {
+            return percentKept(daysLate, freeDaysLeft) > 0 ? Math.min(daysLate, freeDaysLeft) : 0;
         }
 
         /** The percentage of the points that is lost. */
@@ -82,9 +93,11 @@ public record GradingRules(
      *
      * @param points what is added to the result; negative to take points away
      * @param percent the grade itself, whatever the result and the delay are; null for a correction in points
-     * @param why the reason, which the grade table shows as a remark
+     * @param why the reason, which only the instructor reads
+     * @param feedback what the student reads about it; may be empty
      */
-    public record Correction(String submission, String lab, double points, Double percent, String why) {
+    public record Correction(
+            String submission, String lab, double points, Double percent, String why, String feedback) {
         boolean setsGrade() {
             return percent != null;
         }

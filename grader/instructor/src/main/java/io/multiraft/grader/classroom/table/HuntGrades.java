@@ -33,12 +33,14 @@ final class HuntGrades {
             if (marks != null) {
                 notes.accept(marks.place() + ": these marks do not count, because the student is excused");
             }
-            return LabGrade.withoutResult(Text.of("feedback.excused", excuse.get()), POSSIBLE, LabGrade.State.EXCUSED);
+            return LabGrade.excused(excuse.get(), POSSIBLE);
         } else if (marks == null && assignment.state() == LabGrade.State.EXCUSED) {
-            return new LabGrade(null, 0, POSSIBLE, LabGrade.State.EXCUSED, assignment.remarkTexts());
+            return new LabGrade(null, 0, POSSIBLE, LabGrade.State.EXCUSED, assignment.notes());
         } else if (marks == null || marks.points().size() < Rubric.PARTS.size()) {
             return LabGrade.withoutResult(
-                    Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete"), POSSIBLE, LabGrade.State.OPEN);
+                    Remark.of(Text.of(marks == null ? "hunt.not-yet" : "hunt.incomplete")),
+                    POSSIBLE,
+                    LabGrade.State.OPEN);
         }
         List<Text> remarks = new ArrayList<>();
         marks.points()
@@ -52,6 +54,6 @@ final class HuntGrades {
                 marks.points().values().stream().reduce(0.0, Double::sum),
                 POSSIBLE,
                 LabGrade.State.FINAL,
-                remarks);
+                remarks.stream().map(Remark::of).toList());
     }
 }

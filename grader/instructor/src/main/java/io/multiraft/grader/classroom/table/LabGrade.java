@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.FallbackNotes;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
@@ -23,8 +24,8 @@ import java.util.stream.Stream;
  * @param points the points that count, after the late penalty and manual corrections; never negative
  * @param possible what can be earned
  * @param state whether {@code points} mean anything
- * @param remarkTexts notes for the grade table, for example about late days and manual corrections
- * @param doubts why the grade is open
+ * @param notes the remarks, for example about late days and manual corrections
+ * @param doubts why the grade is open, or why the grade is that would replace a held one
  * @param corrections those that the rules have for this grade
  */
 public record LabGrade(
@@ -32,7 +33,7 @@ public record LabGrade(
         double points,
         PossiblePoints possible,
         State state,
-        List<Text> remarkTexts,
+        List<Remark> notes,
         List<Doubt> doubts,
         List<Correction> corrections) {
     /** Stands for an excused student in tables, and in Canvas. */
@@ -46,8 +47,8 @@ public record LabGrade(
         EXCUSED
     }
 
-    LabGrade(SubmissionResult result, double points, PossiblePoints possible, State state, List<Text> remarkTexts) {
-        this(result, points, possible, state, remarkTexts, List.of(), List.of());
+    LabGrade(SubmissionResult result, double points, PossiblePoints possible, State state, List<Remark> notes) {
+        this(result, points, possible, state, notes, List.of(), List.of());
     }
 
     /** The grade as a cell of a table. */
@@ -69,13 +70,26 @@ public record LabGrade(
         return state == State.FINAL && corrections.stream().anyMatch(Correction::setsGrade);
     }
 
-    /** The English words of the remarks. */
+    /** The English words of the remarks. Only the instructor may read them. */
     public List<String> remarks() {
-        return remarkTexts.stream().map(Text::toString).toList();
+        return notes.stream().map(note -> note.full().text().toString()).toList();
+    }
+
+    /** The remarks without the instructor's reasons, and without a new grade that is not accepted yet. */
+    public List<Text> remarksForStudent() {
+        return notes.stream()
+                .map(note -> note.forStudent().text())
+                .filter(text -> !text.isEmpty())
+                .toList();
+    }
+
+    /** Whether a correction adds points, which were meant for the present result. */
+    public boolean hasAddedPoints() {
+        return corrections.stream().anyMatch(correction -> correction.points() > 0);
     }
 
     /** The grade of somebody without a result, for the given {@code reason}. */
-    static LabGrade withoutResult(Text reason, PossiblePoints possible, State state) {
+    static LabGrade withoutResult(Remark reason, PossiblePoints possible, State state) {
         return new LabGrade(null, 0, possible, state, List.of(reason));
     }
 
@@ -91,9 +105,7 @@ public record LabGrade(
                                     result.translatableReason())
                             : result.status().description());
         }
-        if (result.regradeReason() != null) {
-            remarks.add(Text.of("feedback.graded-again", result.regradeReason()));
-        }
+        int placeOfRegrade = remarks.size();
         UploadDetails arrival = result.arrival();
 
         if (arrival.team() != null) {
@@ -115,14 +127,14 @@ public record LabGrade(
                 remarks.add(Text.of("feedback.earlier-lab-fails", step.name(), earlier.substring("lab".length())));
             }
         }
-        return new LabGrade(
-                result,
-                result.score(),
-                new PossiblePoints(
-                        result.max(),
-                        result.report() == null ? 0 : result.report().bonus()),
-                State.FINAL,
-                remarks);
+        List<Remark> notes = new ArrayList<>(Lists.transform(remarks, Remark::of));
+        if (result.regradeReason() != null) {
+            notes.add(
+                    placeOfRegrade,
+                    Remark.of(Text.of("feedback.graded-again", result.regradeReason()), Text.of("feedback.regraded")));
+        }
+        long bonus = result.report() == null ? 0 : result.report().bonus();
+        return new LabGrade(result, result.score(), new PossiblePoints(result.max(), bonus), State.FINAL, notes);
     }
 
     private static void addRemarks(GradeReport report, List<Text> remarks) {
@@ -179,14 +191,13 @@ public record LabGrade(
 
     /** Applies the {@code entries} of the rules. A percentage is final; without one, any of the {@code reasons} leaves the grade open. */
     LabGrade settled(List<Correction> entries, List<Doubt> reasons) {
-        List<Text> remarks = new ArrayList<>(remarkTexts);
+        List<Remark> remarks = new ArrayList<>(notes);
         Optional<Correction> setting =
                 entries.stream().filter(Correction::setsGrade).findFirst();
         if (setting.isPresent() && outOf() > 0) {
-            remarks.add(Text.of(
-                    "feedback.grade-set",
-                    Numbers.exact(setting.get().percent()),
-                    setting.get().why()));
+            remarks.add(remarkOn(
+                    setting.get(),
+                    Text.of("feedback.grade-set", Numbers.exact(setting.get().percent()))));
             return new LabGrade(
                     result,
                     outOf() * setting.get().percent() / 100,
@@ -200,33 +211,51 @@ public record LabGrade(
         for (Correction correction : entries) {
             if (!correction.setsGrade()) {
                 sum += correction.points();
-                remarks.add(Text.verbatim((correction.points() < 0 ? "" : "+") + Numbers.text(correction.points())
-                        + ": " + correction.why()));
+                remarks.add(remarkOn(
+                        correction,
+                        Text.verbatim((correction.points() < 0 ? "" : "+") + Numbers.text(correction.points()))));
             }
         }
         LabGrade grade = new LabGrade(result, Math.max(0, sum), possible, state, remarks, List.of(), entries);
         return reasons.isEmpty() && setting.isEmpty() ? grade : grade.opened(reasons);
     }
 
+    private static Remark remarkOn(Correction correction, Text change) {
+        return Remark.of(
+                Text.of("feedback.with-reason", change, correction.why()),
+                correction.feedback().isEmpty()
+                        ? change
+                        : Text.of("feedback.with-reason", change, correction.feedback()));
+    }
+
     /** This grade without its points and its result, which could pass for a grade. */
     LabGrade opened(List<Doubt> reasons) {
-        List<Text> remarks = Stream.concat(
-                        remarkTexts.stream(), reasons.stream().map(Doubt::reason))
+        List<Remark> remarks = Stream.concat(notes.stream(), reasons.stream().map(doubt -> Remark.of(doubt.reason())))
                 .distinct()
                 .toList();
         return new LabGrade(null, 0, possible, State.OPEN, remarks, reasons, corrections);
     }
 
+    /** This grade, which stays although the facts now give {@code computed}. */
+    LabGrade heldAgainst(LabGrade computed) {
+        Text remark = Text.of("feedback.held", computed.isOpen() ? Text.of("feedback.open") : computed.text());
+        return new LabGrade(
+                result, points, possible, state, plus(Remark.of(remark, Text.EMPTY)), computed.doubts, corrections);
+    }
+
     /** This grade with other points and one more remark. */
     LabGrade with(double newPoints, Text remark) {
-        return new LabGrade(
-                result,
-                newPoints,
-                possible,
-                state,
-                Stream.concat(remarkTexts.stream(), Stream.of(remark)).toList(),
-                doubts,
-                corrections);
+        return new LabGrade(result, newPoints, possible, state, plus(Remark.of(remark)), doubts, corrections);
+    }
+
+    private List<Remark> plus(Remark remark) {
+        return Stream.concat(notes.stream(), Stream.of(remark)).toList();
+    }
+
+    /** The grade of an excused student. Only the instructor reads the reason. */
+    static LabGrade excused(String why, PossiblePoints possible) {
+        return withoutResult(
+                Remark.of(Text.of("feedback.excused", why), Text.of("feedback.is-excused")), possible, State.EXCUSED);
     }
 
     /** This grade in an assignment with this bonus. Without a report, a grade cannot know it by itself. */
@@ -234,7 +263,7 @@ public record LabGrade(
         if (possible.bonus() > 0) {
             return this;
         }
-        return new LabGrade(result, points, new PossiblePoints(max(), bonus), state, remarkTexts, doubts, corrections);
+        return new LabGrade(result, points, new PossiblePoints(max(), bonus), state, notes, doubts, corrections);
     }
 
     /** The points that are required. */
@@ -250,6 +279,11 @@ public record LabGrade(
     /** The points that make 100%. */
     public long outOf() {
         return isOnlyBonus() ? possible.bonus() : possible.required();
+    }
+
+    /** The grade in percent; empty if it is open. */
+    public Optional<String> percent() {
+        return isOpen() ? Optional.empty() : Optional.of(Numbers.exact(100 * fractionOfMax()));
     }
 
     /** The points divided by {@link #outOf}. The fraction can be above 1. */

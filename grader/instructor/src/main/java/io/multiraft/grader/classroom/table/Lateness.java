@@ -1,56 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
+import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
+import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.download.Label;
+import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.classroom.roster.MoodleStatus;
-import io.multiraft.grader.classroom.table.GradingRules.Extension;
-import io.multiraft.grader.submission.Commit;
+import io.multiraft.grader.classroom.roster.Roster;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.submission.UploadDetails;
 import io.multiraft.grader.text.Text;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Finds out how late each submission for one lab is, and explains the rules that have no effect on this. */
+/** Finds out which of a student's attempts are candidates, and how late each is. "In time" needs evidence, too. */
 final class Lateness {
-    private static final double SECONDS_PER_DAY = 86_400;
-
-    /** What is missing to know the cost of a delay. */
-    enum Unknown {
-        /** The platform says only that the upload is late. */
-        DAYS,
-        /** This upload has no time, although others have one. */
-        TIME,
-        /** There is a deadline, but no upload has a time. */
-        ALL_TIMES,
-        /** Moodle has an extension, whose end cannot be read. */
-        EXTENSION,
-        /** The days that were entered leave no points, but they are only those of the last attempt. */
-        EARLIER_ATTEMPT,
-        /** The commit is too late for any points, but the repository has earlier ones. */
-        EARLIER_COMMIT
-    }
+    private static final int NAME_LENGTH = 8;
 
     /**
-     * How late a submission is.
+     * How late an attempt is.
      *
      * @param remark what is known besides the number of days; may be empty
+     * @param doubt present if the days are unknown, and cost points
      */
-    record Delay(double days, Text remark, Optional<Unknown> unknown) {
-        Delay(double days, Text remark) {
-            this(days, remark, Optional.empty());
-        }
-
-        Delay lacking(Unknown what) {
-            return new Delay(days, remark, Optional.of(what));
+    record Delay(double days, Text remark, Optional<Doubt> doubt) {
+        static Delay of(double days) {
+            return new Delay(days, Text.EMPTY, Optional.empty());
         }
 
         Text text() {
@@ -58,173 +49,239 @@ final class Lateness {
         }
     }
 
-    private final String lab;
+    private final GradedAssignment lab;
     private final GradingRules rules;
-    private final Map<String, Double> daysLate;
-    private final Map<String, Extension> extensions;
-    private final GradedAssignment assignment;
+    private final Deadlines deadlines;
+    private final Map<String, Map<String, Double>> entries;
     private final Notes notes;
+    private final String section;
     private final boolean hasAnyTime;
+    private final long firstImportMillis;
 
-    Lateness(GradedAssignment assignment, GradingRules rules, ClassMembers members, Notes notes) {
-        this.assignment = assignment;
-        this.lab = assignment.name();
-        this.hasAnyTime = assignment.facts().attempts().stream().anyMatch(Lateness::isDated);
+    Lateness(GradedAssignment lab, GradingRules rules, Deadlines deadlines, ClassMembers members, Notes notes) {
+        this.lab = lab;
         this.rules = rules;
+        this.deadlines = deadlines;
         this.notes = notes;
-        this.daysLate = members.byRow("days-late", lab, rules.daysLate());
-        this.extensions = members.byRow("extensions", lab, rules.extensions());
-    }
-
-    /** The late days of an attempt of the row {@code key}, whose last attempt has arrived as {@code last}. */
-    double days(String key, UploadDetails arrival, UploadDetails last) {
-        if (isEntered(key, arrival, last)) {
-            return daysLate.get(key);
-        }
-        return deadline(key) == null || arrival.time() == null ? 0 : days(arrival, deadline(key));
-    }
-
-    /** Days that were entered are those of the last attempt, and of all that are not known to be less late. */
-    private boolean isEntered(String key, UploadDetails arrival, UploadDetails last) {
-        boolean hasOwnTime = deadline(key) != null
-                && arrival.time() != null
-                && !arrival.time().equals(last.time());
-        return daysLate.containsKey(key) && !hasOwnTime && (arrival.markedLate() || !last.markedLate());
+        entries = members.byRow("days-late", lab.name(), rules.daysLate());
+        section = "[days-late." + lab.name() + "]";
+        List<Attempt> attempts = lab.facts().attempts();
+        hasAnyTime = attempts.stream().anyMatch(attempt -> attempt.arrival().time() != null || isFromCanvas(attempt));
+        firstImportMillis = attempts.stream()
+                .mapToLong(attempt -> attempt.origin().importedMillis())
+                .min()
+                .orElse(0);
     }
 
     /** Canvas gives no time, but marks each upload that is late. */
-    private static boolean isDated(Attempt attempt) {
-        return attempt.arrival().time() != null || attempt.origin().label().platform() == Label.Platform.CANVAS;
+    private static boolean isFromCanvas(Attempt attempt) {
+        return attempt.origin().label().platform() == Label.Platform.CANVAS;
     }
 
-    boolean costsPoints() {
-        return rules.late().costsPoints();
+    /** Whether the attempt was stored by a release whose grades needed less evidence. */
+    private static boolean isOld(Choice choice) {
+        return choice.upload().origin().importedMillis() == 0;
     }
 
-    /** An extension in the rules overrides one in Moodle. */
-    private ZonedDateTime deadline(String key) {
-        ZonedDateTime usual = rules.deadlines().get(lab);
-        if (extensions.containsKey(key)) {
-            return extended(usual, extensions.get(key));
+    /**
+     * The last attempt in time and the last one of each late day, the oldest first. An extension adds the candidates of its
+     * own days. It takes none away, because a shifted day could replace finished work by a broken commit.
+     */
+    Map<Choice, Delay> candidates(String key, List<Choice> attempts) {
+        Set<Choice> lastOfWindows = new HashSet<>();
+        for (Optional<ZonedDateTime> deadline :
+                List.of(deadlines.ofClass().or(() -> deadlines.of(key)), deadlines.of(key))) {
+            Map<Object, Choice> byWindow = new HashMap<>();
+            attempts.forEach(choice -> byWindow.put(windowOf(key, choice, deadline), choice));
+            lastOfWindows.addAll(byWindow.values());
         }
-        return assignment
-                .statusInMoodle(key)
-                .extension()
-                .filter(end -> usual != null)
-                .map(end -> withZone(end, usual).withSecond(59))
-                .filter(end -> end.isAfter(usual))
-                .orElse(usual);
+        Map<Choice, Delay> delays = new LinkedHashMap<>();
+        attempts.stream().filter(lastOfWindows::contains).forEach(choice -> delays.put(choice, observed(key, choice)));
+        entries.getOrDefault(key, Map.of()).forEach((name, days) -> enter(key, name, days, delays));
+        return delays;
     }
 
-    /** Notes the entries for a row that cannot be late. */
-    void skip(String key, String reason) {
-        noteIfPresent("days-late", daysLate, key, reason);
-        noteIfPresent("extensions", extensions, key, reason);
+    /** The number of late days. If only an entry can tell it, the attempt is a window of its own. */
+    private Object windowOf(String key, Choice choice, Optional<ZonedDateTime> deadline) {
+        UploadDetails arrival = choice.upload().arrival();
+        if (!rules.late().costsPoints()) {
+            return 0.0;
+        } else if (deadline.isPresent() && arrival.time() != null) {
+            return deadlines.daysAfter(deadline.get(), arrival.time());
+        }
+        return withoutDays(key, choice, arrival).doubt().isEmpty() ? 0.0 : choice;
     }
 
-    /** The delay of the attempt that counts for the row {@code key}. Call this once for each row. */
-    Delay of(String key, Choice choice) {
-        UploadDetails arrival = choice.arrival();
-        if (!isEntered(key, arrival, choice.lastArrival())) {
-            Delay delay =
-                    deadline(key) == null || arrival.time() == null ? withoutTime(key, choice) : computed(key, arrival);
-            Commit commit = choice.attempt().origin().commit();
-            boolean hasEarlierCommit =
-                    commit != null && commit.hasPredecessor() && commit.time().equals(arrival.time());
-            return hasEarlierCommit && leavesNothing(delay) ? delay.lacking(Unknown.EARLIER_COMMIT) : delay;
+    /** The delay as far as the downloads and the deadlines tell it. */
+    private Delay observed(String key, Choice choice) {
+        UploadDetails arrival = choice.firstArrival();
+        Optional<ZonedDateTime> deadline = deadlines.of(key);
+        if (deadline.isEmpty() || arrival.time() == null) {
+            return withoutDays(key, choice, arrival);
         }
-        noteIfPresent("extensions", extensions, key, "[days-late." + lab + "] decides");
-        Delay delay = new Delay(daysLate.get(key), Text.EMPTY);
-        return choice.isRepeated() && leavesNothing(delay) ? delay.lacking(Unknown.EARLIER_ATTEMPT) : delay;
-    }
-
-    private boolean leavesNothing(Delay delay) {
-        return !rules.late().leavesPoints(delay.days(), rules.late().freeDays());
-    }
-
-    /** If no upload has a time, the section with the days lists all who were late. */
-    private Delay withoutTime(String key, Choice choice) {
-        noteIfPresent(
-                "extensions",
-                extensions,
-                key,
-                deadline(key) == null
-                        ? lab + " has no deadline"
-                        : "the download does not say when the work was handed in");
-        if (choice.arrival().markedLate() || assignment.statusInMoodle(key).isLate()) {
-            return new Delay(0, Text.of("feedback.marked-late")).lacking(Unknown.DAYS);
+        double days = deadlines.daysAfter(deadline.get(), arrival.time());
+        MoodleStatus status = lab.statusInMoodle(key);
+        if (days > 0
+                && !deadlines.hasEntry(key)
+                && status.hasExtension()
+                && status.extension().isEmpty()) {
+            String advice = inEnglish() + "enter its end in [extensions." + lab.name() + "] of " + ResultFolder.RULES;
+            return new Delay(days, Text.EMPTY, doubt(Text.of("feedback.extension-unclear"), advice));
         }
-        Delay none = new Delay(0, Text.EMPTY);
-        if (!rules.deadlines().containsKey(lab) || isDated(choice.attempt())) {
-            return none;
-        }
-        notes.toExplain(key, lab + ": the deadline is not applied, because the download has no time of submission");
-        if (hasAnyTime) {
-            return none.lacking(Unknown.TIME);
-        }
-        return rules.daysLate().containsKey(lab) ? none : none.lacking(Unknown.ALL_TIMES);
-    }
-
-    private Delay computed(String key, UploadDetails arrival) {
-        ZonedDateTime usual = rules.deadlines().get(lab);
-        ZonedDateTime deadline = deadline(key);
-        double days = days(arrival, deadline);
-        if (!extensions.containsKey(key) && deadline.equals(usual)) {
-            MoodleStatus status = assignment.statusInMoodle(key);
-            Delay delay = new Delay(days, Text.EMPTY);
-            return days > 0 && status.hasExtension() && status.extension().isEmpty()
-                    ? delay.lacking(Unknown.EXTENSION)
-                    : delay;
-        } else if (usual != null && deadline.isBefore(usual)) {
-            throw new IllegalArgumentException(
-                    "[extensions." + lab + "]: the extension for " + key + " ends before the deadline of the lab");
-        } else if (usual != null && days(arrival, usual) == days) {
-            noteIfPresent("extensions", extensions, key, "the number of late days is the same without it");
-        }
+        boolean isExtended = deadlines.ofClass().map(deadline.get()::isAfter).orElse(deadlines.hasEntry(key));
         return new Delay(
                 days,
-                Text.of(
-                        "feedback.extension",
-                        deadline.toLocalDateTime()
-                                .truncatedTo(ChronoUnit.MINUTES)
-                                .toString()
-                                .replace('T', ' ')));
+                isExtended ? Text.of("feedback.extension", Deadlines.text(deadline.get())) : Text.EMPTY,
+                Optional.empty());
     }
 
-    private static ZonedDateTime extended(ZonedDateTime usual, Extension extension) {
-        if (extension.until() != null || usual == null) {
-            return extension.until();
+    /** The delay of an attempt without a time or without a deadline. */
+    private Delay withoutDays(String key, Choice choice, UploadDetails arrival) {
+        if (arrival.markedLate()
+                || (choice.isNewest() && lab.statusInMoodle(key).isLate())) {
+            Text marked = Text.of("feedback.marked-late");
+            return new Delay(0, marked, doubt(marked, adviceToEnter(key, choice)));
         }
-        return usual.plusDays((long) extension.days()).plusSeconds(Math.round(extension.days() % 1 * SECONDS_PER_DAY));
+
+        // the section lists all who were late in the first download, if no upload has a time
+        boolean canBeListed = choice.upload().origin().importedMillis() == firstImportMillis && !hasAnyTime;
+        boolean isUnlisted = canBeListed && rules.daysLate().containsKey(lab.name());
+        boolean wasReturnedAsPunctual = isOld(choice)
+                && !(deadlines.ofClass().isPresent() && lab.facts().checksUploads());
+        if (isFromCanvas(choice.upload()) || ((isUnlisted || wasReturnedAsPunctual) && !entries.containsKey(key))) {
+            return Delay.of(0);
+        } else if (arrival.time() != null) {
+            return withoutDeadline();
+        }
+        String advice = canBeListed && !isUnlisted
+                ? "add the section " + section + " to " + ResultFolder.RULES + ", and list those who were late, if any"
+                : adviceToEnter(key, choice) + ", with 0 if it was in time";
+        return unknown(Text.of("feedback.time-unknown"), inEnglish() + advice);
     }
 
-    /** Each day that has begun counts. */
-    private double days(UploadDetails arrival, ZonedDateTime deadline) {
-        ZonedDateTime time = withZone(arrival.time(), deadline);
-        return time.isAfter(deadline) ? ChronoUnit.DAYS.between(deadline, time.minusSeconds(1)) + 1 : 0;
+    private Delay withoutDeadline() {
+        return unknown(
+                Text.of("feedback.deadline-unknown"),
+                "enter the deadline of " + lab.name() + " in " + ResultFolder.RULES);
     }
 
-    private ZonedDateTime withZone(String time, ZonedDateTime deadline) {
-        ZoneId zone = rules.timeZone()
-                .orElse(rules.deadlines().getOrDefault(lab, deadline).getZone());
-        return time.endsWith("Z")
-                ? ZonedDateTime.parse(time)
-                : LocalDateTime.parse(time).atZone(zone);
+    private Delay unknown(Text reason, String advice) {
+        return new Delay(0, Text.EMPTY, doubt(reason, advice));
     }
 
-    private void noteIfPresent(String section, Map<String, ?> entries, String key, String reason) {
+    private Optional<Doubt> doubt(Text reason, String advice) {
+        return rules.late().costsPoints() ? Optional.of(new Doubt(reason, advice)) : Optional.empty();
+    }
+
+    private String inEnglish() {
+        return lab.roster().flatMap(Roster::worksheet).isPresent()
+                ? "grade the download again with its newest worksheet in English, or "
+                : "";
+    }
+
+    /** The entry names the upload from the start, so that it stays valid when the student hands in again. */
+    private String adviceToEnter(String key, Choice choice) {
+        String who = lab.roster().map(roster -> roster.teamsByKey().get(key)).orElse(key);
+        return "for " + choice.upload().arrival().file() + ", enter the days after the class's deadline in " + section
+                + " of "
+                + ResultFolder.RULES + ", as " + (who.matches("[\\w-]+") ? who : Json.toSingleLine(who)) + "."
+                + namesOf(choice).get(0) + " = DAYS"
+                + (deadlines.hasEntry(key) ? " (the extension is subtracted from them)" : "");
+    }
+
+    /** What an entry can call an upload: Canvas's number, the commit, the hash of the code, or the file. */
+    private static List<String> namesOf(Choice choice) {
+        Origin origin = choice.upload().origin();
+        return Stream.of(
+                        origin.label().sequence(),
+                        origin.commit() == null ? null : origin.commit().shortId(),
+                        choice.upload().code() == null
+                                ? null
+                                : Ascii.truncate(choice.upload().code(), NAME_LENGTH, ""),
+                        choice.upload().arrival().file())
+                .filter(Objects::nonNull)
+                .map(Object::toString)
+                .toList();
+    }
+
+    /** Applies one entry of days. It belongs to one upload, and to the repetitions of its code. */
+    private void enter(String key, String name, double days, Map<Choice, Delay> delays) {
+        Set<Object> fitting =
+                fitting(name, delays).stream().map(Lateness::codeOf).collect(Collectors.toSet());
+        if (fitting.isEmpty()) {
+            notes.toExplain(key, section + ": the entry " + name + " for " + key + " names no upload that could count");
+        }
+        delays.replaceAll((choice, delay) -> {
+            if (!fitting.contains(codeOf(choice))) {
+                return delay;
+            } else if (fitting.size() > 1) {
+                return unknown(
+                        Text.of("feedback.days-ambiguous"), "remove that entry, and " + adviceToEnter(key, choice));
+            }
+            if (isOld(choice) && name.equals(GradingRules.ANY_UPLOAD)) {
+                return Delay.of(days); // these days were entered after the extension, and have been returned so
+            }
+            return afterExtension(key, days);
+        });
+    }
+
+    private static Object codeOf(Choice choice) {
+        return Objects.requireNonNullElse(choice.upload().code(), choice);
+    }
+
+    /** An entry without a name means the uploads whose days are unknown, or else the late ones, or else the last one. */
+    private static Collection<Choice> fitting(String name, Map<Choice, Delay> delays) {
+        if (!name.equals(GradingRules.ANY_UPLOAD)) {
+            return Sets.filter(delays.keySet(), choice -> namesOf(choice).contains(name));
+        }
+        Set<Choice> unknown =
+                Maps.filterValues(delays, delay -> delay.doubt().isPresent()).keySet();
+        Set<Choice> late = Maps.filterValues(delays, delay -> delay.days() > 0).keySet();
+        Set<Choice> meant = unknown.isEmpty() ? late : unknown;
+        return meant.isEmpty() || delays.keySet().stream().allMatch(Lateness::isOld)
+                ? List.of(Iterables.getLast(delays.keySet()))
+                : meant;
+    }
+
+    private Delay afterExtension(String key, double days) {
+        return deadlines
+                .daysOfExtension(key)
+                .map(extension -> new Delay(
+                        Math.max(0, days - extension),
+                        extension == 0
+                                ? Text.EMPTY
+                                : Text.of(
+                                        "feedback.days-with-extension", Numbers.exact(days), Numbers.exact(extension)),
+                        Optional.empty()))
+                .orElseGet(this::withoutDeadline);
+    }
+
+    /** Explains the entries for a row that cannot be late. */
+    void skip(String key, String reason) {
+        String rest = ": the entry for " + key + " has no effect, because " + reason;
         if (entries.containsKey(key)) {
-            notes.toExplain(
-                    key, "[" + section + "." + lab + "]: the entry for " + key + " has no effect, because " + reason);
+            notes.toExplain(key, section + rest);
+        }
+        if (deadlines.hasEntry(key)) {
+            notes.toExplain(key, "[extensions." + lab.name() + "]" + rest);
         }
     }
 
-    /** The first few of {@code names}, and the number of the others. */
-    static String some(List<String> names) {
-        int shown = 10;
-        return names.stream()
-                        .limit(shown)
-                        .collect(Collectors.joining(names.stream().anyMatch(name -> name.contains(",")) ? "; " : ", "))
-                + (names.size() > shown ? " and " + (names.size() - shown) + " more" : Text.EMPTY);
+    /** Explains why an extension does nothing for the attempt that counts, if that is so. */
+    void explainExtension(String key, Choice choice) {
+        String time = choice.firstArrival().time();
+        Optional<ZonedDateTime> own = deadlines.of(key);
+        if (entries.containsKey(key)) {
+            return;
+        } else if (own.isEmpty()) {
+            skip(key, lab.name() + " has no deadline");
+        } else if (time == null) {
+            skip(key, "the download does not say when the work was handed in");
+        } else if (deadlines
+                .ofClass()
+                .filter(usual -> deadlines.daysAfter(usual, time) == deadlines.daysAfter(own.get(), time))
+                .isPresent()) {
+            skip(key, "the number of late days is the same without it");
+        }
     }
 }

@@ -83,7 +83,7 @@ public final class OutdatedWork {
                     .toList();
             if (!students.isEmpty()) {
                 notes.add(UntrustedText.printable(lab.name() + MarkSheets.SUFFIX
-                        + ": another version of the grader has prepared the meetings of " + Lateness.some(students)
+                        + ": another version of the grader has prepared the meetings of " + Notes.some(students)
                         + "; to check that they can still be ended, run " + results.command("hunt " + lab.name())));
             }
         }
@@ -103,7 +103,7 @@ public final class OutdatedWork {
 
     private void compareScorings(GradedAssignment lab) {
         Set<Scoring> used = new LinkedHashSet<>();
-        for (Choice choice : table.choices(lab.name()).values()) {
+        for (Choice choice : table.computedChoices(lab.name()).values()) {
             choice.result().map(lab.store()::scoringOf).ifPresent(used::add);
         }
         used.remove(Scoring.UNKNOWN);
@@ -115,7 +115,10 @@ public final class OutdatedWork {
         for (Scoring scoring : used) {
             changes.addAll(scoring.changesTo(Scoring.of(work)));
         }
-        long max = table.max(lab.name());
+        long max = table.rows().stream()
+                .mapToLong(row -> row.standings().get(lab.name()).computed().max())
+                .max()
+                .orElse(0);
         if (max > 0 && max != work.maxPoints()) {
             changes.add(lab.name() + " was graded out of " + max + " points, and has " + work.maxPoints() + " now");
         }
@@ -170,7 +173,7 @@ public final class OutdatedWork {
         String command = results.command("hunt " + lab.name());
         for (MeetingKeys.OutdatedBy change : MeetingKeys.OutdatedBy.values()) {
             if (prepared.containsKey(change)) {
-                notes.toDecide(hunt + ": the prepared meetings of " + Lateness.some(prepared.get(change))
+                notes.toDecide(hunt + ": the prepared meetings of " + Notes.some(prepared.get(change))
                         + " are outdated, because " + change.description() + "; run " + command);
             }
             for (String student : marked.get(change)) {

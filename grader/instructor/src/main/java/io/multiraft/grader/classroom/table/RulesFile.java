@@ -44,7 +44,17 @@ final class RulesFile {
     }
 
     GradingRules rules() {
-        keys(root, "weights", "late", "time-zone", "deadlines", "extensions", "days-late", "excused", "corrections");
+        keys(
+                root,
+                "weights",
+                "late",
+                "time-zone",
+                "deadlines",
+                "extensions",
+                "counting-attempt",
+                "days-late",
+                "excused",
+                "corrections");
         if (!root.get("time-zone").isMissing()) {
             timeZone = Optional.of(
                     zone(root.get("time-zone"), root.get("time-zone").node().asText()));
@@ -66,9 +76,21 @@ final class RulesFile {
                 timeZone,
                 byLab(root.get("deadlines"), this::time),
                 byLab(root.get("extensions"), lab -> table(lab, this::extension)),
-                byLab(root.get("days-late"), lab -> table(lab, this::amount)),
+                byLab(root.get("counting-attempt"), this::isBest),
+                byLab(root.get("days-late"), lab -> table(lab, this::daysByUpload)),
                 byLab(root.get("excused"), lab -> table(lab, this::reason)),
                 corrections(root.get("corrections")));
+    }
+
+    private boolean isBest(TomlValue value) {
+        if (!List.of("best", "last").contains(value.node().asText())) {
+            throw value.mistake(value.key() + " must be \"best\" or \"last\"");
+        }
+        return value.node().asText().equals("best");
+    }
+
+    private Map<String, Double> daysByUpload(TomlValue value) {
+        return value.node().isObject() ? table(value, this::amount) : Map.of(GradingRules.ANY_UPLOAD, amount(value));
     }
 
     private LateRule late(TomlValue late) {
@@ -88,7 +110,7 @@ final class RulesFile {
         }
         List<Correction> corrections = new ArrayList<>();
         for (TomlValue correction : all.items()) {
-            keys(correction, "student", "submission", "assignment", "lab", "points", "percent", "why");
+            keys(correction, "student", "submission", "assignment", "lab", "points", "percent", "why", "feedback");
             String labKey = correction.get("assignment").isMissing() ? "lab" : "assignment";
             if (!labKey.equals("lab") && !correction.get("lab").isMissing()) {
                 throw correction.mistake("this correction has both assignment and lab; keep one of them");
@@ -111,7 +133,8 @@ final class RulesFile {
                             required(correction, labKey, "\"lab1\"").node().asText()),
                     hasPercent ? 0 : number(correction.get("points")),
                     hasPercent ? amount(correction.get("percent")) : null,
-                    required(correction, "why", "\"the reason\"").node().asText()));
+                    required(correction, "why", "\"the reason\"").node().asText(),
+                    correction.get("feedback").node().asText().strip()));
         }
         return corrections;
     }

@@ -11,10 +11,12 @@ import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
+import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +103,7 @@ class DownloadContentsPropertyTest {
                         opened,
                         new StudentIndex(roster),
                         new AssignedFiles(List.of(), Map.of(), Map.of()),
-                        new UploadReader("download", "lab1", folder));
+                        new UploadReader("download", Scope.of(folder, "lab1"), Instant.EPOCH));
             }
 
             owners.forEach((path, owner) -> {

@@ -13,6 +13,7 @@ import io.multiraft.grader.classroom.roster.RosterReader;
 import io.multiraft.grader.classroom.roster.StudentIndex;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.submission.Scope;
 import io.multiraft.grader.testing.NamedEncoding;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -78,7 +80,7 @@ class DownloadContentsTest {
                     download,
                     index,
                     new AssignedFiles(List.of(), assigned, Map.of()),
-                    new UploadReader("download", "lab1", folder.resolve("home")));
+                    new UploadReader("download", Scope.of(folder.resolve("home"), "lab1"), Instant.EPOCH));
         }
     }
 

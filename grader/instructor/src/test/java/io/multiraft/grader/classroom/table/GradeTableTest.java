@@ -42,13 +42,17 @@ class GradeTableTest {
 
     private GradeTable table(String rules) throws IOException {
         Path file = Files.writeString(folder.resolve("class.toml"), rules);
-        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file, List.of()), Course.of(folder));
+        return GradeTable.of(
+                new ResultFolder(folder).read(),
+                GradingRules.read(file, List.of()),
+                GradeRecord.USUAL,
+                Course.of(folder));
     }
 
     @Test
     void withoutRulesAllLabsCountTheSame() {
-        assertThat(TextTable.lines(
-                        GradeTable.of(new ResultFolder(folder).read(), GradingRules.NONE, Course.of(folder))))
+        assertThat(TextTable.lines(GradeTable.of(
+                        new ResultFolder(folder).read(), GradingRules.NONE, GradeRecord.USUAL, Course.of(folder))))
                 .contains("王小明         80   100     90")
                 .contains("zoe                   0         lab1: not graded yet; lab2: not handed in");
     }
@@ -80,7 +84,8 @@ class GradeTableTest {
 
     @Test
     void namesCannotBecomeFormulasOrMarkup() {
-        GradeTable table = GradeTable.of(new ResultFolder(folder).read(), GradingRules.NONE, Course.of(folder));
+        GradeTable table =
+                GradeTable.of(new ResultFolder(folder).read(), GradingRules.NONE, GradeRecord.USUAL, Course.of(folder));
         assertThat(TextTable.csv(table)).contains("\r\n'=1+1,50,0,25,");
         assertThat(Csv.line(List.of("-3", "-3+1", "@x", "a\"b"))).isEqualTo("-3,'-3+1,'@x,\"a\"\"b\"\r\n");
         assertThat(HtmlTable.page(table)).contains("&lt;img src=x&gt;").doesNotContain("<img");

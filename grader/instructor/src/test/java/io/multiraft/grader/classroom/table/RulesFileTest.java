@@ -60,7 +60,11 @@ class RulesFileTest {
 
     private GradeTable table(String rules, String encoding) throws IOException {
         Path file = Files.write(folder.resolve("class.toml"), rules.getBytes(Charset.forName(encoding)));
-        return GradeTable.of(new ResultFolder(folder).read(), GradingRules.read(file, List.of()), Course.of(folder));
+        return GradeTable.of(
+                new ResultFolder(folder).read(),
+                GradingRules.read(file, List.of()),
+                GradeRecord.USUAL,
+                Course.of(folder));
     }
 
     private GradeTable table(String rules) throws IOException {
@@ -152,8 +156,12 @@ class RulesFileTest {
         GradeTable table = table("");
         assertThat(TextTable.csv(table))
                 .startsWith("\uFEFFstudent,name,lab1,total,remarks\r\n0020270001,王小明,100,100,\r\n");
-        assertThat(Gradebook.csv(
-                        table, new GradebookRequest(null, null, null, null, row -> false), notes::add, notes::add))
+        assertThat(new Gradebook(
+                                table,
+                                new GradebookRequest(null, null, null, null, row -> false),
+                                notes::add,
+                                notes::add)
+                        .csv())
                 .startsWith("\uFEFF学号,姓名,小组,lab1,total\r\n")
                 .contains("0020270002,'=李华,,100,100");
         try (var workbook = new ReadableWorkbook(new ByteArrayInputStream(XlsxTable.of(table)))) {

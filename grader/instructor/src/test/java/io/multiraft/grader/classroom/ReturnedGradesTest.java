@@ -11,8 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ada and Ben have grades. These change only if the instructor asks for it, and a correction is final. */
-class ExistingGradesTest {
+/** The grades of Ada, Ben and Dov have been returned. Only with consent do they fall, or change through other code. */
+class ReturnedGradesTest {
     private Instructor you;
 
     @BeforeEach
@@ -22,6 +22,7 @@ class ExistingGradesTest {
         you.put("in/1001", 80);
         you.put("in/1002", 60);
         you.run("grade lab3 in --roster roster.csv");
+        you.returnGrades();
         you.gradings.clear();
     }
 
@@ -35,28 +36,108 @@ class ExistingGradesTest {
         you.put("in/1002", 90);
         you.put("in/1003", 70);
 
-        assertThat(you.run(1, "grade lab3 in"))
-                .contains("stay as they are: 2", "1001 Ada, lab3: 80 -> 0", "1002 Ben, lab3: 60 -> 90");
+        assertThat(you.run(1, "grade lab3 in")).contains("1001 Ada, lab3: 80 -> 0", "1002 Ben, lab3: 60 -> 90");
         assertThat(you.grades("lab3")).isEqualTo("80,60,70");
         assertThat(you.path("results/lab3/results/1001.json")).content().contains("\"score\" : 80");
-        you.run(1, "grade lab3 in --accept-changes=Ben");
+        assertThat(you.run("table")).contains("held, the new grade would be 90", "1002 Ben, lab3: 60 -> 90");
+        you.run("table --accept-changes=Ben");
         assertThat(you.grades("lab3")).isEqualTo("80,90,70");
-        you.run("grade lab3 in --accept-changes");
+        you.run("grade lab3 --accept-changes");
         assertThat(you.grades("lab3")).isEqualTo("0,90,70");
         assertThat(you.gradings).hasSize(3);
     }
 
     @Test
-    void whatWasNotAcceptedStaysOutOfLaterGradings() {
+    void neitherAnInterruptionNorNewSettingsNorNewRulesLowerAGrade() {
         you.put("in/1001", 0);
         you.gradingsLeft = 0;
         you.run(2, "grade lab3 in");
         assertThat(you.grades("lab3")).isEqualTo("80,60,0");
+
         you.gradingsLeft = Integer.MAX_VALUE;
         you.strictness = 5;
+        assertThat(you.run(1, "grade lab3 --change-settings")).contains("60 -> 55 (other points");
+        you.rules("late.percent-per-day = 10", "days-late.lab3.1002 = 1");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,0");
+    }
 
-        you.run("grade lab3 --change-settings");
-        assertThat(you.grades("lab3")).isEqualTo("75,55,0");
+    @Test
+    void aHeldGradeKeepsItsFilesAndTheStudentSeesNothingOfTheNewOne() {
+        you.put("in/1001", 37);
+        you.run(1, "grade lab3 in");
+        you.run("export --format gradescope --to out");
+        you.run("feedback --no-diagrams --to out");
+        assertThat(you.path("out/lab3/1001.json"))
+                .content()
+                .startsWith("{\n  \"score\" : 80,")
+                .doesNotContain("37");
+        assertThat(you.path("out/1001.html"))
+                .content()
+                .contains("The tests gave 80 points")
+                .doesNotContain("37", "held");
+        assertThat(you.files("results/lab3/sources/1001").values())
+                .singleElement()
+                .asString()
+                .contains("80 points");
+
+        you.run("regrade 1001 --why appeal");
+        assertThat(you.gradings).endsWith(List.of(80, 1));
+    }
+
+    @Test
+    void leavingTheUploadOutOrAPercentageRejectsAChange() {
+        you.put("late/1001", 100);
+        you.put("late/1002", 100);
+        you.run(1, "grade lab3 late");
+        correct("1002", "percent = 60");
+        assertThat(you.run("grade lab3 late --assign 1001=nobody")).doesNotContain("lab: ");
+        assertThat(you.grades("lab3")).isEqualTo("80,60,0");
+    }
+
+    @Test
+    void aRaiseOfTheSameCodeAndACorrectionNeedNoConsent() {
+        correct("1002", "points = -5");
+        you.correct("lab3", "1002", 100);
+        assertThat(you.run("regrade 1002 --why typo")).contains("60 -> 95").doesNotContain("lab: ");
+        correct("1001", "points = -50");
+        assertThat(you.grades("lab3")).isEqualTo("30,100,0");
+    }
+
+    @Test
+    void aCorrectionLetsNoOtherCodeIn() {
+        you.put("in/1002", 100);
+        you.run(1, "grade lab3 in");
+        correct("1002", "points = -5");
+        assertThat(you.grades("lab3")).isEqualTo("80,55,0");
+    }
+
+    @Test
+    void otherRulesHaveARecordOfTheirOwn() {
+        you.rules("late.percent-per-day = 10", "days-late.lab3.1002 = 1");
+        you.run("table --accept-changes");
+        you.write("none.toml");
+        assertThat(you.run("table --csv raw.csv --rules " + you.path("none.toml")))
+                .doesNotContain("lab: ");
+        assertThat(you.grades("lab3")).isEqualTo("80,54,0");
+    }
+
+    @Test
+    void reasonsArePrivate() {
+        you.correct("lab3", "1001", 90);
+        you.run("regrade 1001 --why secret");
+        you.rules(
+                "excused.lab3.1003 = 'secret'",
+                "corrections = [",
+                "{ student = 1001, assignment = 'lab3', points = -5, why = 'secret', feedback = 'no tests' },",
+                "{ student = 1002, assignment = 'lab3', percent = 0, why = 'secret' }]");
+        you.run("feedback --no-diagrams --to out");
+        List.of("gradescope", "prairielearn", "junit", "csv")
+                .forEach(format -> you.run("export --format " + format + " --to out/" + format));
+        assertThat(String.join("", you.files("out").values()))
+                .contains("-5: no tests", "set to 0%")
+                .doesNotContain("secret");
+        assertThat(you.run("table"))
+                .contains("graded again: secret", "-5: secret", "set to 0%: secret", "excused: secret");
     }
 
     @Test
@@ -84,21 +165,10 @@ class ExistingGradesTest {
         you.run("grade lab4 next");
         you.rules(
                 "late = { percent-per-day = 10, free-days = 1 }", "days-late.lab3.1003 = 1", "days-late.lab4.1003 = 1");
+        you.returnGrades();
         you.put("late/1003", 70);
-
         assertThat(you.run(1, "grade lab3 late")).contains("1003 Dov, lab4: 50 -> 45");
         assertThat(you.grades("lab4")).isEqualTo("0,0,50");
-    }
-
-    @Test
-    void newCodeWithTheSamePointsUsesNoFreeDayUnasked() {
-        you.rules("deadlines.lab3 = '2027-03-01 UTC'", "late = { percent-per-day = 10, free-days = 1 }");
-        you.put("late/L_1003_attempt_2027-03-01-10-00-00_a", 70);
-        you.run("grade lab3 late");
-        you.put("late/L_1003_attempt_2027-03-02-10-00-00_a", 70);
-        you.write("late/L_1003_attempt_2027-03-02-10-00-00_a/B.java", "package io.multiraft.lab3; class B {}");
-
-        assertThat(you.run(1, "grade lab3 late")).containsPattern("70 -> 70 .*1 day late \\(1 free\\)");
     }
 
     @Test
@@ -116,10 +186,10 @@ class ExistingGradesTest {
         you.put("next/2001", 50);
         Map<String, String> before = you.files("results");
 
-        assertThat(you.run(2, "grade lab3 next --roster roster.csv --change-settings"))
-                .contains("1001 Ada, lab3: 80", "to begin a new class");
+        assertThat(you.run(2, "grade lab3 next --roster roster.csv --change-settings --accept-changes"))
+                .contains("to begin a new class");
         assertThat(you.files("results")).isEqualTo(before);
-        you.run("grade lab3 next --roster roster.csv --accept-changes");
+        you.run("grade lab3 next --roster roster.csv --same-class");
         assertThat(you.grades("lab3")).startsWith("80,50,0");
     }
 
@@ -132,7 +202,7 @@ class ExistingGradesTest {
         assertThat(you.lines("book.csv")).endsWith("1001,Ada,0.00", "1002,Ben,95", "1003,Dov,B+");
         you.run(command + " --accept-changes=1002");
         assertThat(you.lines("book.csv")).endsWith("1001,Ada,0.00", "1002,Ben,60", "1003,Dov,B+");
-        you.run(command + " --accept-changes");
+        you.run(command + " --accept-changes=1001,Dov");
         assertThat(you.lines("book.csv")).endsWith("1001,Ada,80", "1002,Ben,60", "1003,Dov,0");
     }
 
@@ -149,11 +219,11 @@ class ExistingGradesTest {
         you.run("regrade 1001 --why typo");
         you.failure = Status.TIMED_OUT;
         you.run(3, "grade lab3 --change-settings --seed 3");
-        assertThat(you.grades("lab3")).isEqualTo("85,,0");
+        assertThat(you.grades("lab3")).isEqualTo("85,60,0");
         you.failure = null;
         you.gradings.clear();
 
-        you.run("grade lab3");
+        you.run(1, "grade lab3");
         assertThat(you.gradings).as("only Ben's code").hasSize(1);
     }
 
@@ -190,13 +260,14 @@ class ExistingGradesTest {
                 "days-late.lab3.1001 = 0.5",
                 "excused.lab3.1002 = 'ill'",
                 "corrections = [{ student = 1003, assignment = 'lab3', percent = 40, why = 'oral exam' }]");
+        you.run("table --accept-changes");
         Map.of("gradescope", "\"score\" : 74,", "prairielearn", "\"score\" : 0.74", "csv", ",0,-6,", "junit", "-7.5%")
                 .forEach((format, grade) -> {
                     you.run("export --format " + format + " --to " + format);
                     List<String> files = List.copyOf(you.files(format).values());
                     assertThat(files).hasSize(2);
                     assertThat(files.get(0)).contains(grade);
-                    assertThat(files.get(1)).contains("set to 40%: oral exam");
+                    assertThat(files.get(1)).contains("set to 40%");
                 });
     }
 }

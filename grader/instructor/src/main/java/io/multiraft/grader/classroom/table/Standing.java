@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.multiraft.grader.classroom.table;
+
+import com.google.common.collect.Iterables;
+import io.multiraft.grader.classroom.Attempt;
+import io.multiraft.grader.classroom.Choice;
+import io.multiraft.grader.classroom.Revision;
+import io.multiraft.grader.classroom.SubmissionResult;
+import io.multiraft.grader.submission.Commit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What the facts give for one student and assignment, beside what was returned.
+ *
+ * @param computed the grade without regard to its entry in the record
+ * @param choice its attempt; null if nothing was handed in
+ * @param toGrade the attempts that have to be read or graded before it is known, the most promising first
+ * @param entry what the record would store for it; null if it is open
+ * @param returned null if no command has written this grade
+ * @param isNewWork false if the attempt has already counted for a returned grade, for example that of a new team
+ */
+public record Standing(
+        LabGrade computed,
+        Choice choice,
+        List<Attempt> toGrade,
+        ReturnedGrade entry,
+        ReturnedGrade returned,
+        boolean isNewWork) {
+    /** Whether stored code, or an upload that this machine has failed to read, still needs a verdict. */
+    public boolean lacksVerdict() {
+        return toGrade.stream().anyMatch(attempt -> choice.attempts().contains(attempt) && !attempt.isUnreadable());
+    }
+
+    /** Whether the returned grade stays until the instructor accepts the computed one. */
+    public boolean isHeld() {
+        return returned != null && returned.holdsAgainst(computed, entry, isNewWork);
+    }
+
+    /** Whether the grade is not the returned one, or would not be. */
+    public boolean differs() {
+        return returned != null && (isHeld() || !returned.cell().equals(computed.text()));
+    }
+
+    /** Whether accepting the computed grade would put another result beneath a correction that adds points. */
+    public boolean replacesCorrectedResult() {
+        return isHeld() && computed.hasAddedPoints() && (entry == null || !returned.hasResultOf(entry));
+    }
+
+    /** The change and its reason, such as {@code 80 -> 70 (1 day late: -10%)}. */
+    public String change() {
+        return returned.cell() + " -> " + (computed.isOpen() ? "open" : computed.text()) + " (" + reason() + ")";
+    }
+
+    private String reason() {
+        Attempt old = returned.attempt();
+        Attempt now = choice == null ? null : choice.attempt();
+        if (computed.isSet()) {
+            return Iterables.getLast(computed.remarks());
+        } else if (old == null && now != null) {
+            return nameOf(now) + " was handed in";
+        } else if (old != null && now == null) {
+            return nameOf(old) + " no longer belongs to this student";
+        } else if (old != null && !Objects.equals(old.code(), now.code())) {
+            return nameOf(now)
+                    + (nameOf(old).equals(nameOf(now)) ? " has other code" : " counts instead of " + nameOf(old));
+        } else if (old != null
+                && old.graded().isPresent()
+                && now.graded().isPresent()
+                && !old.graded().equals(now.graded())) {
+            Revision before = old.graded().get();
+            Revision after = now.graded().get();
+            return now.revisions().size() > old.revisions().size()
+                    ? "graded again: " + after.why()
+                    : otherSettings(before.settings(), after.settings());
+        }
+        List<String> before = returned.grade(null).remarks();
+        List<String> added = computed.remarks().stream()
+                .filter(remark -> !before.contains(remark))
+                .toList();
+        return added.isEmpty()
+                ? "before: " + (before.isEmpty() ? "other rules" : String.join(", ", before))
+                : String.join(", ", added);
+    }
+
+    /** How the settings differ, without revealing a seed. */
+    static String otherSettings(SubmissionResult.Settings old, SubmissionResult.Settings now) {
+        List<String> differences = new ArrayList<>();
+        if (old.seed() != now.seed()) {
+            differences.add("another seed");
+        }
+        if (old.schedules() != now.schedules() || old.isolated() != now.isolated()) {
+            differences.add("other options");
+        }
+        if (!old.grader().equals(now.grader())) {
+            differences.add("other points, tests or version of the grader");
+        }
+        return differences.isEmpty() ? "the same settings" : String.join(" and ", differences);
+    }
+
+    private static String nameOf(Attempt attempt) {
+        Commit commit = attempt.origin().commit();
+        return commit == null || commit.equals(Commit.CUT_OFF)
+                ? attempt.arrival().file()
+                : "commit " + commit.shortId();
+    }
+}
