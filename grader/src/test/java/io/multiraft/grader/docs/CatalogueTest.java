@@ -256,10 +256,9 @@ class CatalogueTest {
             assertThat(Catalogue.PLACEHOLDER.matcher(entry.pattern()).results().map(found -> found.group(1)))
                     .as(key)
                     .allMatch(entry.parameters()::contains);
-            boolean isGeneral = entry.rules().stream().anyMatch(generalRules::contains);
             assertThat(entry.rules())
-                    .as("%s may name either general rules, or rules with a summary in labN.properties", key)
-                    .isSubsetOf(isGeneral ? generalRules : rules);
+                    .as("%s may name general rules, and rules with a summary in labN.properties", key)
+                    .allMatch(rule -> generalRules.contains(rule) || rules.contains(rule));
         });
     }
 }

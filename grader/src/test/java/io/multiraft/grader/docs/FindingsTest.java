@@ -82,7 +82,8 @@ class FindingsTest {
             Map.entry("HandoverRun.awaitCopyGone", GARBAGE),
             Map.entry("ShardCluster.expectHandedOverDataDeleted", GARBAGE),
             Map.entry("ShardRun.awaitDeletion", GARBAGE),
-            Map.entry("ShardTaskSteps.writeAllKeys", List.of("shard-task.foreign-key-in-range")),
+            Map.entry("ShardDeletionChecks.awaitDeleteRequests", List.of("shard-spec.neighbour-keeps-copy")),
+            Map.entry("ShardRoutingChecks.writeAllKeys", List.of("shard-task.foreign-key-in-range")),
             Map.entry("ShardHandoverChecks.awaitSettled", List.of("shard-spec.not-settled")));
 
     @Test

@@ -38,9 +38,11 @@ class OtherDesignsTest {
         "lab1, openraft",
         "lab2, dragonboat",
         "lab3, dragonboat",
+        "lab3, reconcile",
         "lab4, push",
         "lab4, outbox",
         "lab4, eraft",
+        "lab4, reconcile",
         "lab4, tikv"
     })
     void aDesignGetsFullMarks(String lab, String name) {

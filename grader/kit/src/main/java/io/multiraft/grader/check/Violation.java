@@ -83,6 +83,11 @@ public final class Violation extends RuntimeException {
         }
     }
 
+    /** Fails if a {@code call} of the code under test has returned null, which no method of the labs may do. */
+    public static void requireResult(Object result, Supplier<Text> call) {
+        require(result != null, Property.CRASH, () -> Text.of("result.returns-null", call.get()));
+    }
+
     /** What was found. */
     public Finding finding() {
         return finding;

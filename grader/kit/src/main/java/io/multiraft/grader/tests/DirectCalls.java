@@ -4,6 +4,7 @@ package io.multiraft.grader.tests;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.RunAnalyzer;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.service.Application;
@@ -73,9 +74,8 @@ public final class DirectCalls {
                                 result.reply() == null ? "null" : replyText.apply(result.reply()),
                                 ")"),
                         false);
-                if (executed != null) {
-                    analyze(command, state, executed.reply());
-                }
+                Violation.requireResult(executed == null ? null : executed.reply(), () -> describe("execute", command));
+                analyze(command, state, executed.reply());
                 return executed;
             }
 
@@ -83,6 +83,7 @@ public final class DirectCalls {
             public ByteString read(C command, StateReader state) {
                 ByteString reply = call(
                         target, () -> describe("read", command), () -> target.read(command, state), replyText, false);
+                Violation.requireResult(reply, () -> describe("read", command));
                 analyze(command, state, reply);
                 return reply;
             }
@@ -112,7 +113,7 @@ public final class DirectCalls {
             }
 
             private void analyze(C command, StateReader state, ByteString reply) {
-                if (command != null && reply != null) {
+                if (command != null) {
                     ifAnalyzed((each, number) ->
                             each.onCall(new CallAnalyzer.Call<>(number, target, command, state, reply)));
                 }

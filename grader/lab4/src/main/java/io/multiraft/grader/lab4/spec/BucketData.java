@@ -2,9 +2,15 @@
 package io.multiraft.grader.lab4.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.ValueExcerpt;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.shard.rpc.Chunk;
+import io.multiraft.shard.rpc.KeyValue;
+import io.multiraft.storage.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -37,6 +43,21 @@ record BucketData(SortedMap<String, String> records, SortedMap<Long, Long> sessi
 
     static String textOf(ByteString bytes) {
         return bytes.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    /** The sessions in a chunk that the group under test has sent. */
+    static Map<Long, Long> sessionsIn(Chunk chunk) {
+        Map<Long, Long> sessions = new TreeMap<>();
+        for (KeyValue session : chunk.getSessionsList()) {
+            Map.Entry<Long, Long> decoded = Violation.decoded(
+                    () -> Map.entry(
+                            Keys.toLong(session.getKey(), 0),
+                            ScriptedState.Session.decode(session.getValue()).sequence()),
+                    Property.EXACTLY_ONCE,
+                    () -> Text.of("shard-spec.invalid-session", chunk.getBucket(), FieldText.of(session)));
+            sessions.put(decoded.getKey(), decoded.getValue());
+        }
+        return sessions;
     }
 
     /** A value as messages show it. */

@@ -17,11 +17,12 @@ import static io.multiraft.grader.lab4.spec.ShardCases.command;
 import static io.multiraft.grader.lab4.spec.ShardCases.finish;
 import static io.multiraft.grader.lab4.spec.ShardCases.move;
 import static io.multiraft.grader.lab4.spec.ShardCases.neighbour;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.ADOPT;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.CRASH_CONFIG_SERVER;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.LOSE_REQUESTS;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.SETTLE;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.USE_BUCKETS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.ADOPT;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.CRASH_CONFIG_SERVER;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.LOSE_REQUESTS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.SETTLE;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.TOGGLE_COMMITS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.USE_BUCKETS;
 
 import com.google.common.collect.Maps;
 import io.multiraft.grader.campaign.Situation;
@@ -37,7 +38,6 @@ import io.multiraft.grader.lab4.spec.ShardStep.Outage;
 import io.multiraft.grader.lab4.spec.ShardStep.Pull;
 import io.multiraft.grader.lab4.spec.ShardStep.Rejoin;
 import io.multiraft.grader.lab4.spec.ShardStep.ReplyToAll;
-import io.multiraft.grader.lab4.spec.ShardStep.ToggleCommitDelay;
 import io.multiraft.grader.lab4.spec.ShardStep.ToggleLag;
 import io.multiraft.grader.lab4.spec.ShardStep.Unavailable;
 import io.multiraft.grader.lab4.spec.ShardStep.Wait;
@@ -89,7 +89,6 @@ final class HandoverCases {
     /** Followers would only make the long cases slower. */
     static final Situation ONE_SERVER = SMALL.with(ShardDimensions.SERVERS, 1).with(ShardDimensions.BUCKETS, 6);
 
-    private static final ShardStep TOGGLE_COMMITS = new ToggleCommitDelay();
     private static final ShardStep FILL = new Fill(/* bucket= */ 1, /* records= */ 2, /* valueBytes= */ 0);
     private static final ShardStep PULL_ONE_CHUNK = new Pull(GROUP_2, SERVER, /* chunks= */ 1);
     private static final ShardStep REPLY_ONCE =

@@ -3,9 +3,13 @@ package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.multiraft.config.Config;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.ScriptedPeer;
@@ -64,14 +68,17 @@ final class NeighbourGroup {
     private final List<Message> requests = new ArrayList<>();
 
     private final Map<Handover, PartialBucket> partialBuckets = new HashMap<>();
+
+    /** The cursors that this group has put into its chunks. */
+    private final SetMultimap<Handover, ByteString> issuedCursors = HashMultimap.create();
+
     private GroupModel state;
 
     /** Why the last chunk of the group under test was of no use; empty if it was. */
     private Text complaint = Text.EMPTY;
 
-    NeighbourGroup(long gid, List<ScriptedPeer> servers) {
+    NeighbourGroup(long gid) {
         this.state = GroupModel.initial(gid);
-        moveTo(servers);
     }
 
     long gid() {
@@ -165,7 +172,7 @@ final class NeighbourGroup {
      */
     MessageLite handle(Message request, int maxItems) {
         return request.methodName().equals("Pull")
-                ? pull(request.parse(PullRequest.parser()), maxItems)
+                ? pull(request.from(), request.parse(PullRequest.parser()), maxItems)
                 : delete(handoverOf(request));
     }
 
@@ -179,8 +186,11 @@ final class NeighbourGroup {
                 .setBucketCount(buckets)
                 .setRole((request.to().equals(leader) ? Role.LEADER : Role.FOLLOWER).name())
                 .setLeader(leader.text());
-        for (int bucket = request.parse(StatusRequest.parser()).getFirstBucket(); bucket < buckets; bucket++) {
-            BucketStatus status = ShardSpecification.status(state, bucket);
+        for (int bucket = Math.max(0, request.parse(StatusRequest.parser()).getFirstBucket());
+                bucket < buckets;
+                bucket++) {
+            BucketStatus status =
+                    ShardSpecification.status(state, history, bucket).value();
             if (status != BucketStatus.ABSENT) {
                 reply.addBuckets(BucketState.newBuilder()
                         .setBucket(bucket)
@@ -208,12 +218,24 @@ final class NeighbourGroup {
         };
     }
 
-    private PullReply pull(PullRequest request, int maxItems) {
+    private PullReply pull(Address sender, PullRequest request, int maxItems) {
         Handover handover = new Handover(request.getBucket(), request.getVersion());
         TransferError error = ShardSpecification.replyToPull(state, handover);
         PullReply.Builder reply = PullReply.newBuilder().setError(error);
         if (error == TransferError.OK) {
-            reply.setChunk(chunk(handover, state.copies().get(handover), request.getCursor(), maxItems));
+            ByteString cursor = request.getCursor();
+            Violation.require(
+                    cursor.isEmpty() || issuedCursors.containsEntry(handover, cursor),
+                    Property.HANDOVER,
+                    Property.LIVENESS,
+                    () -> Text.of(
+                            "shard-spec.unknown-cursor",
+                            sender,
+                            handover.bucket(),
+                            handover.version(),
+                            FieldText.ofData(cursor),
+                            gid()));
+            reply.setChunk(chunk(handover, cursor, maxItems));
         }
         return reply.build();
     }
@@ -227,7 +249,8 @@ final class NeighbourGroup {
     }
 
     /** The cursor is the position in the list of all records and sessions. */
-    static Chunk chunk(Handover handover, BucketData data, ByteString cursor, int maxItems) {
+    Chunk chunk(Handover handover, ByteString cursor, int maxItems) {
+        BucketData data = state.copies().get(handover);
         List<KeyValue> items = new ArrayList<>();
         data.records().forEach((key, value) -> items.add(item(BucketData.bytesOf(key), BucketData.bytesOf(value))));
         data.sessions()
@@ -237,6 +260,7 @@ final class NeighbourGroup {
         int from = cursor.isEmpty() ? 0 : (int) Keys.toLong(cursor, 0);
         int to = endOfChunk(items, from, maxItems);
         boolean done = to == items.size();
+        issuedCursors.put(handover, Keys.ofLong(to));
         return Chunk.newBuilder()
                 .setBucket(handover.bucket())
                 .setVersion(handover.version())
@@ -314,10 +338,7 @@ final class NeighbourGroup {
         for (KeyValue record : chunk.getRecordsList()) {
             partial.records.put(BucketData.textOf(record.getKey()), BucketData.textOf(record.getValue()));
         }
-        for (KeyValue session : chunk.getSessionsList()) {
-            long sequence = ScriptedState.Session.decode(session.getValue()).sequence();
-            partial.sessions.put(Keys.toLong(session.getKey(), 0), sequence);
-        }
+        partial.sessions.putAll(BucketData.sessionsIn(chunk));
         partial.installedCursors.add(chunk.getCursor());
         partial.cursor = chunk.getNextCursor();
         complaint = !chunk.getDone() && partial.installedCursors.contains(partial.cursor)

@@ -5,11 +5,15 @@ import io.multiraft.config.Config;
 import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
+import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.config.rpc.ErrorCode;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.List;
 
@@ -37,9 +41,18 @@ final class ScriptedConfigServer implements Observer {
         isDown = down;
     }
 
+    boolean isDown() {
+        return isDown;
+    }
+
     @Override
     public void onSend(Message message) {
         if (message.to().equals(ADDRESS) && !isDown) {
+            Violation.require(
+                    message.method()
+                            .equals(ConfigServiceGrpc.getDoCommandMethod().getFullMethodName()),
+                    Property.PROTOCOL,
+                    () -> Text.of("shard-spec.unknown-receiver", message.from(), ADDRESS));
             simulation.after(
                     REPLY_MICROS, () -> endpoint.reply(new ScriptedPeer.Incoming<>(message, null), reply(message)));
         }

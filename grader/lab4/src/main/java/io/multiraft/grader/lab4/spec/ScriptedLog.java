@@ -75,6 +75,11 @@ final class ScriptedLog {
         return lastIndex();
     }
 
+    /** Whether all entries are committed. */
+    boolean isCommitted() {
+        return commitIndex == lastIndex();
+    }
+
     /** Whether the leader has committed an entry of its term. Only then does it know what is committed. */
     boolean isCommitIndexKnown() {
         return commitIndex > 0 && entry(commitIndex).term() == term;

@@ -24,7 +24,6 @@ import io.multiraft.grader.lab4.spec.ShardStep.ReplyToAll;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.ScriptedPeer;
-import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -60,7 +59,7 @@ final class ScriptedNeighbours implements Observer {
     private final GroupUnderTest group;
     private final ShardJudge judge;
     private final List<Config> history;
-    private final List<NeighbourGroup> neighbours;
+    private final List<NeighbourGroup> neighbours = new ArrayList<>();
     private final List<SentRequest> sentRequests = new ArrayList<>();
     private final List<LateReply> lateReplies = new ArrayList<>();
 
@@ -78,43 +77,44 @@ final class ScriptedNeighbours implements Observer {
     private boolean omitsRepetitions;
     private boolean countsConfirmations;
 
-    ScriptedNeighbours(
-            ShardModelTest test,
-            GroupUnderTest group,
-            ShardJudge judge,
-            List<Config> history,
-            List<NeighbourGroup> neighbours) {
+    ScriptedNeighbours(ShardModelTest test) {
         this.test = test;
-        this.group = group;
-        this.judge = judge;
-        this.history = history;
-        this.neighbours = neighbours;
+        this.group = test.group;
+        this.judge = test.judge;
+        this.history = test.history;
         this.pushes = new ScriptedPushes(test, group, judge);
         this.formerAddresses = new FormerAddresses(test, judge, history);
     }
 
-    void addTo(Simulation simulation, List<Long> gids) {
-        for (long gid : gids) {
-            List<ScriptedPeer> servers = IntStream.rangeClosed(
-                            1, group.servers().size())
-                    .mapToObj(number -> simulation.addScriptedPeer(new Address("g" + gid + "-" + number)))
-                    .toList();
-            NeighbourGroup neighbour = new NeighbourGroup(gid, servers);
-            servers.forEach(server -> server.onReply(reply -> receive(neighbour, reply)));
-            neighbours.add(neighbour);
-        }
+    /** Adds a neighbour, and returns its addresses. */
+    List<Address> add(long gid) {
+        NeighbourGroup neighbour = new NeighbourGroup(gid);
+        neighbours.add(neighbour);
+        return addServers(neighbour, group.servers().size(), "");
     }
 
-    /** Replaces the servers of {@code neighbour} by {@code count} others, which the next version must list. */
-    void changeAddresses(Simulation simulation, NeighbourGroup neighbour, int count) {
-        formerAddresses.add(neighbour);
-        List<ScriptedPeer> servers = new ArrayList<>();
-        for (int number = 1; number <= count; number++) {
-            ScriptedPeer server = simulation.addScriptedPeer(new Address("g" + neighbour.gid() + "-" + number + "b"));
-            server.onReply(reply -> receive(neighbour, reply));
-            servers.add(server);
-        }
+    /** Replaces the servers of a neighbour by {@code count} others, and returns them. The next version must list them. */
+    List<Address> changeAddresses(Pick neighbour, int count) {
+        formerAddresses.add(pick(neighbour));
+        return addServers(pick(neighbour), count, "b");
+    }
+
+    private List<Address> addServers(NeighbourGroup neighbour, int count, String suffix) {
+        List<ScriptedPeer> servers = IntStream.rangeClosed(1, count)
+                .mapToObj(number ->
+                        test.simulation.addScriptedPeer(new Address("g" + neighbour.gid() + "-" + number + suffix)))
+                .toList();
+        servers.forEach(server -> server.onReply(reply -> receive(neighbour, reply)));
         neighbour.moveTo(servers);
+        return neighbour.addresses();
+    }
+
+    NeighbourGroup first() {
+        return neighbours.get(0);
+    }
+
+    NeighbourGroup pick(Pick neighbour) {
+        return neighbour.from(neighbours);
     }
 
     List<NeighbourGroup> groups() {

@@ -11,13 +11,7 @@ import io.multiraft.grader.lab4.spec.ShardStep.Unavailable;
 import io.multiraft.grader.text.Text;
 
 /** Executes the long outages of a {@link ShardModelTest}, and checks that the group wastes nothing while it waits. */
-record ScriptedOutages(
-        ShardModelTest test,
-        ShardTestProfile profile,
-        GroupUnderTest group,
-        ShardJudge judge,
-        ScriptedConfigServer configServer,
-        ScriptedNeighbours neighbours) {
+record ScriptedOutages(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
 
     // The rates of rule 4B.20, for each second.
     private static final int REQUESTS = 4;
@@ -57,13 +51,13 @@ record ScriptedOutages(
         long deletes = neighbours.deleteCount();
         long queries = neighbours.queryCount();
         long entries = group.log().lastIndex();
-        configServer.setDown(outage.what() == Unavailable.CONFIG_SERVER);
+        test.configServer.setDown(outage.what() == Unavailable.CONFIG_SERVER);
         neighbours.setDown(outage.what() != Unavailable.CHUNKS);
         for (int elapsed = 1; elapsed <= seconds; elapsed++) {
             for (long end = test.nowMicros() + SECOND; test.nowMicros() < end; test.run(20 * MILLI)) {
                 neighbours.turnDownRequests(outage.what() == Unavailable.CHUNKS);
             }
-            if (profile.hasMigration()) {
+            if (test.profile.hasMigration()) {
                 checkRequests(
                         elapsed,
                         neighbours.requestCount() - requests,
@@ -71,19 +65,19 @@ record ScriptedOutages(
                         neighbours.queryCount() - queries);
             }
         }
-        configServer.setDown(false);
+        test.configServer.setDown(false);
         neighbours.setDown(false);
         // while commits are delayed, the group may repeat a proposal for each of its handovers
-        if (profile.hasMigration() && !group.areCommitsDelayed()) {
+        if (test.profile.hasMigration() && !group.areCommitsDelayed()) {
             checkEntries(seconds, group.log().lastIndex() - entries);
         }
     }
 
-    /** A group that has received all of its buckets cannot commit the commands of {@code clients} for a while. */
-    void stallCommits(ScriptedShardClients clients) {
+    /** A group that has received all of its buckets cannot commit the commands of clients for a while. */
+    void stallCommits() {
         test.record(Text.of("shard-spec.commits-stop"));
         group.delayCommits(true);
-        clients.useAllBuckets();
+        test.clients.useAllBuckets();
         long entries = group.log().lastIndex();
         test.waitFor(STALL_SECONDS * SECOND / MILLI);
         checkEntries(STALL_SECONDS, group.log().lastIndex() - entries);
@@ -104,17 +98,31 @@ record ScriptedOutages(
         int handovers = (transfers == 0 ? 0 : Math.max(transfers, MIN_TRANSFERS))
                 + (deletions == 0 ? 0 : Math.max(deletions, MIN_DELETIONS));
         long maxRequests = ALLOWANCE + factor * seconds * (REQUESTS + (long) REQUESTS_PER_HANDOVER * handovers);
-        Efficiency.require(
-                requests <= maxRequests,
-                RPC_BUDGET,
-                () -> 2 * deletes > requests
-                        ? Text.of("shard-spec.too-many-deletes", requests, seconds, maxRequests)
-                        : Text.of("shard-spec.too-many-requests", requests, seconds, maxRequests));
+        limitRequests(requests, deletes, seconds, maxRequests);
         long maxQueries = ALLOWANCE + factor * seconds * QUERIES;
         Efficiency.require(
                 queries <= maxQueries,
                 RPC_BUDGET,
                 () -> Text.of("shard-spec.too-many-queries", queries, seconds, maxQueries));
+    }
+
+    void limitRequests(ShardStep.LimitRequests limit) {
+        neighbours.countConfirmations();
+        long requests = neighbours.requestCount();
+        long deletes = neighbours.deleteCount();
+        for (long end = test.nowMicros() + limit.seconds() * SECOND; test.nowMicros() < end; test.run(MILLI)) {
+            neighbours.groups().forEach(neighbour -> neighbours.replyToRequests(neighbour, limit.answer()));
+        }
+        limitRequests(
+                neighbours.requestCount() - requests,
+                neighbours.deleteCount() - deletes,
+                limit.seconds(),
+                limit.maxRequests());
+    }
+
+    private static void limitRequests(long requests, long deletes, long seconds, long limit) {
+        String key = 2 * deletes > requests ? "shard-spec.too-many-deletes" : "shard-spec.too-many-requests";
+        Efficiency.require(requests <= limit, RPC_BUDGET, () -> Text.of(key, requests, seconds, limit));
     }
 
     private static void checkEntries(long seconds, long entries) {

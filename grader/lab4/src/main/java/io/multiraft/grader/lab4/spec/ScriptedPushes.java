@@ -122,9 +122,8 @@ final class ScriptedPushes {
     private void push(NeighbourGroup neighbour, Handover handover, long versionOfGain, int maxItems) {
         BucketData copy = neighbour.state().copies().get(handover);
         judge.transfers().learnBucket(handover, copy);
-        Chunk chunk = NeighbourGroup.chunk(
+        Chunk chunk = neighbour.chunk(
                 handover,
-                copy,
                 nextCursors.getOrDefault(handover, ByteString.EMPTY),
                 chunkSizes.computeIfAbsent(handover, first -> maxItems));
         send(

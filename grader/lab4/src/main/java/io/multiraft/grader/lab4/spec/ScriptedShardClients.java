@@ -61,20 +61,13 @@ final class ScriptedShardClients {
     private int valueCount;
     private long highestKnownVersion = Long.MAX_VALUE;
 
-    ScriptedShardClients(
-            ShardModelTest test,
-            GroupUnderTest group,
-            ShardJudge judge,
-            ShardKeys keys,
-            List<Config> history,
-            List<NeighbourGroup> neighbours,
-            Situation situation) {
+    ScriptedShardClients(ShardModelTest test, Situation situation) {
         this.test = test;
-        this.group = group;
-        this.judge = judge;
-        this.keys = keys;
-        this.history = history;
-        this.neighbours = neighbours;
+        this.group = test.group;
+        this.judge = test.judge;
+        this.keys = test.keys;
+        this.history = test.history;
+        this.neighbours = test.neighbours.groups();
         this.numberBase = situation.get(ShardDimensions.NUMBER_BASE);
         this.valueBytes = situation.get(ShardDimensions.VALUE_BYTES);
         List<Long> ids = numberBase == 0 ? List.of(101L, 102L, 103L) : List.of(numberBase + 1, numberBase + 2, -1L);
@@ -207,12 +200,10 @@ final class ScriptedShardClients {
         test.optionally("write", () -> executeNew(neighbour, newCommand(client, operation, key, value)));
     }
 
-    /** At a neighbour that serves {@code bucket}, {@code count} new clients write one new key each. */
-    void fill(NeighbourGroup neighbour, int bucket, int count) {
-        fill(neighbour, bucket, count, 0);
-    }
-
-    /** The same, but pads each value to {@code length} with bytes that are not valid UTF-8. */
+    /**
+     * At a neighbour that serves {@code bucket}, {@code count} new clients write one new key each. Each value is padded to
+     * {@code length} with bytes that are not valid UTF-8.
+     */
     void fill(NeighbourGroup neighbour, int bucket, int count, int length) {
         test.record(Text.of("shard-spec.bucket-filled", neighbour.gid(), bucket, count));
         long id = 1_000;

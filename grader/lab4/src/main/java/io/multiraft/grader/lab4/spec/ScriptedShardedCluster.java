@@ -6,7 +6,6 @@ import io.multiraft.config.ConfigClient;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.campaign.Situation;
-import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab2.spec.ClientStep;
 import io.multiraft.grader.lab2.spec.ScriptedCluster;
 import io.multiraft.grader.lab4.campaign.ShardDimensions;
@@ -35,6 +34,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -80,7 +80,13 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     /** When the last query of the client ended; {@code Long.MAX_VALUE} while one is in progress. */
     private long lastQueryEndMicros;
 
-    ScriptedShardedCluster(ShardClientFactory factory, Simulation simulation, Situation situation, SimRandom random) {
+    /** {@code address} gives each server its address, by its number. */
+    ScriptedShardedCluster(
+            ShardClientFactory factory,
+            Simulation simulation,
+            Situation situation,
+            IntFunction<Address> address,
+            SimRandom random) {
         this.factory = factory;
         this.simulation = simulation;
         this.bucketCount = situation.get(ShardDimensions.BUCKETS);
@@ -89,12 +95,12 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         this.replacedGid = base + 2;
         this.firstGroups = new TreeMap<>(Map.of(
                 1L,
-                addresses(1, size),
+                addresses(address, 1, size),
                 replacedGid,
-                addresses(size + 1, size + 3),
+                addresses(address, size + 1, size + 3),
                 base + 3,
-                addresses(size + 4, size + 4)));
-        this.replacementServers = addresses(size + 5, size + 5);
+                addresses(address, size + 4, size + 4)));
+        this.replacementServers = addresses(address, size + 5, size + 5);
         this.groups = firstGroups;
         history.add(Config.initial(bucketCount));
         while (history.size() <= situation.get(ShardDimensions.EARLIER_VERSIONS)) {
@@ -106,8 +112,8 @@ final class ScriptedShardedCluster implements ScriptedCluster {
         configServersAreDown = random.chancePermille(100);
     }
 
-    private static List<Address> addresses(int first, int last) {
-        return IntStream.rangeClosed(first, last).mapToObj(RaftHarness::address).toList();
+    private static List<Address> addresses(IntFunction<Address> address, int first, int last) {
+        return IntStream.rangeClosed(first, last).mapToObj(address).toList();
     }
 
     private Config latest() {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.ADOPT;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.ALL_JOIN;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.CRASH_CONFIG_SERVER;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.KEEP_CLIENT_CONFIG;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.LOSE_REQUESTS;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.NEIGHBOURS_LEAVE;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.SETTLE;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.ADOPT;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.ALL_JOIN;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.CRASH_CONFIG_SERVER;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.KEEP_CLIENT_CONFIG;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.LOSE_REQUESTS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.SETTLE;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.TOGGLE_COMMITS;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -28,9 +28,7 @@ import io.multiraft.grader.lab4.spec.ShardStep.DeliverLateReply;
 import io.multiraft.grader.lab4.spec.ShardStep.Pull;
 import io.multiraft.grader.lab4.spec.ShardStep.Reply;
 import io.multiraft.grader.lab4.spec.ShardStep.ReplyToAll;
-import io.multiraft.grader.lab4.spec.ShardStep.ToggleCommitDelay;
 import io.multiraft.grader.lab4.spec.ShardStep.ToggleLag;
-import io.multiraft.grader.lab4.spec.ShardStep.Traffic;
 import io.multiraft.grader.lab4.spec.ShardStep.Wait;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Pick;
@@ -51,7 +49,18 @@ final class ShardCases {
     private static final int BUCKETS = 7;
     private static final int LAST_BUCKET = BUCKETS - 1;
 
-    static final Situation SITUATION = ShardTaskScripts.SITUATION
+    /** Two groups and four buckets, and nothing unusual. */
+    static final Situation TWO_GROUPS = Situation.EMPTY
+            .with(ShardDimensions.SERVERS, 3)
+            .with(ShardDimensions.GROUPS, 2)
+            .with(ShardDimensions.GID_BASE, 0L)
+            .with(ShardDimensions.BUCKETS, 4)
+            .with(ShardDimensions.NUMBER_BASE, 0L)
+            .with(ShardDimensions.CHUNK_BYTES, 40)
+            .with(ShardDimensions.VALUE_BYTES, 0)
+            .with(ShardDimensions.KEYS, ShardDimensions.KeyShape.SHORT);
+
+    static final Situation SITUATION = TWO_GROUPS
             .with(ShardDimensions.GROUPS, 3)
             .with(ShardDimensions.BUCKETS, BUCKETS)
             .with(ShardDimensions.CHUNK_BYTES, 1_000)
@@ -83,10 +92,10 @@ final class ShardCases {
     static final List<ShardStep> START = List.of(ALL_JOIN, ADOPT);
     static final ShardStep ALL_LEAVE = new Configure(Change.ALL_LEAVE, UNUSED, UNUSED, /* pauseMillis= */ 0);
     static final ShardStep RESTART_ALL = new ShardStep.Restart(Optional.empty(), /* reappliedEntries= */ 0);
-    private static final ShardStep ELECT_SERVER = new ChangeLeader(SERVER, KEEPS_NO_ENTRY, /* previousKnows= */ true);
+    static final ShardStep ELECT_SERVER = new ChangeLeader(SERVER, KEEPS_NO_ENTRY, /* previousKnows= */ true);
     static final ShardStep ELECT_OTHER = new ChangeLeader(OTHER_SERVER, KEEPS_NO_ENTRY, /* previousKnows= */ true);
     static final ShardStep DEPOSE = new ChangeLeader(OTHER_SERVER, KEEPS_NO_ENTRY, /* previousKnows= */ false);
-    private static final ShardStep DELAY_COMMITS = new ToggleCommitDelay();
+    private static final ShardStep NEIGHBOURS_LEAVE = new ShardStep.KeepOnly(GroupUnderTest.GID);
     static final ShardStep SEND_CHUNKS_ONLY =
             new ReplyToAll(Optional.empty(), /* rounds= */ 3, new Answer(100, /* refusesDelete= */ true));
     static final ShardStep DELETE = deleteFrom(GROUP_2);
@@ -140,7 +149,7 @@ final class ShardCases {
 
     private static List<List<ShardStep>> ofRouting() {
         List<List<ShardStep>> cases = new ArrayList<>();
-        for (Traffic traffic : List.of(Traffic.READS, Traffic.WRITES, Traffic.STATUS_REQUESTS)) {
+        for (ShardTraffic traffic : List.of(ShardTraffic.READS, ShardTraffic.WRITES, ShardTraffic.STATUS_REQUESTS)) {
             cases.add(theFirstVersionIsAdoptedUnderTraffic(traffic));
         }
         for (ShardStep command : List.of(GET, APPEND)) {
@@ -153,7 +162,7 @@ final class ShardCases {
         return cases;
     }
 
-    private static List<ShardStep> theFirstVersionIsAdoptedUnderTraffic(Traffic traffic) {
+    private static List<ShardStep> theFirstVersionIsAdoptedUnderTraffic(ShardTraffic traffic) {
         return Cases.concat(List.of(traffic), START);
     }
 
@@ -184,8 +193,8 @@ final class ShardCases {
         List<ShardStep> gain = List.of(move(1, 1), ADOPT, LOSE_REQUESTS, new AwaitBuckets(GROUP_2));
         List<ShardStep> deletion = List.of(
                 move(2, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL, LOSE_REQUESTS, new AwaitDeletions(GROUP_3));
-        return Stream.of(Traffic.values())
-                .filter(traffic -> traffic != Traffic.DELETES || profile.hasDeletion())
+        return Stream.of(ShardTraffic.values())
+                .filter(traffic -> traffic != ShardTraffic.DELETES || profile.hasDeletion())
                 .<List<ShardStep>>map(traffic -> profile.hasDeletion()
                         ? Cases.concat(START, loss, List.of(DELETE, traffic), deletion)
                         : Cases.concat(START, loss, List.of(traffic), gain))
@@ -304,9 +313,9 @@ final class ShardCases {
     /** The leader is elected again, twice, while it has an uncommitted entry. It keeps that entry, or loses it. */
     private static List<List<ShardStep>> aReelectedLeaderContinues() {
         ShardStep reelect = new ChangeLeader(SERVER, KEEPS_ONE_ENTRY, /* previousKnows= */ true);
-        List<ShardStep> keeps = List.of(DELAY_COMMITS, APPEND, reelect, SETTLE);
+        List<ShardStep> keeps = List.of(TOGGLE_COMMITS, APPEND, reelect, SETTLE);
         List<ShardStep> loses =
-                List.of(DELAY_COMMITS, move(3, 2), Wait.FOR_CONFIG_POLL, ELECT_OTHER, ELECT_SERVER, SETTLE);
+                List.of(TOGGLE_COMMITS, move(3, 2), Wait.FOR_CONFIG_POLL, ELECT_OTHER, ELECT_SERVER, SETTLE);
         return List.of(Cases.concat(START, keeps, keeps), Cases.concat(START, loses, keeps));
     }
 
@@ -364,7 +373,7 @@ final class ShardCases {
     }
 
     private static List<ShardStep> withoutCommits(List<ShardStep> preparation, List<ShardStep> steps) {
-        return Cases.concat(START, preparation, List.of(DELAY_COMMITS), steps, finish(ShardTestProfile.GARBAGE));
+        return Cases.concat(START, preparation, List.of(TOGGLE_COMMITS), steps, finish(ShardTestProfile.GARBAGE));
     }
 
     static List<ShardStep> finish(ShardTestProfile profile) {

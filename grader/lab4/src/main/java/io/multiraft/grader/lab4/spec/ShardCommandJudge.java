@@ -13,7 +13,6 @@ import static io.multiraft.grader.check.Violation.require;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab4.spec.BucketData.BucketCommand;
@@ -98,20 +97,17 @@ final class ShardCommandJudge {
     }
 
     private BucketCommand commandOf(ClientRequest client) {
-        BucketCommand command = commands.get(List.of(client.clientId(), client.sequence()));
-        require(
-                command != null,
-                EXACTLY_ONCE,
-                () -> Text.of("shard-spec.invented-command", client.sequence(), client.clientId()));
+        return commandOf(client.clientId(), client.sequence());
+    }
+
+    private BucketCommand commandOf(long clientId, long sequence) {
+        BucketCommand command = commands.get(List.of(clientId, sequence));
+        require(command != null, EXACTLY_ONCE, () -> Text.of("shard-spec.invented-command", sequence, clientId));
         return command;
     }
 
     private static KvReply decode(ByteString reply) {
-        try {
-            return KvReply.parseFrom(reply);
-        } catch (InvalidProtocolBufferException e) {
-            throw new Violation(PROTOCOL, Text.of("shard-spec.invalid-reply"));
-        }
+        return Violation.decoded(() -> KvReply.parseFrom(reply), PROTOCOL, () -> Text.of("shard-spec.invalid-reply"));
     }
 
     GroupModel checkExecution(Server server, Applied entry, Execution execution, GroupModel current) {
@@ -137,27 +133,34 @@ final class ShardCommandJudge {
                                 index,
                                 version)
                         : Text.of(
-                                "shard-spec.executed-without-owning",
-                                server,
-                                operation,
-                                BucketData.showKey(key),
-                                bucket,
-                                index,
-                                version));
+                                        "shard-spec.executed-without-owning",
+                                        server,
+                                        operation,
+                                        BucketData.showKey(key),
+                                        bucket,
+                                        index,
+                                        version)
+                                .breaking(
+                                        ShardSpecification.status(before, history, bucket)
+                                                .rule(),
+                                        "4A.4"));
         BucketData data = before.servedBuckets().get(bucket);
+        boolean isMissing =
+                !execution.before().keySet().containsAll(data.records().keySet());
         require(
                 data.records().equals(execution.before()),
                 version <= 1 ? LINEARIZABILITY : HANDOVER,
                 () -> Text.of(
-                        "shard-spec.wrong-content",
-                        server,
-                        operation,
-                        key,
-                        bucket,
-                        BucketData.describe(data.records(), execution.before()),
-                        BucketData.describe(execution.before(), data.records()),
-                        version,
-                        !execution.before().keySet().containsAll(data.records().keySet())));
+                                "shard-spec.wrong-content",
+                                server,
+                                operation,
+                                key,
+                                bucket,
+                                BucketData.describe(data.records(), execution.before()),
+                                BucketData.describe(execution.before(), data.records()),
+                                version,
+                                isMissing)
+                        .breaking(rulesOfContent(before, bucket, isMissing)));
         execution.missedByScan().ifPresent(missed -> {
             throw new Violation(
                     HANDOVER, Text.of("shard-spec.key-outside-range", server, BucketData.showKey(missed), bucket));
@@ -171,10 +174,23 @@ final class ShardCommandJudge {
         require(
                 !ShardSpecification.isDuplicate(data, command),
                 EXACTLY_ONCE,
-                () -> Text.of("shard-spec.duplicate-executed", server, command.text(), bucket, lastSequence));
+                () -> Text.of("shard-spec.duplicate-executed", server, command.text(), bucket, lastSequence)
+                        .breaking(transfers.orDeletion(wasReceived(before, bucket) ? "4B.8" : "4A.7", bucket)));
         executedAt.putIfAbsent(command, index);
         storeResults.putIfAbsent(command, decode(execution.reply()).getError());
         return ShardSpecification.execute(before, bucket, command);
+    }
+
+    /** The rules by which a served bucket must have exactly its records. Nobody sees whether a chunk is installed twice. */
+    private String[] rulesOfContent(GroupModel state, int bucket, boolean isMissing) {
+        String rule = ShardSpecification.status(state, history, bucket).rule();
+        if (rule.equals("4B.16")) {
+            return transfers.orDeletion(rule, bucket);
+        } else if (!rule.equals("4B.12")) {
+            return new String[] {"4A.1", "4A.8"};
+        }
+        String[] ofDeletion = transfers.orDeletion(rule, bucket);
+        return isMissing && ofDeletion.length > 1 ? ofDeletion : new String[] {isMissing ? rule : "4B.11", "4B.10"};
     }
 
     /** Checks an entry with a client's command that the group has not executed. */
@@ -199,19 +215,25 @@ final class ShardCommandJudge {
         require(
                 !entry.duplicate(),
                 EXACTLY_ONCE,
-                () -> Text.of("shard-spec.taken-for-duplicate", server, command.text(), bucket, lastSequence));
+                () -> Text.of("shard-spec.taken-for-duplicate", server, command.text(), bucket, lastSequence)
+                        .breaking(wasReceived(state, bucket) ? "4B.11" : "4A.7"));
         require(
                 mayRefuse(state),
                 AVAILABILITY,
                 LIVENESS,
                 () -> Text.of(
-                        "shard-spec.not-executed",
-                        server,
-                        command.text(),
-                        entry.index(),
-                        bucket,
-                        state.version(),
-                        !state.awaitedHandovers().isEmpty()));
+                                "shard-spec.not-executed",
+                                server,
+                                command.text(),
+                                entry.index(),
+                                bucket,
+                                state.version(),
+                                !state.awaitedHandovers().isEmpty())
+                        .breaking(ShardSpecification.ruleOfService(state, history, bucket)));
+    }
+
+    private boolean wasReceived(GroupModel state, int bucket) {
+        return ShardSpecification.wasReceived(state, history, bucket);
     }
 
     /** Before step 4C, a group may refuse all commands while it is waiting for a bucket. */
@@ -239,7 +261,7 @@ final class ShardCommandJudge {
         Arrival arrival = arrivals.remove(message.request());
         ShardRequest request = message.request().parse(ShardRequest.parser());
         KvReply reply = message.parse(KvReply.parser());
-        BucketCommand command = commands.get(List.of(request.getClientId(), request.getSequence()));
+        BucketCommand command = commandOf(request.getClientId(), request.getSequence());
         int bucket = bucketOf.applyAsInt(command.key());
         switch (reply.getError()) {
             case OK, NO_SUCH_KEY -> {
@@ -278,12 +300,13 @@ final class ShardCommandJudge {
                 AVAILABILITY,
                 LIVENESS,
                 () -> Text.of(
-                        "shard-spec.own-bucket-rejected",
-                        server,
-                        command.text(),
-                        bucket,
-                        current.version(),
-                        !state().awaitedHandovers().isEmpty()));
+                                "shard-spec.own-bucket-rejected",
+                                server,
+                                command.text(),
+                                bucket,
+                                current.version(),
+                                !state().awaitedHandovers().isEmpty())
+                        .breaking(ShardSpecification.ruleOfService(current, history, bucket)));
         wrongGroupReplies.put(message.to(), command);
     }
 

@@ -1,33 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.check.shard.GarbageChecker.MAX_EMPTY_GROUP_BYTES;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
 import io.multiraft.grader.lab4.spec.ShardStep.Answer;
+import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.text.Text;
+import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
+import io.multiraft.shard.rpc.DeleteReply;
+import io.multiraft.shard.rpc.DeleteRequest;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.TransferError;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
-/**
- * Checks after the last step that all frozen copies are deleted, and stay deleted (step 4D).
- *
- * @param limitsBytes false if there are so many buckets or versions that their metadata may exceed the limit
- */
-record ShardDeletionChecks(
-        ShardModelTest test,
-        GroupUnderTest group,
-        ShardJudge judge,
-        ScriptedNeighbours neighbours,
-        boolean limitsBytes) {
+/** Checks that frozen copies are deleted, and stay deleted (step 4D). */
+record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
     /** How soon all frozen copies must be deleted after all groups have received their buckets. */
     static final long DELETION_TIMEOUT = 20 * SECOND;
 
@@ -36,50 +39,65 @@ record ShardDeletionChecks(
 
     private static final long IDLE_TIME = 110 * MILLI;
 
-    /** The group must ask for the deletion of all that it has received, although nothing else happens. */
-    void awaitDeleteRequests() {
-        long end = test.nowMicros() + DELETION_TIMEOUT;
-        for (NeighbourGroup neighbour : neighbours.groups()) {
-            for (Handover handover : judge.state().pendingDeletions()) {
-                while (neighbour.state().copies().containsKey(handover)
-                        && neighbours.pushes().needsDelete(handover)) {
-                    require(
-                            test.nowMicros() < end,
-                            Property.SIZE_BUDGET,
-                            () -> Text.of(
-                                    "shard-spec.not-deleted-in-silence",
-                                    DELETION_TIMEOUT / SECOND,
-                                    Text.of(
-                                            "shard-spec.neighbour-keeps-copy",
-                                            neighbour.gid(),
-                                            handover.bucket(),
-                                            handover.version())));
-                    neighbours.groups().forEach(each -> neighbours.replyToRequests(each, Answer.chunksOf(1)));
-                    test.run(20 * MILLI);
-                }
-            }
-        }
-    }
-
-    /** All groups have received their buckets, and group 1 owns no bucket any more. So nothing may remain. */
-    void awaitDeletions() {
-        neighbours.countConfirmations();
-        long end = test.nowMicros() + DELETION_TIMEOUT;
-        for (int round = 0; true; round++) {
-            Optional<Text> garbage = findGarbage();
-            if (garbage.isEmpty()) {
-                break;
-            }
+    /** Repeats {@code round} until nothing is left to delete; {@code key} says since when the test has waited. */
+    private void awaitGone(Supplier<Optional<Text>> garbage, String key, IntConsumer round) {
+        long timeout = DELETION_TIMEOUT + test.extraTime;
+        long end = test.nowMicros() + timeout;
+        for (int number = 0; garbage.get().isPresent(); number++) {
             require(
                     test.nowMicros() < end,
                     Property.SIZE_BUDGET,
-                    () -> Text.of("shard-spec.not-deleted", DELETION_TIMEOUT / SECOND, garbage.get()));
+                    Property.LIVENESS,
+                    () -> Text.of(key, timeout / SECOND, garbage.get().orElseThrow()));
+            round.accept(number);
+        }
+    }
+
+    /** The group must ask for the deletion of all that it has received, although nothing else happens. */
+    void awaitDeleteRequests() {
+        awaitGone(() -> firstOfNeighbours(this::findKeptCopy), "shard-spec.not-deleted-in-silence", round -> {
+            neighbours.groups().forEach(each -> neighbours.replyToRequests(each, Answer.chunksOf(1)));
+            test.run(20 * MILLI);
+        });
+    }
+
+    /** The group and {@code neighbour} must delete what they have handed over to each other. The others reply NOT_YET. */
+    void awaitDeletions(NeighbourGroup neighbour) {
+        test.record(Text.of("shard-spec.only-one-is-ready", neighbour.gid()));
+        awaitGone(() -> findRemainingCopy(neighbour), "shard-spec.deletion-overdue", round -> {
+            neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
+            neighbours.turnDownRequests(/* replies= */ true);
+            neighbours.delete(neighbour, group.leader());
+            test.run(60 * MILLI);
+        });
+    }
+
+    /** The group receives no bucket, so it need not request any deletion itself. */
+    void handOverAndDeleteAll() {
+        List<Integer> served = List.copyOf(judge.state().servedBuckets().keySet());
+        if (!served.isEmpty()) {
+            test.optionally("large-value", () -> test.clients.writeLargeValue(served));
+        }
+        test.administrator.keepOnly(neighbours.first().gid());
+        test.handovers.awaitSettled();
+        awaitDeletions(/* limitsBytes= */ true);
+        checkDeletionsSurviveRestart(group.leader());
+    }
+
+    /**
+     * All groups have received their buckets, and group 1 owns no bucket any more. So nothing may remain.
+     *
+     * @param limitsBytes false if there are so many buckets or versions that their metadata may exceed the limit
+     */
+    void awaitDeletions(boolean limitsBytes) {
+        neighbours.countConfirmations();
+        awaitGone(() -> findGarbage(limitsBytes), "shard-spec.not-deleted", round -> {
             for (NeighbourGroup neighbour : neighbours.groups()) {
                 neighbours.replyToRequests(neighbour, Answer.chunksOf(1));
                 neighbours.delete(neighbour, new Pick(round).from(group.servers()));
             }
             test.run(round < 20 ? 2 * MILLI : 100 * MILLI);
-        }
+        });
         for (int round = 0; round < IDLE_ROUNDS; round++) {
             test.run(IDLE_TIME);
             neighbours.groups().forEach(neighbour -> neighbours.replyToRequests(neighbour, Answer.chunksOf(1)));
@@ -97,18 +115,82 @@ record ShardDeletionChecks(
                 () -> Text.of("shard-spec.frozen-after-restart", server, Text.list(frozen)));
     }
 
-    /** Describes something that the groups should have deleted by now; empty if nothing is left. */
-    private Optional<Text> findGarbage() {
-        return neighbours.groups().stream()
-                .flatMap(neighbour -> findMissingDelete(neighbour).stream())
+    void awaitDeletedCopies(NeighbourGroup neighbour) {
+
+        require(
+                test.repeatUntil(
+                        () -> unconfirmedDeletion(neighbour).isEmpty(),
+                        DELETION_TIMEOUT,
+                        100 * MILLI,
+                        () -> neighbours.delete(neighbour, group.leader())),
+                Property.SIZE_BUDGET,
+                () -> deleteWithoutOk(unconfirmedDeletion(neighbour).orElseThrow()));
+    }
+
+    void deleteWithoutLeader(NeighbourGroup neighbour) {
+        group.servers().stream()
+                .filter(server -> !server.replica().isLeader() && !server.isLagging())
                 .findFirst()
+                .ifPresent(follower -> {
+                    test.record(Text.of("shard-task.forgets-leader", follower));
+                    group.forgetLeader(follower);
+                    test.run(MILLI);
+                    neighbours.delete(neighbour, follower);
+                    group.learnTerm(follower);
+                });
+    }
+
+    void repeatDelete(DeleteRequest request) {
+        Handover handover = new Handover(request.getBucket(), request.getVersion());
+        if (!neighbours.pushes().needsDelete(handover)) {
+            return;
+        }
+        List<TransferError> replies = new ArrayList<>();
+        ScriptedPeer sender =
+                test.simulation().orElseThrow().addScriptedPeer(new Address("g" + request.getGid() + "-5"));
+        sender.onReply(reply -> {
+            replies.add(reply.parse(DeleteReply.parser()).getError());
+            test.record(Text.of("shard-spec.replies", reply.from(), Iterables.getLast(replies)));
+            test.removeRepetition(2);
+        });
+        Address leader = group.leader().address();
+        Runnable send = () -> {
+            test.record(Text.of(
+                    "shard-task.deletes-again", request.getGid(), leader, handover.bucket(), handover.version()));
+            sender.send(leader, ShardKvServiceGrpc.getDeleteMethod(), request);
+        };
+        require(
+                test.repeatUntil(() -> replies.contains(TransferError.OK), DELETION_TIMEOUT, 200 * MILLI, send),
+                LIVENESS,
+                () -> deleteWithoutOk(handover));
+    }
+
+    private Text deleteWithoutOk(Handover handover) {
+        return Text.of(
+                "shard-task.delete-without-ok",
+                group.leader(),
+                handover.bucket(),
+                handover.version(),
+                DELETION_TIMEOUT / SECOND);
+    }
+
+    /** Describes something that the groups should have deleted by now; empty if nothing is left. */
+    private Optional<Text> findGarbage(boolean limitsBytes) {
+        return firstOfNeighbours(this::findMissingDelete)
                 .or(() -> group.servers().stream()
-                        .flatMap(server -> findGarbage(server).stream())
+                        .flatMap(server -> findGarbage(server, limitsBytes).stream())
                         .findFirst());
     }
 
+    private Optional<Text> firstOfNeighbours(Function<NeighbourGroup, Optional<Text>> search) {
+        return neighbours.groups().stream()
+                .map(search)
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
     /** Describes a copy that remains of a complete handover between the group and {@code neighbour}. */
-    Optional<Text> findRemainingCopy(NeighbourGroup neighbour) {
+    private Optional<Text> findRemainingCopy(NeighbourGroup neighbour) {
         Server leader = group.leader();
         return findMissingDelete(neighbour)
                 .or(() -> neighbour.received().stream()
@@ -118,21 +200,38 @@ record ShardDeletionChecks(
                                 Text.of("shard-spec.copy-kept", leader, handover.bucket(), handover.version())));
     }
 
-    private Optional<Text> findMissingDelete(NeighbourGroup neighbour) {
-        long gid = neighbour.gid();
+    /** Describes a copy that {@code neighbour} keeps, because the group has not asked for its deletion. */
+    private Optional<Text> findKeptCopy(NeighbourGroup neighbour) {
         return judge.state().pendingDeletions().stream()
                 .filter(handover -> neighbour.state().copies().containsKey(handover))
                 .filter(neighbours.pushes()::needsDelete)
                 .findFirst()
-                .map(handover -> Text.of("shard-spec.neighbour-keeps-copy", gid, handover.bucket(), handover.version()))
-                .or(() -> neighbour.state().pendingDeletions().stream()
-                        .filter(neighbours.pushes()::needsDelete)
-                        .findFirst()
-                        .map(handover -> Text.of(
-                                "shard-spec.delete-never-confirmed", handover.bucket(), handover.version(), gid)));
+                .map(handover -> Text.of(
+                                "shard-spec.neighbour-keeps-copy",
+                                neighbour.gid(),
+                                handover.bucket(),
+                                handover.version())
+                        .breaking(judge.transfers().ruleOfNextDelete(), "4D.2"));
     }
 
-    private Optional<Text> findGarbage(Server server) {
+    private Optional<Text> findMissingDelete(NeighbourGroup neighbour) {
+        return findKeptCopy(neighbour)
+                .or(() -> unconfirmedDeletion(neighbour)
+                        .map(handover -> Text.of(
+                                "shard-spec.delete-never-confirmed",
+                                handover.bucket(),
+                                handover.version(),
+                                neighbour.gid())));
+    }
+
+    /** A handover for whose Delete request {@code neighbour} still needs the reply OK. */
+    private Optional<Handover> unconfirmedDeletion(NeighbourGroup neighbour) {
+        return neighbour.state().pendingDeletions().stream()
+                .filter(neighbours.pushes()::needsDelete)
+                .findFirst();
+    }
+
+    private Optional<Text> findGarbage(Server server, boolean limitsBytes) {
         Map<String, Map<ByteString, ByteString>> content =
                 server.replica().image().toMap();
         long bytes = content.values().stream()

@@ -8,28 +8,21 @@ import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
 
 import com.google.common.collect.Iterables;
-import io.multiraft.config.Config;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.check.shard.LastConfigQueries;
 import io.multiraft.grader.lab4.spec.ShardStep.Answer;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Checks after the last step that all groups receive their buckets, and that each request gets a reply. */
-record ShardHandoverChecks(
-        ShardModelTest test,
-        ShardTestProfile profile,
-        GroupUnderTest group,
-        ShardJudge judge,
-        List<Config> history,
-        LastConfigQueries lastConfigQueries,
-        ScriptedNeighbours neighbours) {
+/** Checks that the group adopts the versions, that all groups receive their buckets, and that each request gets a reply. */
+record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
     /** How soon all groups must serve all of their buckets after the last fault. */
     static final long SETTLE_TIMEOUT = 15 * SECOND;
 
@@ -48,8 +41,60 @@ record ShardHandoverChecks(
     /** How soon a group adopts a new configuration. */
     private static final long CONFIG_TIME = 220 * MILLI;
 
+    private static final String PROGRESS = "general.progress";
+
+    /** By method: the rule that demands a reply. */
+    private static final Map<String, String> RULES_OF_REPLIES =
+            Map.of("Pull", "4B.5", "Push", "4B.push", "Delete", "4D.5");
+
     private static final int MAX_NAMED_BUCKETS = 2;
     private static final int ROUNDS_PER_POLL = 50;
+
+    /** A fixed case expects a poll to bring the next version. So it waits for that version, if the group can adopt it. */
+    void awaitDueVersion() {
+        if (test.isFixed) {
+            test.await(
+                    REPLY_TIMEOUT,
+                    () -> !mayAdoptNext()
+                            || test.configServer.isDown()
+                            || !group.log().isCommitted());
+        }
+    }
+
+    private boolean mayAdoptNext() {
+        return judge.state().version() < test.administrator.latest().version()
+                && judge.state().awaitedHandovers().isEmpty();
+    }
+
+    /** In a fixed case, a step that answers or loses a request would do nothing if the group has not sent it yet. */
+    void awaitDueRequest() {
+        if (!test.isFixed || !group.log().isCommitted()) {
+            return;
+        }
+        GroupModel state = judge.state();
+        boolean isDeletionDue = neighbours.groups().stream()
+                .anyMatch(each -> !Collections.disjoint(each.state().copies().keySet(), state.pendingDeletions()));
+        if (!state.awaitedHandovers().isEmpty()) {
+            neighbours.awaitRequest("Pull");
+        } else if (isDeletionDue && test.profile.hasDeletion()) {
+            neighbours.awaitRequest("Delete");
+        }
+    }
+
+    void adopt() {
+        test.faults.endOutages();
+        while (mayAdoptNext()) {
+            awaitVersion(judge.state().version() + 1);
+        }
+        neighbours.groups().forEach(each -> each.advance(test.history, Integer.MAX_VALUE, neighbours.groups()));
+        test.run(2 * MILLI);
+    }
+
+    void settle() {
+        test.faults.endTraffic();
+        test.faults.endOutages();
+        awaitSettled(test.extraTime);
+    }
 
     /** Each request must get a reply. Otherwise, its sender waits until the timeout. */
     void awaitReplies() {
@@ -60,40 +105,54 @@ record ShardHandoverChecks(
             throw new Violation(
                     LIVENESS,
                     Text.of(
-                            "shard-spec.no-reply",
-                            request.to(),
-                            ScriptedNeighbours.describe(request),
-                            request.from(),
-                            REPLY_TIMEOUT / SECOND,
-                            request.methodName(),
-                            request.sentEvent()));
+                                    "shard-spec.no-reply",
+                                    request.to(),
+                                    ScriptedNeighbours.describe(request),
+                                    request.from(),
+                                    REPLY_TIMEOUT / SECOND,
+                                    request.methodName(),
+                                    request.sentEvent())
+                            .breaking(RULES_OF_REPLIES.getOrDefault(request.methodName(), PROGRESS)));
         });
     }
 
     /** Only one neighbour replies. The group must receive and serve all buckets that this neighbour has for it. */
     void awaitBucketsFrom(NeighbourGroup neighbour, boolean followsOutage) {
-        awaitBucketsFrom(neighbour, followsOutage, Text.EMPTY);
-    }
-
-    /** The same, with a sentence about a further {@code fault} that must not matter. */
-    void awaitBucketsFrom(NeighbourGroup neighbour, boolean followsOutage, Text fault) {
+        Text fault = test.configServer.isDown() ? Text.of("shard-spec.without-config-servers") : Text.EMPTY;
         long timeout = followsOutage ? SETTLE_TIMEOUT : MOVED_BUCKET_TIMEOUT; // its backoff may have grown
         long start = test.nowMicros();
-        String key = profile.hasAvailability()
-                ? "shard-spec.available-buckets-not-served"
-                : "shard-spec.buckets-not-received";
+
         while (test.nowMicros() < start + CONFIG_TIME
                 || !bucketsAwaitedFrom(neighbour).isEmpty()) {
             require(
                     test.nowMicros() < start + timeout,
-                    profile.hasAvailability() ? AVAILABILITY : LIVENESS,
-                    () -> Text.sentences(
-                            fault,
-                            Text.of(key, neighbour.gid(), timeout / SECOND, Text.list(bucketsAwaitedFrom(neighbour)))));
+                    test.profile.hasAvailability() ? AVAILABILITY : LIVENESS,
+                    () -> Text.sentences(fault, describeDelay(neighbour, timeout)));
             neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
             neighbours.pushes().pushFrom(neighbour);
             test.run(2 * MILLI);
         }
+    }
+
+    private Text describeDelay(NeighbourGroup neighbour, long timeout) {
+        List<Integer> buckets = bucketsAwaitedFrom(neighbour);
+        if (!test.profile.hasAvailability()) {
+            return Text.of("shard-spec.buckets-not-received", neighbour.gid(), timeout / SECOND, Text.list(buckets));
+        }
+        GroupModel state = judge.state();
+        Text delay = Text.of(
+                "shard-spec.available-buckets-not-served", neighbour.gid(), timeout / SECOND, Text.list(buckets));
+        if (judge.transfers().hasArrived(state.awaitedHandovers().get(buckets.get(0)))) {
+            return delay.breaking("4C.2");
+        }
+        long deletions = neighbours.groups().stream()
+                .filter(other -> other != neighbour)
+                .flatMap(other -> other.state().copies().keySet().stream())
+                .filter(state.pendingDeletions()::contains)
+                .count();
+        return test.profile.hasDeletion() && deletions > 0
+                ? Text.sentences(delay.breaking("4C.3").asSentence(), Text.of("shard-spec.deletions-wait", deletions))
+                : delay.breaking("4C.3", "4C.4");
     }
 
     private List<Integer> bucketsAwaitedFrom(NeighbourGroup neighbour) {
@@ -106,7 +165,7 @@ record ShardHandoverChecks(
     private boolean isSettled() {
         return isSettled(judge.state())
                 && neighbours.groups().stream().allMatch(neighbour -> isSettled(neighbour.state()))
-                && (!profile.hasMigration() || hasAppliedLog());
+                && (!test.profile.hasMigration() || hasAppliedLog());
     }
 
     /**
@@ -121,7 +180,7 @@ record ShardHandoverChecks(
     }
 
     private boolean isSettled(GroupModel state) {
-        return state.version() == history.size() - 1L
+        return state.version() == test.history.size() - 1L
                 && state.awaitedHandovers().isEmpty();
     }
 
@@ -148,7 +207,7 @@ record ShardHandoverChecks(
                     LIVENESS,
                     () -> Text.sentences(describeStall(waited), loop.orElseThrow()));
             for (NeighbourGroup neighbour : neighbours.groups()) {
-                neighbour.advance(history, Integer.MAX_VALUE, neighbours.groups());
+                neighbour.advance(test.history, Integer.MAX_VALUE, neighbours.groups());
                 if (!neighbour.requests().isEmpty()) {
                     beforeReplies.run();
                 }
@@ -168,12 +227,12 @@ record ShardHandoverChecks(
      * steps let it continue, so that they can check their own rules.
      */
     private void finishOutgoingHandovers() {
-        if (profile.hasAvailability() && judge.state().awaitedHandovers().isEmpty()) {
+        if (test.profile.hasAvailability() && judge.state().awaitedHandovers().isEmpty()) {
             for (NeighbourGroup neighbour : neighbours.groups()) {
-                neighbour.advance(history, Integer.MAX_VALUE, neighbours.groups());
+                neighbour.advance(test.history, Integer.MAX_VALUE, neighbours.groups());
                 neighbours.replyToRequests(neighbour, "Push");
                 neighbours.pull(neighbour, group.leader());
-                if (profile.hasDeletion() || neighbours.deleteCount() > 0) {
+                if (test.profile.hasDeletion() || neighbours.deleteCount() > 0) {
                     neighbours.delete(neighbour, group.leader());
                 }
             }
@@ -182,7 +241,7 @@ record ShardHandoverChecks(
 
     /** The same for a group that waits for its pending deletions, which only the tests of step 4D forbid. */
     private void confirmDeletions() {
-        if (!profile.hasDeletion()) {
+        if (!test.profile.hasDeletion()) {
             neighbours.groups().forEach(neighbour -> neighbours.replyToRequests(neighbour, "Delete"));
         }
     }
@@ -202,13 +261,14 @@ record ShardHandoverChecks(
                 LIVENESS,
                 () -> Text.sentences(
                         Text.of(
-                                "shard-spec.version-missing",
-                                version,
-                                SETTLE_TIMEOUT / SECOND,
-                                judge.state().version(),
-                                true),
+                                        "shard-spec.version-missing",
+                                        version,
+                                        SETTLE_TIMEOUT / SECOND,
+                                        judge.state().version(),
+                                        true)
+                                .breaking(rulesOfStall(/* lacksConfig= */ true)),
                         describeOutgoingHandover(),
-                        lastConfigQueries.explainDelay(group.addresses())));
+                        test.lastConfigQueries.explainDelay(group.addresses())));
     }
 
     private Text describeOutgoingHandover() {
@@ -220,21 +280,61 @@ record ShardHandoverChecks(
                 .orElse(Text.EMPTY);
     }
 
+    private boolean needsOwnEntry() {
+        ScriptedLog log = group.log();
+        return test.profile.hasMigration()
+                && !log.isCommitted()
+                && log.entry(log.lastIndex()).term() < log.term();
+    }
+
+    /** The rules that demand the next step for which the groups wait. */
+    private String[] rulesOfStall(boolean lacksConfig) {
+        GroupModel state = judge.state();
+        if (needsOwnEntry()) {
+            return new String[] {"4B.18"};
+        } else if (lacksConfig && !describeOutgoingHandover().isEmpty()) {
+            return new String[] {PROGRESS}; // that sentence names its own rule
+        } else if (lacksConfig && state.version() == 0) {
+            return new String[] {"4A.one-query"};
+        } else if (lacksConfig) {
+            boolean mayWaitForDeletions =
+                    test.profile.hasDeletion() && !state.pendingDeletions().isEmpty();
+            return new String[] {mayWaitForDeletions ? "4D.7" : "4B.1", "4A.one-query"};
+        }
+        Optional<Integer> ready = neighbours.groups().stream()
+                .flatMap(each -> bucketsAwaitedFrom(each).stream())
+                .findFirst();
+        if (ready.isPresent()) {
+            return judge.transfers().hasArrived(state.awaitedHandovers().get(ready.get()))
+                    ? new String[] {"4B.12", "4B.10"}
+                    : new String[] {
+                        "4B.13",
+                        ShardSpecification.status(state, test.history, ready.get())
+                                .rule()
+                    };
+        }
+        boolean hasUselessChunk = neighbours.repeatedChunks().loop().isPresent()
+                || neighbours.groups().stream()
+                        .anyMatch(each -> !each.complaint().isEmpty());
+        return hasUselessChunk ? new String[] {"4B.7"} : new String[] {"4B.6", "4B.5"};
+    }
+
     private Text describeStall(long timeout) {
         GroupModel state = judge.state();
-        long latest = history.size() - 1L;
+        long latest = test.history.size() - 1L;
         boolean lacksConfig =
                 state.version() < latest && state.awaitedHandovers().isEmpty();
         List<Text> facts = new ArrayList<>();
-        facts.add(Text.of("shard-spec.not-settled", timeout / SECOND, latest, state.version(), lacksConfig));
+        facts.add(Text.of("shard-spec.not-settled", timeout / SECOND, latest, state.version(), lacksConfig)
+                .breaking(rulesOfStall(lacksConfig)));
         if (lacksConfig) {
             facts.add(describeOutgoingHandover());
-            facts.add(lastConfigQueries.explainDelay(group.addresses()));
+            facts.add(test.lastConfigQueries.explainDelay(group.addresses()));
         }
         for (Handover handover : Iterables.limit(state.awaitedHandovers().values(), MAX_NAMED_BUCKETS)) {
             facts.add(Text.of("shard-spec.group-waits", handover.bucket(), handover.version()));
         }
-        if (profile.hasMigration()
+        if (test.profile.hasMigration()
                 && !hasAppliedLog()
                 && neighbours.repeatedChunks().loop().isEmpty()) {
             long last = group.log().lastIndex();
@@ -246,8 +346,7 @@ record ShardHandoverChecks(
                             server,
                             server.replica().appliedIndex(),
                             last)));
-            if (group.log().commitIndex() < last
-                    && group.log().entry(last).term() < group.log().term()) {
+            if (needsOwnEntry()) {
                 facts.add(Text.of("shard-spec.needs-own-entry"));
             }
         }

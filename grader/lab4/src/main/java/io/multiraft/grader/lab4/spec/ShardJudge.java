@@ -9,20 +9,22 @@ import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
 
+import com.google.common.collect.Sets;
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
 import io.multiraft.grader.lab4.spec.ScriptedReplica.Applied;
+import io.multiraft.grader.lab4.spec.ShardSpecification.Expected;
 import io.multiraft.grader.lab4.spec.StoreProbe.Execution;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.StatusReply;
-import io.multiraft.shard.rpc.StatusRequest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -96,7 +98,7 @@ final class ShardJudge implements Observer {
         this.profile = profile;
         this.group = group;
         this.history = history;
-        this.transfers = new ShardTransferJudge(group, states);
+        this.transfers = new ShardTransferJudge(group, history, states);
         this.commands = new ShardCommandJudge(profile, group, history, states, bucketOf, transfers);
     }
 
@@ -117,10 +119,37 @@ final class ShardJudge implements Observer {
 
     /** The buckets that a server reports as {@code FROZEN}. */
     static List<Integer> frozenBuckets(Server server) {
-        return server.member().status(StatusRequest.getDefaultInstance()).getBucketsList().stream()
+        return server.status(0).getBucketsList().stream()
                 .filter(bucket -> bucket.getStatus() == BucketStatus.FROZEN)
                 .map(BucketState::getBucket)
                 .toList();
+    }
+
+    /** Checks the status that a server reports in {@code state}, unless the group has never had the bucket. */
+    void checkStatus(Server server, GroupModel state, int bucket) {
+        Expected<BucketStatus> expected = ShardSpecification.status(state, history, bucket);
+        BucketStatus reported = statusOf(server, bucket);
+        require(
+                reported == expected.value() || expected.value() == BucketStatus.ABSENT,
+                PROTOCOL,
+                () -> state.version() == 1
+                        ? Text.of("shard-task.first-bucket-not-served", server, 1, bucket, reported, expected.value())
+                        : Text.of(
+                                        "shard-task.wrong-status",
+                                        server,
+                                        state.version(),
+                                        bucket,
+                                        reported,
+                                        expected.value())
+                                .breaking(expected.rule()));
+    }
+
+    private static BucketStatus statusOf(Server server, int bucket) {
+        return server.status(bucket).getBucketsList().stream()
+                .filter(each -> each.getBucket() == bucket)
+                .map(BucketState::getStatus)
+                .findFirst()
+                .orElse(BucketStatus.ABSENT);
     }
 
     /** The requests that a server has received since its last start and has not answered. */
@@ -188,7 +217,7 @@ final class ShardJudge implements Observer {
         }
     }
 
-    private static Status status(Server server) {
+    private Status status(Server server) {
         long version = 0;
         Map<Integer, Long> lastChanges = new HashMap<>();
         NavigableSet<Integer> serving = new TreeSet<>();
@@ -197,6 +226,9 @@ final class ShardJudge implements Observer {
             StatusReply page = server.status(nextBucket);
             version = page.getConfigVersion();
             for (BucketState bucket : page.getBucketsList()) {
+                if (bucket.getStatus() != BucketStatus.ABSENT) {
+                    requireBucket(server, bucket.getBucket());
+                }
                 if (bucket.getStatus() != BucketStatus.ABSENT && bucket.getStatus() != BucketStatus.GARBAGE) {
                     lastChanges.put(bucket.getBucket(), bucket.getVersion());
                 }
@@ -204,9 +236,22 @@ final class ShardJudge implements Observer {
                     serving.add(bucket.getBucket());
                 }
             }
+            int firstBucket = nextBucket;
+            require(
+                    page.getNextBucket() == 0 || page.getNextBucket() > firstBucket,
+                    PROTOCOL,
+                    () -> Text.of("shard-spec.status-never-ends", server, firstBucket, page.getNextBucket()));
             nextBucket = page.getNextBucket();
         } while (nextBucket != 0);
         return new Status(version, serving, lastChanges);
+    }
+
+    private void requireBucket(Server server, int bucket) {
+        int count = history.get(0).buckets().size();
+        require(
+                bucket >= 0 && bucket < count,
+                PROTOCOL,
+                () -> Text.of("shard-task.no-such-bucket", count - 1, server, bucket));
     }
 
     /** Checks the version with which the group has last gained or lost a bucket, as a server reports it. */
@@ -250,7 +295,14 @@ final class ShardJudge implements Observer {
                             || !statuses.get(statuses.size() - 1).lastChanges().containsKey(bucket)
                             || status.lastChanges().containsKey(bucket),
                     LIVENESS,
-                    () -> Text.of("shard-spec.pulling-forgotten", server, bucket, entry.index()));
+                    () -> Text.of("shard-spec.pulling-forgotten", server, bucket, entry.index())
+                            .breaking(transfers.orDeletion("4B.4", bucket)));
+        }
+        for (Handover regained :
+                Sets.difference(before.copies().keySet(), next.copies().keySet())) {
+            if (statusOf(server, regained.bucket()) == BucketStatus.PULLING) { // it must not pull its own copy
+                checkStatus(server, next, regained.bucket());
+            }
         }
         states.add(next);
         statuses.add(status);

@@ -112,6 +112,6 @@ final class ShardKeys {
     }
 
     Collection<String> keysOfSameBucket(String key) {
-        return keys.get(bucketOf(key));
+        return keys.getOrDefault(bucketOf(key), List.of());
     }
 }

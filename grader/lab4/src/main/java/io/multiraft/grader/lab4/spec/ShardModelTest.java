@@ -6,6 +6,7 @@ import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
 import io.multiraft.grader.check.shard.LastConfigQueries;
 import io.multiraft.grader.course.Warning;
+import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.spec.GroupSize;
 import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ClientModelTest;
@@ -25,24 +26,21 @@ import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
-import io.multiraft.node.Address;
 import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A run of a model-based test of a shard group with a random sequence of events. The config server, the clients and the
- * other groups (the neighbours) are scripted. After the last step, all servers run and reply, and all groups must
- * receive their buckets. This class injects the faults of the group under test, and hands the other steps to the
- * actors that they concern.
+ * A run of a model-based test of a shard group. The config server, the clients and the other groups (the neighbours) are
+ * scripted, and {@link ShardJudge} compares the group with the specification. This class connects these actors, and each
+ * {@link ShardStep} calls those that it concerns. After the last step of a random run, all servers run and reply, and all
+ * groups must receive their buckets.
  */
 public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     /** One millisecond. All times are in microseconds. */
@@ -81,45 +79,60 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             THREE_SERVERS,
             PlainValues.of(ShardDimensions.CHUNK_BYTES, 512 << 10).called("spec.large-messages"));
 
-    private final ShardTestProfile profile;
-    private final Situation situation;
-    private final Optional<ShardTask> task;
-    private final boolean isCase;
-    private final Simulation simulation;
+    /** The limits of the handout hold for so many buckets. Each further one may add a second. */
+    private static final int USUAL_BUCKETS = 10;
+
+    final ShardTestProfile profile;
+
+    /** Whether the steps are a case or the check of a task. These end with their last step. */
+    final boolean isFixed;
+
+    final Simulation simulation;
     final List<Config> history = new ArrayList<>();
-    private final LastConfigQueries lastConfigQueries;
-    private final int rareSituation;
-    private final ShardKeys keys;
-    private final GroupUnderTest group;
+    final ShardKeys keys;
+    final GroupUnderTest group;
     final ShardJudge judge;
-    private final List<NeighbourGroup> neighbours = new ArrayList<>();
-    private final SortedMap<Long, List<Address>> addresses = new TreeMap<>();
-    private final ScriptedAdministrator administrator;
-    private final ScriptedShardClients clients;
-    private final ScriptedNeighbours scriptedNeighbours;
-    private final ShardHandoverChecks handovers;
+    final LastConfigQueries lastConfigQueries;
+
+    final ScriptedAdministrator administrator;
+    final ScriptedNeighbours neighbours;
+    final ScriptedShardClients clients;
+    final ScriptedFaults faults;
+    final ScriptedOutages outages;
+    ScriptedConfigServer configServer;
+
+    final ShardRoutingChecks routing;
+    final ShardTransferChecks transfers;
+    final ShardHandoverChecks handovers;
+    final ShardDeletionChecks deletions;
+
+    /** How much longer the group may take in a fixed case, because of many buckets, records or versions. */
+    long extraTime;
+
+    /** See {@link ShardTraffic}. */
+    boolean hasTraffic;
+
+    private final Situation situation;
+    private final int rareSituation;
     private boolean hasReachedGap;
-    private ScriptedConfigServer configServer;
     private Consumer<Warning> onWarning = warning -> {};
 
     private ShardModelTest(
             ShardTestProfile profile,
             Situation situation,
-            Optional<ShardTask> task,
-            boolean isCase,
+            boolean isFixed,
             Implementations implementations,
             long seed) {
         this.profile = profile;
         this.situation = situation;
-        this.task = task;
-        this.isCase = isCase;
+        this.isFixed = isFixed;
         this.simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
         SimRandom random = SimRandom.of(seed, 0x53434F4E);
         int buckets = situation.get(ShardDimensions.BUCKETS);
         this.history.add(Config.initial(buckets));
         this.lastConfigQueries = new LastConfigQueries(simulation, List.of(ScriptedConfigServer.ADDRESS));
         // the keys are drawn last, so that plainer keys change nothing else
-        boolean readsUseLog = random.nextBoolean() && task.isEmpty() && !isCase;
+        boolean readsUseLog = random.nextBoolean() && !isFixed;
         this.rareSituation = random.nextInt(12);
         this.keys = new ShardKeys(buckets, situation.get(ShardDimensions.KEYS), random);
         this.group = new GroupUnderTest(
@@ -131,11 +144,16 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 readsUseLog,
                 keys::keysOfSameBucket);
         this.judge = new ShardJudge(profile, group, history, keys::bucketOf);
-        this.administrator = new ScriptedAdministrator(this, profile, history, keys, addresses);
-        this.clients = new ScriptedShardClients(this, group, judge, keys, history, neighbours, situation);
-        this.scriptedNeighbours = new ScriptedNeighbours(this, group, judge, history, neighbours);
-        this.handovers =
-                new ShardHandoverChecks(this, profile, group, judge, history, lastConfigQueries, scriptedNeighbours);
+        this.administrator = new ScriptedAdministrator(this, profile, history, keys, new TreeMap<>());
+        this.neighbours = new ScriptedNeighbours(this);
+        this.clients = new ScriptedShardClients(this, situation);
+        this.faults = new ScriptedFaults(this, group, neighbours);
+        this.outages = new ScriptedOutages(this, group, judge, neighbours);
+        this.routing = new ShardRoutingChecks(this, group, judge, clients);
+        this.transfers = new ShardTransferChecks(this, group, judge, neighbours);
+        this.handovers = new ShardHandoverChecks(this, group, judge, neighbours);
+        this.deletions = new ShardDeletionChecks(this, group, judge, neighbours);
+        this.extraTime = isFixed ? Math.max(0, buckets - USUAL_BUCKETS) * SECOND : 0;
     }
 
     /** The random steps that belong to {@code seed}. */
@@ -145,22 +163,13 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 new ShardStepGenerator(profile, situation, seed).drawSteps(),
                 situation,
                 PLAIN_VALUES,
-                plainer -> new ShardModelTest(
-                        profile, plainer, Optional.empty(), /* isCase= */ false, implementations, seed));
+                plainer -> new ShardModelTest(profile, plainer, /* isFixed= */ false, implementations, seed));
     }
 
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(ShardTestProfile profile, Implementations implementations, long seed) {
         return ShardCases.ofRun(profile, seed)
-                .map(steps -> new RandomSteps<>(
-                        steps,
-                        () -> new ShardModelTest(
-                                profile,
-                                ShardCases.SITUATION,
-                                Optional.empty(),
-                                /* isCase= */ true,
-                                implementations,
-                                seed)));
+                .map(steps -> of(profile, ShardCases.SITUATION, steps, implementations, seed));
     }
 
     /** The same for the {@link HandoverCases}, which can report warnings. */
@@ -168,8 +177,8 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             ShardTestProfile profile, Implementations implementations, long seed, Consumer<Warning> onWarning) {
         return HandoverCases.ofRun(profile, seed)
                 .map(each -> new RandomSteps<>(each.steps(), () -> {
-                    ShardModelTest test = new ShardModelTest(
-                            profile, each.situation(), Optional.empty(), /* isCase= */ true, implementations, seed);
+                    ShardModelTest test =
+                            new ShardModelTest(profile, each.situation(), /* isFixed= */ true, implementations, seed);
                     test.onWarning = onWarning;
                     return test;
                 }));
@@ -189,7 +198,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 seed);
     }
 
-    /** An input of the check of a task. Like a case, it ends with its last step. */
+    /** A case, or an input of the check of a task. */
     static RandomSteps<?> of(
             ShardTestProfile profile,
             Situation situation,
@@ -200,18 +209,12 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 steps,
                 situation,
                 List.of(PLAIN_KEYS),
-                plainer -> new ShardModelTest(
-                        profile, plainer, Optional.empty(), /* isCase= */ true, implementations, seed));
+                plainer -> new ShardModelTest(profile, plainer, /* isFixed= */ true, implementations, seed));
     }
 
     /** The fixed sequence of events that tests {@code task}. */
     public static RandomSteps<?> of(ShardTask task, Implementations implementations, long seed) {
-        return new RandomSteps<ShardStep>(
-                List.of(),
-                ShardTaskScripts.SITUATION,
-                List.of(PLAIN_KEYS),
-                situation -> new ShardModelTest(
-                        task.profile(), situation, Optional.of(task), /* isCase= */ false, implementations, seed));
+        return of(task.profile(), ShardCases.TWO_GROUPS, task.steps(), implementations, seed);
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 4. */
@@ -221,8 +224,8 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 seed,
                 KvDimensions.PLAIN.with(ShardDimensions.CLIENT.draw(seed)),
                 List.of(FEW_VERSIONS, FEW_BUCKETS, SMALL_GIDS, THREE_SERVERS),
-                (simulation, situation) ->
-                        new ScriptedShardedCluster(factory, simulation, situation, SimRandom.of(seed, 0x434C4E54)));
+                (simulation, situation) -> new ScriptedShardedCluster(
+                        factory, simulation, situation, RaftHarness::address, SimRandom.of(seed, 0x434C4E54)));
     }
 
     @Override
@@ -239,15 +242,12 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     public void execute(List<ShardStep> steps) {
         GroupSize.recordIfUnusual(this, situation.get(ShardDimensions.SERVERS));
         boot();
-        if (task.isPresent()) {
-            new ShardTaskScripts(
-                            this, group, judge, configServer, administrator, clients, scriptedNeighbours, handovers)
-                    .run(task.get());
-            return;
-        }
-        if (isCase) {
-            new ShardCaseSteps(this, group, judge, configServer, administrator, clients, scriptedNeighbours, handovers)
-                    .execute(steps);
+        if (isFixed) {
+            neighbours.omitRepetitions();
+            steps.forEach(step -> step.executeIn(this));
+            faults.endTraffic();
+            run(20 * MILLI);
+            handovers.awaitReplies();
             return;
         }
         int earlierVersions = situation.get(ShardDimensions.EARLIER_VERSIONS);
@@ -255,30 +255,27 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             administrator.addVersionsWithoutOwners(earlierVersions);
             handovers.awaitSettled(earlierVersions * ShardHandoverChecks.TIME_PER_VERSION);
         }
-        steps.forEach(this::execute);
+        steps.forEach(step -> step.executeIn(this));
         examine();
     }
 
     private void boot() {
         simulation.addObserver(judge);
         simulation.addObserver(new ChunkSizeOracle(situation.get(ShardDimensions.CHUNK_BYTES)));
-        simulation.addObserver(scriptedNeighbours);
+        simulation.addObserver(neighbours);
         configServer = new ScriptedConfigServer(simulation, history);
         simulation.addObserver(lastConfigQueries);
         clients.addTo(simulation);
         long base = situation.get(ShardDimensions.GID_BASE);
-        scriptedNeighbours.addTo(
-                simulation,
-                LongStream.rangeClosed(base + 2, base + situation.get(ShardDimensions.GROUPS))
-                        .boxed()
-                        .toList());
-        addresses.put(GroupUnderTest.GID, group.addresses());
-        neighbours.forEach(neighbour -> addresses.put(neighbour.gid(), neighbour.addresses()));
+        administrator.allGroups().put(GroupUnderTest.GID, group.addresses());
+        for (long gid = base + 2; gid <= base + situation.get(ShardDimensions.GROUPS); gid++) {
+            administrator.allGroups().put(gid, neighbours.add(gid));
+        }
         group.boot();
         run(MILLI);
     }
 
-    // ==== Steps ======================================================================================================
+    // ==== For the steps ==============================================================================================
 
     void run(long micros) {
         if (!hasReachedGap) {
@@ -313,137 +310,13 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return simulation.nowMicros();
     }
 
-    void execute(ShardStep step) {
-        if (step instanceof ShardStep.Configure change) {
-            administrator.configure(change);
-        } else if (step instanceof ShardStep.Command command) {
-            clients.sendCommand(command);
-        } else if (step instanceof ShardStep.Retry retry) {
-            clients.retry(retry);
-        } else if (step instanceof ShardStep.AdvanceNeighbour advance) {
-            NeighbourGroup neighbour = advance.neighbour().from(neighbours);
-            scriptedNeighbours.advance(neighbour, advance.maxVersions());
-            clients.appendTo(neighbour, advance);
-        } else if (step instanceof ShardStep.Reply reply) {
-            scriptedNeighbours.reply(reply);
-        } else if (step instanceof ShardStep.ReplyToAll replies) {
-            scriptedNeighbours.replyToAll(replies);
-        } else if (step instanceof ShardStep.DeliverLateReply late) {
-            scriptedNeighbours.deliverLateReply(late.reply());
-        } else if (step instanceof ShardStep.Pull pull) {
-            scriptedNeighbours.pullChunks(pull);
-        } else if (step instanceof ShardStep.Delete delete) {
-            scriptedNeighbours.delete(delete);
-        } else if (step instanceof ShardStep.RepeatRequest request) {
-            scriptedNeighbours.repeatRequest(request);
-        } else if (step instanceof ShardStep.Wait wait) {
-            waitFor(wait.millis());
-        } else if (step instanceof ShardStep.Outage outage) {
-            outages().execute(outage);
-        } else if (step instanceof ShardStep.ChangeLeader change) {
-            changeLeader(change);
-        } else if (step instanceof ShardStep.ElectLaggingServer election) {
-            group.servers().stream()
-                    .filter(Server::isLagging)
-                    .findFirst()
-                    .ifPresent(server -> electLaggingServer(server, election.mayPull()));
-        } else if (step instanceof ShardStep.OfTask ofTask) {
-            new ShardTaskSteps(this, group, judge, administrator, clients, scriptedNeighbours, handovers)
-                    .execute(ofTask.kind());
-        } else if (step instanceof ShardStep.ToggleCommitDelay) {
-            delayCommits();
-        } else if (step instanceof ShardStep.ToggleLag toggle) {
-            lag(toggle);
-        } else {
-            restart((ShardStep.Restart) step);
-        }
-    }
-
-    ScriptedOutages outages() {
-        return new ScriptedOutages(this, profile, group, judge, configServer, scriptedNeighbours);
+    /** Says that the group is about to get {@code input}, which is no message. */
+    void announce(String input) {
+        announce(input, judge.state());
     }
 
     void waitFor(long millis) {
         recordWait(millis, () -> run(millis * MILLI));
-    }
-
-    // ---- the group under test ---------------------------------------------------------------------------------------
-
-    private void changeLeader(ShardStep.ChangeLeader step) {
-        announce("election", judge.state());
-        Server next = step.server().from(group.servers());
-        long uncommitted = group.log().lastIndex() - group.log().commitIndex();
-        long kept = step.keptEntries().below((int) uncommitted + 1);
-        Text change = uncommitted == kept
-                ? Text.of("shard-spec.new-leader", next)
-                : Text.of("shard-spec.new-leader-loses", next, uncommitted - kept);
-        record(step.previousKnows() ? change : Text.sentences(change, Text.of("shard-spec.previous-leader-unaware")));
-        group.changeLeader(next, kept, step.previousKnows());
-        run(MILLI);
-    }
-
-    /**
-     * A new leader has all committed entries, but it need not have applied them. So it can propose commands based on
-     * an outdated state, and the group must check them again when it executes them.
-     */
-    private void electLaggingServer(Server server, boolean mayPull) {
-        record(Text.of("shard-spec.lagging-leader", server));
-        group.changeLeader(server, group.log().lastIndex(), true);
-        group.setLagging(server, true);
-        run(MILLI);
-        scriptedNeighbours.repeatDeleteRequests(server);
-        if (mayPull) {
-            awaitPoll();
-            neighbours.forEach(neighbour -> scriptedNeighbours.replyToOutdatedPulls(neighbour, server));
-        }
-        record(Text.of("shard-spec.catches-up", server));
-        group.setLagging(server, false);
-        run(2 * MILLI);
-    }
-
-    /** Waits until the leader has sent a query or another request, and a query has had its reply. */
-    private void awaitPoll() {
-        long before = scriptedNeighbours.queryCount() + scriptedNeighbours.requestCount();
-        BooleanSupplier hasPolled = () -> scriptedNeighbours.queryCount() + scriptedNeighbours.requestCount() > before;
-        waitFor(ShardStep.Wait.FOR_CONFIG_POLL.millis());
-        if (!hasPolled.getAsBoolean() && await(ShardHandoverChecks.REPLY_TIMEOUT, hasPolled)) {
-            run(2 * MILLI);
-        }
-    }
-
-    private void delayCommits() {
-        boolean delayed = !group.areCommitsDelayed();
-        record(delayed ? Text.of("shard-spec.commits-stop") : Text.of("shard-spec.commits-resume"));
-        group.delayCommits(delayed);
-        run(2 * MILLI);
-    }
-
-    private void lag(ShardStep.ToggleLag step) {
-        Server server = step.server().from(group.servers());
-        if (server.isLagging()) {
-            if (step.catchesUpWithSnapshot()) {
-                announce("snapshot", judge.state());
-                record(Text.of("shard-spec.receives-snapshot", server));
-                group.installSnapshot(server);
-            } else {
-                record(Text.of("shard-spec.catches-up", server));
-            }
-            group.setLagging(server, false);
-        } else if (server != group.leader()) {
-            record(Text.of("shard-spec.lags", server));
-            group.setLagging(server, true);
-        }
-        run(2 * MILLI);
-    }
-
-    private void restart(ShardStep.Restart step) {
-        announce("restart", judge.state());
-        List<Server> restarted =
-                step.server().map(pick -> List.of(pick.from(group.servers()))).orElse(group.servers());
-        List<Address> servers = restarted.stream().map(Server::address).toList();
-        record(Text.of("shard-spec.restart", Text.list(servers), servers.size()));
-        restarted.forEach(server -> group.restart(server, step.reappliedEntries()));
-        run(MILLI);
     }
 
     // ==== After the last step ========================================================================================
@@ -452,12 +325,12 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private void examine() {
         boolean isSmall =
                 keys.usedBuckets().size() == keys.bucketCount() && history.size() <= MAX_VERSIONS_WITH_SIZE_LIMIT;
-        ShardDeletionChecks deletions = new ShardDeletionChecks(this, group, judge, scriptedNeighbours, isSmall);
+
         boolean isSilent = situation.get(ShardDimensions.SILENCE);
         endFaults(isSilent);
         if (profile.hasAvailability() && !isSilent) {
             handovers.awaitBucketsFrom(
-                    new Pick(keys.bucketCount()).from(neighbours),
+                    neighbours.pick(new Pick(keys.bucketCount())),
                     situation.get(ShardDimensions.LENGTH) == ShardDimensions.Length.LONG_OUTAGE);
             optionally("use", clients::useAllBuckets);
         }
@@ -470,7 +343,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             moveAllBucketsHereAndAway();
         }
         if (profile.hasDeletion()) {
-            deletions.awaitDeletions();
+            deletions.awaitDeletions(/* limitsBytes= */ isSmall);
         }
         handovers.awaitReplies();
         if (profile.hasDeletion()) {
@@ -479,7 +352,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     }
 
     private void endFaults(boolean withoutElection) {
-        scriptedNeighbours.omitRepetitions();
+        neighbours.omitRepetitions();
         record(
                 withoutElection
                         ? Text.of("shard-spec.silent-final-checks")
@@ -495,31 +368,31 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     }
 
     private void moveAllBucketsHereAndAway() {
-        long extraTime = situation.get(ShardDimensions.LARGE_BUCKET)
+        long timeForChunks = situation.get(ShardDimensions.LARGE_BUCKET)
                 ? 2 * LARGE_BUCKET_RECORDS * ShardHandoverChecks.TIME_PER_CHUNK
                 : 0;
-        optionally("gain", () -> gainAllBuckets(extraTime));
-        removeGroupUnderTest(extraTime);
+        optionally("gain", () -> gainAllBuckets(timeForChunks));
+        removeGroupUnderTest(timeForChunks);
     }
 
-    private void gainAllBuckets(long extraTime) {
+    private void gainAllBuckets(long timeForChunks) {
         clients.changeBucketsOfNeighbours();
 
         if (situation.get(ShardDimensions.LARGE_BUCKET)) {
-            administrator.keepOnly(neighbours.get(0).gid());
+            administrator.keepOnly(neighbours.first().gid());
             handovers.awaitSettled();
-            clients.fill(neighbours.get(0), clients.varyingPick().from(keys.usedBuckets()), LARGE_BUCKET_RECORDS);
+            clients.fill(neighbours.first(), clients.varyingPick().from(keys.usedBuckets()), LARGE_BUCKET_RECORDS, 0);
         }
         administrator.keepOnly(GroupUnderTest.GID);
         if (profile == ShardTestProfile.AVAILABILITY) {
             record(Text.of("shard-spec.awaited-buckets-used"));
-            handovers.awaitSettled(extraTime, clients::useAwaitedBuckets);
+            handovers.awaitSettled(timeForChunks, clients::useAwaitedBuckets);
         } else {
-            handovers.awaitSettled(extraTime);
+            handovers.awaitSettled(timeForChunks);
         }
         if (profile == ShardTestProfile.MIGRATION
                 && situation.get(ShardDimensions.LENGTH) == ShardDimensions.Length.LONG_OUTAGE) {
-            optionally("stall", () -> outages().stallCommits(clients));
+            optionally("stall", outages::stallCommits);
         }
         optionally("use", clients::useAllBuckets);
         if (profile.hasDeletion()) {
@@ -537,12 +410,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             administrator.leaveAll(); // the next owner then asks before the group has heard of it
             handovers.awaitSettled();
         } else if (rareSituation == 1 && !situation.get(ShardDimensions.LARGE_BUCKET)) {
-            OutdatedChunkScript script =
-                    new OutdatedChunkScript(this, group, administrator, clients, scriptedNeighbours, handovers);
-            group.servers().stream()
-                    .filter(server -> server != group.leader())
-                    .findFirst()
-                    .ifPresent(follower -> script.run(keys.usedBuckets().get(0), follower));
+            new OutdatedChunk().executeIn(this);
         }
     }
 
@@ -550,7 +418,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
      * Moves all buckets to the first neighbour. From step 4D on, a follower of group 1 lags meanwhile, and must not
      * confirm deletions of which it knows nothing.
      */
-    private void removeGroupUnderTest(long extraTime) {
+    private void removeGroupUnderTest(long timeForChunks) {
         Optional<Server> lagging = group.servers().stream()
                 .filter(server -> profile.hasDeletion() && server != group.leader())
                 .findFirst();
@@ -560,10 +428,10 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                     record(Text.of("shard-spec.lags", follower));
                     group.setLagging(follower, true);
                 }));
-        administrator.keepOnly(neighbours.get(0).gid());
-        handovers.awaitSettled(extraTime);
+        administrator.keepOnly(neighbours.first().gid());
+        handovers.awaitSettled(timeForChunks);
         lagging.filter(Server::isLagging).ifPresent(follower -> {
-            neighbours.forEach(neighbour -> scriptedNeighbours.delete(neighbour, follower));
+            neighbours.groups().forEach(neighbour -> neighbours.delete(neighbour, follower));
             record(Text.of("shard-spec.catches-up", follower));
             group.setLagging(follower, false);
         });

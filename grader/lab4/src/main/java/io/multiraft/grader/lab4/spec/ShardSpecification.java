@@ -8,6 +8,7 @@ import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * The rules of the handout of lab 4 as functions, in the order of the handout. They describe a whole group: its state
@@ -81,20 +82,58 @@ public final class ShardSpecification {
         }
     }
 
-    /** The gid of a bucket's owner; {@link Config#UNASSIGNED} if there is none. */
+    /** The gid of a bucket's owner; {@link Config#UNASSIGNED} if there is none, or if a request has invented the bucket. */
     public static long owner(List<Config> history, long version, int bucket) {
-        return history.get((int) version).buckets().get(bucket);
+        List<Long> owners = history.get((int) version).buckets();
+        return bucket >= 0 && bucket < owners.size() ? owners.get(bucket) : Config.UNASSIGNED;
     }
 
-    /** 4B.status: the status of a bucket in a group that has deleted exactly the copies that the model has. */
-    static BucketStatus status(GroupModel group, int bucket) {
-        if (serves(group, bucket)) {
-            return BucketStatus.SERVING;
-        } else if (group.awaitedHandovers().containsKey(bucket)) {
-            return BucketStatus.PULLING;
-        }
+    /** A result that the specification demands, and the id of the rule that demands it. */
+    record Expected<T>(T value, String rule) {}
+
+    /** The status of a bucket in a group that has deleted exactly the copies that the model has. */
+    static Expected<BucketStatus> status(GroupModel group, List<Config> history, int bucket) {
         boolean hasCopy = group.copies().keySet().stream().anyMatch(handover -> handover.bucket() == bucket);
-        return hasCopy ? BucketStatus.FROZEN : BucketStatus.ABSENT;
+        boolean isAwaited = group.awaitedHandovers().containsKey(bucket);
+        if (!isAwaited && !serves(group, bucket)) {
+            return hasCopy ? new Expected<>(BucketStatus.FROZEN, "4B.3") : new Expected<>(BucketStatus.ABSENT, "4A.5");
+        }
+        long gainVersion = lastChange(history, group.gid(), group.version(), bucket);
+        Optional<LastOwner> source = lastOwner(history, gainVersion, bucket);
+        if (source.isEmpty()) {
+            return new Expected<>(BucketStatus.SERVING, gainVersion == 1 ? "4A.5" : "4B.4");
+        } else if (!isAwaited) {
+            return new Expected<>(BucketStatus.SERVING, source.get().gid() == group.gid() ? "4B.16" : "4B.12");
+        }
+        boolean wasUnassigned = source.get().handover().version() < gainVersion;
+        return new Expected<>(BucketStatus.PULLING, !wasUnassigned ? "4B.4" : hasCopy ? "4B.16" : "4B.17");
+    }
+
+    /** The rule by which a group must execute the commands on a bucket that it serves. */
+    static String ruleOfService(GroupModel group, List<Config> history, int bucket) {
+        String rule = status(group, history, bucket).rule();
+        if (group.awaitedHandovers().isEmpty()) {
+            return rule;
+        }
+        return rule.equals("4B.12") && lastChange(history, group.gid(), group.version(), bucket) == group.version()
+                ? "4C.2"
+                : "4C.1";
+    }
+
+    /** Whether another group had {@code bucket} before this group last gained it. */
+    static boolean wasReceived(GroupModel group, List<Config> history, int bucket) {
+        return LongStream.rangeClosed(1, group.version())
+                .map(version -> owner(history, version, bucket))
+                .dropWhile(gid -> gid == group.gid() || gid == Config.UNASSIGNED)
+                .anyMatch(gid -> gid == group.gid());
+    }
+
+    /** The rule by which a group must keep the frozen copy for {@code handover}. */
+    static String ruleOfCopy(GroupModel group, List<Config> history, Handover handover) {
+        if (group.awaitedHandovers().containsKey(handover.bucket())) {
+            return "4B.14";
+        }
+        return owner(history, handover.version(), handover.bucket()) == Config.UNASSIGNED ? "4B.15" : "4B.3";
     }
 
     /** 4B.status: the version with which a group has last gained or lost a bucket; 0 if it has never owned it. */

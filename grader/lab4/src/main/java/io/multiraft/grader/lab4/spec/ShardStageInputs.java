@@ -1,21 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.lab4.spec.ShardCases.ALL_LEAVE;
 import static io.multiraft.grader.lab4.spec.ShardCases.APPEND;
 import static io.multiraft.grader.lab4.spec.ShardCases.DELETE;
 import static io.multiraft.grader.lab4.spec.ShardCases.ELECT_OTHER;
+import static io.multiraft.grader.lab4.spec.ShardCases.ELECT_SERVER;
 import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_2;
+import static io.multiraft.grader.lab4.spec.ShardCases.RESTART_ALL;
 import static io.multiraft.grader.lab4.spec.ShardCases.SEND_CHUNKS_ONLY;
 import static io.multiraft.grader.lab4.spec.ShardCases.command;
 import static io.multiraft.grader.lab4.spec.ShardCases.move;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.ADOPT;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.ALL_JOIN;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.KEEP_CLIENT_CONFIG;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.LOSE_REQUESTS;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.SETTLE;
-import static io.multiraft.grader.lab4.spec.ShardStep.Event.USE_BUCKETS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.ADOPT;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.ALL_JOIN;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.ANSWER_NOT_YET;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.ANSWER_PUSHES_NOT_YET;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.AWAIT_DELETED_COPIES;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.AWAIT_MANY_CHUNKS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.AWAIT_PROPOSAL;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.AWAIT_PROPOSED_CHUNKS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.AWAIT_PUSHES;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.AWAIT_SENT_COPIES;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.CHECK_STATUS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.CRASH_CONFIG_SERVER;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.DELETE_WITHOUT_LEADER;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.GETS_ONE_BUCKET;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.GROUP_JOINS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.KEEP_CLIENT_CONFIG;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.LIMIT_QUERIES;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.LOSE_REQUESTS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.NEIGHBOURS_WRITE;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.NEIGHBOUR_JOINS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.PUSH_EARLY;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.READ_UNCONFIRMED;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.REPEAT_DELETE;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.SETTLE;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.STALL_COMMITS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.TOGGLE_COMMITS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.USE_BUCKETS;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.WRITE_ALL_KEYS;
 
 import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab2.spec.ClientCases;
 import io.multiraft.grader.lab2.spec.ClientStage;
 import io.multiraft.grader.lab2.spec.ClientStageInputs;
@@ -34,8 +60,8 @@ import io.multiraft.grader.lab4.spec.ShardStep.Outage;
 import io.multiraft.grader.lab4.spec.ShardStep.Pull;
 import io.multiraft.grader.lab4.spec.ShardStep.ToggleLag;
 import io.multiraft.grader.lab4.spec.ShardStep.Unavailable;
+import io.multiraft.grader.lab4.spec.ShardStep.UseOwnBucket;
 import io.multiraft.grader.lab4.spec.ShardStep.Wait;
-import io.multiraft.grader.lab4.spec.ShardTaskSteps.Kind;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
@@ -43,7 +69,9 @@ import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.QueuePosition;
 import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.Address;
 import io.multiraft.shard.ShardClientFactory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,6 +79,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -62,22 +92,18 @@ import java.util.stream.Stream;
 public final class ShardStageInputs {
     private static final Situation USUAL = ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 5);
 
-    private static final ShardStep ELECT_FIRST = new ChangeLeader(Pick.FIRST, Pick.FIRST, true);
-    private static final ShardStep TOGGLE_COMMITS = new ShardStep.ToggleCommitDelay();
-    private static final ShardStep RESTART = new ShardStep.Restart(Optional.empty(), 0);
-
     /** The second server begins to lag, or catches up with a snapshot. */
     private static final ShardStep TOGGLE_LAG = new ToggleLag(new Pick(1), true);
 
-    private static final ShardStep ALL_LEAVE = new Configure(ShardStep.Change.ALL_LEAVE, Pick.FIRST, Pick.FIRST, 0);
     private static final ShardStep NEIGHBOUR_ADOPTS = neighbourAppends(0);
     private static final ShardStep PULL = new Pull(GROUP_2, Pick.FIRST, 1);
     private static final ShardStep ONE_CHUNK = new ShardStep.ReplyToAll(Optional.empty(), 1, Answer.chunksOf(1));
     private static final ShardStep LATE_REPLY =
             new ShardStep.Reply(GROUP_2, QueuePosition.OLDEST, Answer.chunksOf(100), /* isLate= */ true);
     private static final ShardStep DELIVER_LATE_REPLY = new ShardStep.DeliverLateReply(Pick.FIRST);
-    private static final ShardStep CHECK_STATUS = Kind.CHECK_STATUS.step();
-    private static final ShardStep GETS_ONE_BUCKET = Kind.GETS_ONE_BUCKET.step();
+
+    /** Addresses that differ only in their ports, as those of {@code cluster up} do. */
+    private static final IntFunction<Address> ON_ONE_HOST = number -> new Address("host:" + (7_000 + number));
 
     private final ShardStage stage;
     private final Implementations implementations;
@@ -155,13 +181,36 @@ public final class ShardStageInputs {
         }
         return Cases.concat(
                 ClientStageInputs.cases(stage, cases, seed, cluster(1, factory, seed)),
-                List.of(ClientStageInputs.withNewServer(stage, seed, cluster(3, factory, seed))));
+                List.of(ClientStageInputs.withNewServer(stage, seed, cluster(3, factory, seed))),
+                ClientStageInputs.cases(stage, hintsToEachServer(), seed, cluster(1, ON_ONE_HOST, factory, seed)));
+    }
+
+    /** The first server that the client asks names each member of its group as the leader. */
+    private static List<List<ClientStep>> hintsToEachServer() {
+        return IntStream.range(0, 3)
+                .mapToObj(member -> List.<ClientStep>of(
+                        new ClientStep.Execute(0),
+                        new ClientStep.Wait(10),
+                        new ClientStep.AwaitAttempts(1),
+                        new ClientStep.Reply(
+                                Optional.empty(),
+                                ErrorCode.NOT_LEADER,
+                                ClientStep.Hint.MEMBER,
+                                new Pick(member),
+                                false),
+                        new ClientStep.Wait(25)))
+                .toList();
     }
 
     private static Function<Simulation, ScriptedCluster> cluster(int buckets, ShardClientFactory factory, long seed) {
+        return cluster(buckets, RaftHarness::address, factory, seed);
+    }
+
+    private static Function<Simulation, ScriptedCluster> cluster(
+            int buckets, IntFunction<Address> address, ShardClientFactory factory, long seed) {
         return simulation -> {
             ScriptedCluster cluster = new ScriptedShardedCluster(
-                    factory, simulation, USUAL.with(ShardDimensions.BUCKETS, buckets), SimRandom.of(seed));
+                    factory, simulation, USUAL.with(ShardDimensions.BUCKETS, buckets), address, SimRandom.of(seed));
             cluster.recover();
             return cluster;
         };
@@ -193,7 +242,7 @@ public final class ShardStageInputs {
             List<ShardStep> steps = new ShardStepGenerator(stage.profile(), situation, seed + i).drawSteps();
             add(
                     situation,
-                    Cases.concat(steps.stream().filter(stage::permits).toList(), List.of(ELECT_FIRST), List.of(end)));
+                    Cases.concat(steps.stream().filter(stage::permits).toList(), List.of(ELECT_SERVER), List.of(end)));
         }
     }
 
@@ -205,12 +254,12 @@ public final class ShardStageInputs {
     // ==== 4A =========================================================================================================
 
     private void addPolling() {
-        ShardStep proposal = Kind.AWAIT_PROPOSAL.step();
-        add(TOGGLE_COMMITS, Wait.FOR_RETRY, ALL_JOIN, proposal, Wait.FOR_RETRY);
-        add(TOGGLE_COMMITS, ALL_JOIN, proposal, ELECT_OTHER, ELECT_FIRST, proposal);
-        add(TOGGLE_COMMITS, ALL_JOIN, proposal, Wait.FOR_TIMEOUT, ELECT_FIRST, proposal);
-        add(TOGGLE_COMMITS, new Outage(Unavailable.CONFIG_SERVER, 20), ALL_JOIN, proposal);
-        add(TOGGLE_COMMITS, Kind.LIMIT_QUERIES.step());
+
+        add(TOGGLE_COMMITS, Wait.FOR_RETRY, ALL_JOIN, AWAIT_PROPOSAL, Wait.FOR_RETRY);
+        add(TOGGLE_COMMITS, ALL_JOIN, AWAIT_PROPOSAL, ELECT_OTHER, ELECT_SERVER, AWAIT_PROPOSAL);
+        add(TOGGLE_COMMITS, ALL_JOIN, AWAIT_PROPOSAL, Wait.FOR_TIMEOUT, ELECT_SERVER, AWAIT_PROPOSAL);
+        add(TOGGLE_COMMITS, new Outage(Unavailable.CONFIG_SERVER, 20), ALL_JOIN, AWAIT_PROPOSAL);
+        add(TOGGLE_COMMITS, LIMIT_QUERIES);
     }
 
     private void addFirstConfig() {
@@ -218,13 +267,13 @@ public final class ShardStageInputs {
             add(
                     USUAL.with(ShardDimensions.BUCKETS, buckets),
                     List.of(
-                            RESTART,
+                            RESTART_ALL,
                             TOGGLE_LAG,
                             GETS_ONE_BUCKET,
                             ADOPT,
                             CHECK_STATUS,
                             TOGGLE_LAG,
-                            RESTART,
+                            RESTART_ALL,
                             CHECK_STATUS));
         }
         // the configuration is in the log twice
@@ -243,14 +292,15 @@ public final class ShardStageInputs {
                 command(Operation.APPEND, 2),
                 command(Operation.DELETE, 4),
                 command(Operation.GET, 2));
-        add(ShardStep.Traffic.READS, Kind.NEIGHBOUR_JOINS.step(), ADOPT);
-        for (Kind last : List.of(Kind.READ_OWN_BUCKET, Kind.DELETE_IN_OWN_BUCKET, Kind.READ_UNCONFIRMED)) {
-            add(GETS_ONE_BUCKET, ADOPT, last.step());
-            add(KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
-            add(new ShardStep.AddVersions(2), KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last.step());
+        add(ShardTraffic.READS, NEIGHBOUR_JOINS, ADOPT);
+        for (ShardStep last :
+                List.of(new UseOwnBucket(Operation.GET), new UseOwnBucket(Operation.DELETE), READ_UNCONFIRMED)) {
+            add(GETS_ONE_BUCKET, ADOPT, last);
+            add(KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last);
+            add(new ShardStep.AddVersions(2), KEEP_CLIENT_CONFIG, GETS_ONE_BUCKET, ADOPT, last);
         }
-        add(GETS_ONE_BUCKET, ADOPT, Kind.PUT_IN_OWN_BUCKET.step());
-        add(GETS_ONE_BUCKET, ADOPT, Kind.APPEND_IN_OWN_BUCKET.step());
+        add(GETS_ONE_BUCKET, ADOPT, new UseOwnBucket(Operation.PUT));
+        add(GETS_ONE_BUCKET, ADOPT, new UseOwnBucket(Operation.APPEND));
     }
 
     private void addKeys() {
@@ -258,7 +308,7 @@ public final class ShardStageInputs {
             for (KeyShape shape : List.of(KeyShape.SHORT, KeyShape.NESTED)) {
                 add(
                         USUAL.with(ShardDimensions.BUCKETS, buckets).with(ShardDimensions.KEYS, shape),
-                        List.of(Kind.GROUP_JOINS.step(), ADOPT, Kind.WRITE_ALL_KEYS.step(), RESTART, USE_BUCKETS));
+                        List.of(GROUP_JOINS, ADOPT, WRITE_ALL_KEYS, RESTART_ALL, USE_BUCKETS));
             }
         }
         addRandom(6, Configure.NEXT_JOIN, ADOPT, USE_BUCKETS);
@@ -283,7 +333,7 @@ public final class ShardStageInputs {
                 CHECK_STATUS,
                 APPEND,
                 command(Operation.GET, 0),
-                RESTART);
+                RESTART_ALL);
         addAfterStart(ALL_LEAVE, ADOPT, CHECK_STATUS);
         // a new leader proposes a version that the group has adopted
         addAfterStart(TOGGLE_LAG, move(0, 2), move(3, 2), ADOPT, new ShardStep.ElectLaggingServer(true), CHECK_STATUS);
@@ -297,10 +347,10 @@ public final class ShardStageInputs {
     }
 
     private void addSending() {
-        addAfterStart(APPEND, TOGGLE_COMMITS, move(0, 2), NEIGHBOUR_ADOPTS, PULL, SETTLE, RESTART, new AskAgain(0));
+        addAfterStart(APPEND, TOGGLE_COMMITS, move(0, 2), NEIGHBOUR_ADOPTS, PULL, SETTLE, RESTART_ALL, new AskAgain(0));
         addAfterStart(command(Operation.DELETE, 0), move(0, 2), move(3, 2), SETTLE);
-        addAfterStart(APPEND, move(0, 2), move(1, 1), ADOPT, Kind.AWAIT_SENT_COPIES.step());
-        addAfterStart(APPEND, move(0, 2), move(0, 1), ADOPT, Kind.AWAIT_SENT_COPIES.step());
+        addAfterStart(APPEND, move(0, 2), move(1, 1), ADOPT, AWAIT_SENT_COPIES);
+        addAfterStart(APPEND, move(0, 2), move(0, 1), ADOPT, AWAIT_SENT_COPIES);
         addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL);
         add(
                 USUAL,
@@ -314,22 +364,22 @@ public final class ShardStageInputs {
                         USUAL.with(ShardDimensions.BUCKETS, 2)
                                 .with(ShardDimensions.CHUNK_BYTES, chunkBytes)
                                 .with(ShardDimensions.KEYS, shape),
-                        List.of(Kind.GROUP_JOINS.step(), ADOPT, Kind.WRITE_ALL_KEYS.step(), new KeepOnly(2), SETTLE));
+                        List.of(GROUP_JOINS, ADOPT, WRITE_ALL_KEYS, new KeepOnly(2), SETTLE));
             }
         }
         addRandom(6);
-        addAfterStart(USE_BUCKETS, new KeepOnly(2), ADOPT, Kind.OVERTAKEN_PUSH.step(), SETTLE);
+        addAfterStart(USE_BUCKETS, new KeepOnly(2), ADOPT, new OvertakenReply("Push"), SETTLE);
     }
 
     private void addRequesting() {
-        ShardStep requests = Kind.AWAIT_REQUESTS.step();
+        ShardStep requests = ShardStep.AwaitRequests.TO_ALL_SERVERS;
         addAfterStart(move(1, 1), ADOPT, requests, ELECT_OTHER, LOSE_REQUESTS, requests);
         addAfterStart(move(1, 3), move(4, 3), new KeepOnly(1), ADOPT, requests);
-        addAfterStart(move(1, 1), ADOPT, Kind.ANSWER_NOT_YET.step());
-        addAfterStart(APPEND, move(0, 2), ADOPT, Kind.AWAIT_PUSHES.step());
-        addAfterStart(APPEND, move(0, 2), ADOPT, Kind.ANSWER_PUSHES_NOT_YET.step());
-        addAfterStart(TOGGLE_COMMITS, move(1, 1), NEIGHBOUR_ADOPTS, Kind.PUSH_EARLY.step());
-        addAfterStart(move(1, 1), ADOPT, Kind.AWAIT_PROPOSED_CHUNKS.step());
+        addAfterStart(move(1, 1), ADOPT, ANSWER_NOT_YET);
+        addAfterStart(APPEND, move(0, 2), ADOPT, AWAIT_PUSHES);
+        addAfterStart(APPEND, move(0, 2), ADOPT, ANSWER_PUSHES_NOT_YET);
+        addAfterStart(TOGGLE_COMMITS, move(1, 1), NEIGHBOUR_ADOPTS, PUSH_EARLY);
+        addAfterStart(move(1, 1), ADOPT, AWAIT_PROPOSED_CHUNKS);
         addAfterStart(move(1, 1), ADOPT, new Outage(Unavailable.CHUNKS, ShardStepGenerator.OUTAGE_SECONDS), requests);
         add(
                 HandoverCases.ONE_SERVER.with(ShardDimensions.GROUPS, 2),
@@ -344,8 +394,8 @@ public final class ShardStageInputs {
     private void addInstalling() {
         ShardStep fill = new Fill(1, 3, 0);
         ShardStep outdated = new ShardStep.ElectLaggingServer(true);
-        addAfterStart(fill, move(1, 1), ADOPT, ONE_CHUNK, CHECK_STATUS, RESTART, SETTLE, RESTART, CHECK_STATUS);
-        addAfterStart(new Fill(1, 15, 0), move(1, 1), ADOPT, Kind.AWAIT_MANY_CHUNKS.step());
+        addAfterStart(fill, move(1, 1), ADOPT, ONE_CHUNK, CHECK_STATUS, RESTART_ALL, SETTLE, RESTART_ALL, CHECK_STATUS);
+        addAfterStart(new Fill(1, 15, 0), move(1, 1), ADOPT, AWAIT_MANY_CHUNKS);
         addAfterStart(new KeepOnly(1), SETTLE, new KeepOnly(2), new KeepOnly(1), SETTLE);
         // a new leader proposes a chunk that is installed, or that belongs to an earlier handover
         addAfterStart(fill, move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, outdated, SETTLE);
@@ -377,21 +427,21 @@ public final class ShardStageInputs {
             USE_BUCKETS,
             new KeepOnly(2),
             SETTLE,
-            Kind.NEIGHBOURS_WRITE.step(),
+            NEIGHBOURS_WRITE,
             new KeepOnly(1),
             SETTLE,
             USE_BUCKETS
         };
         addAfterStart(roundTrip);
         addAfterStart(new Fill(1, 2, 300), move(1, 1), SETTLE, USE_BUCKETS);
-        addAfterStart(new KeepOnly(1), SETTLE, Kind.OUTDATED_CHUNK.step());
+        addAfterStart(new KeepOnly(1), SETTLE, new OutdatedChunk());
         addRandom(6, roundTrip);
         addAfterStart(
                 new Fill(1, 2, 0),
                 new Fill(4, 2, 0),
                 new KeepOnly(1),
                 ADOPT,
-                Kind.OVERTAKEN_PULL.step(),
+                new OvertakenReply("Pull"),
                 SETTLE,
                 USE_BUCKETS);
         // if the group pushes, the OK for the first handover of a bucket arrives during its third one
@@ -409,7 +459,7 @@ public final class ShardStageInputs {
             for (int gid : owners) {
                 Collections.addAll(steps, new KeepOnly(gid), SETTLE, USE_BUCKETS, neighbourAppends(1), ALL_LEAVE);
             }
-            Collections.addAll(steps, ADOPT, RESTART, new KeepOnly(1), SETTLE, USE_BUCKETS);
+            Collections.addAll(steps, ADOPT, RESTART_ALL, new KeepOnly(1), SETTLE, USE_BUCKETS);
             if (owners.get(0) < 3 && owners.get(2) > 1) {
                 add(USUAL.with(ShardDimensions.BUCKETS, 1), steps);
             }
@@ -425,7 +475,7 @@ public final class ShardStageInputs {
         addAfterStart(TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE, TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE);
         addAfterStart(new Outage(Unavailable.NEIGHBOURS, 20));
         addAfterStart(new KeepOnly(2), SETTLE, TOGGLE_COMMITS, APPEND, keepsEntry, SETTLE);
-        addAfterStart(Kind.STALL_COMMITS.step());
+        addAfterStart(STALL_COMMITS);
     }
 
     // ==== 4C and 4D ==================================================================================================
@@ -448,7 +498,7 @@ public final class ShardStageInputs {
         addAfterStart(
                 new KeepOnly(1),
                 ADOPT,
-                ShardStep.Event.CRASH_CONFIG_SERVER,
+                CRASH_CONFIG_SERVER,
                 ELECT_OTHER,
                 new ShardStep.AwaitBuckets(new Pick(1)),
                 USE_BUCKETS);
@@ -458,12 +508,12 @@ public final class ShardStageInputs {
     }
 
     private void addDeleting() {
-        ShardStep deleted = Kind.AWAIT_DELETED_COPIES.step();
+        ShardStep deleted = AWAIT_DELETED_COPIES;
         ShardStep atFollower = new ShardStep.Delete(GROUP_2, new Pick(1), false);
         inputs.add(ShardModelTest.of(ShardTask.DELETE_COPY, implementations, seed));
-        addAfterStart(USE_BUCKETS, move(0, 2), SETTLE, atFollower, deleted, Kind.REPEAT_DELETE.step(), USE_BUCKETS);
+        addAfterStart(USE_BUCKETS, move(0, 2), SETTLE, atFollower, deleted, REPEAT_DELETE, USE_BUCKETS);
         addAfterStart(APPEND, TOGGLE_LAG, move(0, 2), SETTLE, atFollower);
-        addAfterStart(APPEND, move(0, 2), SETTLE, Kind.DELETE_WITHOUT_LEADER.step());
+        addAfterStart(APPEND, move(0, 2), SETTLE, DELETE_WITHOUT_LEADER);
         addAfterStart(APPEND, move(0, 2), SETTLE, TOGGLE_COMMITS, DELETE, Wait.FOR_TIMEOUT, DELETE, ELECT_OTHER);
         List<ShardStep> start = Cases.concat(ShardCases.START, List.of(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT));
         List<ShardStep> end = List.of(DELETE, SETTLE, USE_BUCKETS);
@@ -500,7 +550,7 @@ public final class ShardStageInputs {
         ShardStep ofGroup2 = new ShardStep.AwaitDeletions(GROUP_2);
         ShardStep ofGroup3 = new ShardStep.AwaitDeletions(new Pick(1));
         ShardStep idle = new ShardStep.LimitRequests(Answer.chunksOf(1), 3, 20);
-        addAfterStart(new Fill(1, 3, 0), move(1, 1), SETTLE, ofGroup2, idle, RESTART, idle);
+        addAfterStart(new Fill(1, 3, 0), move(1, 1), SETTLE, ofGroup2, idle, RESTART_ALL, idle);
         addAfterStart(new Fill(1, 3, 0), move(1, 1), ADOPT, ONE_CHUNK, Wait.FOR_TIMEOUT);
         addAfterStart(
                 TOGGLE_LAG, move(1, 1), ADOPT, SEND_CHUNKS_ONLY, TOGGLE_LAG, ELECT_OTHER, LOSE_REQUESTS, ofGroup2);
@@ -541,16 +591,28 @@ public final class ShardStageInputs {
         add(
                 HandoverCases.ONE_SERVER.with(ShardDimensions.BUCKETS, HandoverCases.MANY_BUCKETS),
                 List.of(
-                        Kind.NEIGHBOUR_JOINS.step(),
+                        NEIGHBOUR_JOINS,
                         ADOPT,
                         new ShardStep.Rejoin(1, 1),
                         new KeepOnly(1),
                         ADOPT,
                         HandoverCases.SEND_MANY_BUCKETS,
-                        RESTART,
+                        RESTART_ALL,
                         SETTLE,
                         ofGroup2));
-        addAfterStart(new KeepOnly(1), ADOPT, SEND_CHUNKS_ONLY, Kind.OVERTAKEN_DELETE.step(), SETTLE, ofGroup2);
+        // many deletions wait for group 3, which falls silent, when the buckets of group 2 are due
+        ShardStep onlyGroup3Replies = new ShardStep.ReplyToAll(Optional.of(GROUP_2), 6, new Answer(100, true));
+        add(
+                USUAL.with(ShardDimensions.BUCKETS, 18),
+                List.of(
+                        ALL_JOIN,
+                        new KeepOnly(1),
+                        ADOPT,
+                        onlyGroup3Replies,
+                        Wait.FOR_CONFIG_POLL,
+                        LOSE_REQUESTS,
+                        new ShardStep.AwaitBuckets(GROUP_2)));
+        addAfterStart(new KeepOnly(1), ADOPT, SEND_CHUNKS_ONLY, new OvertakenReply("Delete"), SETTLE, ofGroup2);
         // the OK for the first handover of a bucket arrives during its third one
         List<ShardStep> gain = List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL);
         List<ShardStep> loss = List.of(LATE_REPLY, Wait.FOR_RETRY, ONE_CHUNK, move(1, 2), SETTLE);

@@ -20,7 +20,6 @@ import io.multiraft.grader.lab4.spec.ShardStep.Reply;
 import io.multiraft.grader.lab4.spec.ShardStep.ReplyToAll;
 import io.multiraft.grader.lab4.spec.ShardStep.Restart;
 import io.multiraft.grader.lab4.spec.ShardStep.Retry;
-import io.multiraft.grader.lab4.spec.ShardStep.ToggleCommitDelay;
 import io.multiraft.grader.lab4.spec.ShardStep.ToggleLag;
 import io.multiraft.grader.lab4.spec.ShardStep.Unavailable;
 import io.multiraft.grader.lab4.spec.ShardStep.Wait;
@@ -435,7 +434,7 @@ final class ShardStepGenerator {
             case WAIT -> byAmount.from(WAITS);
             case CHANGE_LEADER -> new ChangeLeader(bySelector, byAmount, choice % 3 != 0);
             case ELECT_LAGGING_SERVER -> new ElectLaggingServer(amount % 2 == 0);
-            case TOGGLE_COMMIT_DELAY -> new ToggleCommitDelay();
+            case TOGGLE_COMMIT_DELAY -> SimpleShardStep.TOGGLE_COMMITS;
             case TOGGLE_LAG -> new ToggleLag(bySelector, choice % 2 == 0);
             case RESTART -> new Restart(byChoice.onlyIf(draw.selector() % 3 != 0), amount % 3);
         };

@@ -14,6 +14,7 @@ import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import io.multiraft.config.Config;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
 import io.multiraft.grader.sim.Message;
@@ -25,7 +26,6 @@ import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.TransferError;
-import io.multiraft.storage.Keys;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 /** Checks how the group under test sends, receives and deletes buckets (steps 4B and 4D). */
 final class ShardTransferJudge {
     private final GroupUnderTest group;
+    private final List<Config> history;
     private final List<GroupModel> states;
 
     /** All frozen copies that the group has ever had. */
@@ -61,9 +62,12 @@ final class ShardTransferJudge {
     /** The commit index at which each chunk first arrived in a Push request. */
     private final Map<Chunk, Long> pushedChunks = new HashMap<>();
 
+    private boolean hasRequestedDeletion;
+
     /** {@code states} is the list of {@link ShardJudge}: the state of the group after each entry, by log index. */
-    ShardTransferJudge(GroupUnderTest group, List<GroupModel> states) {
+    ShardTransferJudge(GroupUnderTest group, List<Config> history, List<GroupModel> states) {
         this.group = group;
+        this.history = history;
         this.states = states;
     }
 
@@ -79,20 +83,33 @@ final class ShardTransferJudge {
                 .filter(value -> !value.isEmpty());
     }
 
+    /** The rule by which the group must send a Delete request: its first one, or another. */
+    String ruleOfNextDelete() {
+        return hasRequestedDeletion ? "4D.8" : "4D.1";
+    }
+
+    /** {@code rule} demands some data of {@code bucket}. If a Delete for it has arrived, that may have removed too much. */
+    String[] orDeletion(String rule, int bucket) {
+        boolean hasDeleted = releasedCopies.keySet().stream().anyMatch(handover -> handover.bucket() == bucket);
+        return hasDeleted ? new String[] {"4D.3", rule} : new String[] {rule};
+    }
+
     /** Compares a bucket that a neighbour has received completely with the group's frozen copy. */
     void checkReceived(Handover handover, BucketData received) {
         BucketData copy = frozenCopies.get(handover);
         int bucket = handover.bucket();
         long version = handover.version();
+        require(copy != null, HANDOVER, () -> Text.of("shard-spec.last-chunk-without-copy", bucket, version));
         require(
                 copy.records().equals(received.records()),
                 HANDOVER,
                 () -> Text.of(
-                        "shard-spec.chunks-differ",
-                        bucket,
-                        version,
-                        BucketData.describe(copy.records(), received.records()),
-                        BucketData.describe(received.records(), copy.records())));
+                                "shard-spec.chunks-differ",
+                                bucket,
+                                version,
+                                BucketData.describe(copy.records(), received.records()),
+                                BucketData.describe(received.records(), copy.records()))
+                        .breaking(orDeletion("4B.7", bucket)));
         require(
                 copy.sessions().equals(received.sessions()),
                 EXACTLY_ONCE,
@@ -123,29 +140,47 @@ final class ShardTransferJudge {
         require(
                 handover != null,
                 SINGLE_OWNER,
-                () -> Text.of("shard-spec.serves-foreign-bucket", server, bucket, before.version(), before.gid()));
+                () -> Text.of("shard-spec.serves-foreign-bucket", server, bucket, before.version(), before.gid())
+                        .breaking(ShardSpecification.status(before, history, bucket)
+                                .rule()));
         require(
                 hasArrived(handover),
                 HANDOVER,
                 () -> Text.of(
-                        "shard-spec.served-without-chunks",
-                        server,
-                        bucket,
-                        handover.version(),
-                        arrivedChunks.getOrDefault(handover, Map.of()).size(),
-                        before.gid()));
+                                "shard-spec.served-without-chunks",
+                                server,
+                                bucket,
+                                handover.version(),
+                                arrivedChunks.getOrDefault(handover, Map.of()).size(),
+                                before.gid())
+                        .breaking(ruleOfWaiting(before, handover)));
         return ShardSpecification.install(before, handover, sentBuckets.get(handover));
+    }
+
+    /** The rule that a group breaks if it serves the bucket of an incomplete {@code handover} in {@code state}. */
+    private String ruleOfWaiting(GroupModel state, Handover handover) {
+        if (!states.get(states.size() - 1).awaitedHandovers().containsValue(handover)) {
+            return ShardSpecification.status(state, history, handover.bucket()).rule(); // it has not waited at all
+        }
+        Map<ByteString, Set<ByteString>> chunks = arrivedChunks.getOrDefault(handover, Map.of());
+        boolean hasUnexpectedChunk = chunks.isEmpty()
+                ? !arrivedChunks.isEmpty()
+                : chunks.values().stream().anyMatch(next -> next.contains(ByteString.EMPTY));
+        return hasUnexpectedChunk ? "4B.10" : "4B.12";
     }
 
     /** Whether all chunks of a bucket have arrived at some server of the group. */
     boolean hasArrived(Handover handover) {
-        return isComplete(arrivedChunks.getOrDefault(handover, Map.of()), ByteString.EMPTY);
+        return sentBuckets.containsKey(handover)
+                && isComplete(arrivedChunks.getOrDefault(handover, Map.of()), ByteString.EMPTY, new HashSet<>());
     }
 
-    /** Whether the chunks from {@code cursor} on have arrived, up to the last one. */
-    private static boolean isComplete(Map<ByteString, Set<ByteString>> chunks, ByteString cursor) {
-        return chunks.getOrDefault(cursor, Set.of()).stream()
-                .anyMatch(next -> next.isEmpty() || isComplete(chunks, next));
+    /** Whether the chunks from {@code cursor} on have arrived, up to the last one. A group may send itself a circle. */
+    private static boolean isComplete(
+            Map<ByteString, Set<ByteString>> chunks, ByteString cursor, Set<ByteString> seen) {
+        return seen.add(cursor)
+                && chunks.getOrDefault(cursor, Set.of()).stream()
+                        .anyMatch(next -> next.isEmpty() || isComplete(chunks, next, seen));
     }
 
     void checkPullReply(Server server, Message message, GroupModel state) {
@@ -174,14 +209,16 @@ final class ShardTransferJudge {
                 () -> Text.of("shard-spec.gone-before-adoption", facts));
         require(!isTooEarly, HANDOVER, () -> Text.of("shard-spec.pull-answered-early", facts));
         if (error == TransferError.OK) {
-            checkChunk(facts, reply.getChunk(), frozenCopies.get(handover));
+            checkChunk(facts, reply.getChunk(), state, handover);
         } else {
             require(
                     ShardSpecification.replyToPull(state, handover) == TransferError.GONE
                             || releasedCopies.containsKey(handover)
                             || isReplaced(state, handover),
                     HANDOVER,
-                    () -> Text.of("shard-spec.copy-gone", facts));
+                    () -> Text.of("shard-spec.copy-gone", facts)
+                            .breaking(orDeletion(
+                                    ShardSpecification.ruleOfCopy(state, history, handover), handover.bucket())));
         }
     }
 
@@ -192,7 +229,10 @@ final class ShardTransferJudge {
                 .isPresent();
     }
 
-    private static void checkChunk(Text facts, Chunk chunk, BucketData copy) {
+    private void checkChunk(Text facts, Chunk chunk, GroupModel state, Handover handover) {
+        BucketData copy = frozenCopies.get(handover);
+        require(copy != null, HANDOVER, () -> Text.of("shard-spec.chunk-without-copy", facts));
+        boolean wasReceived = ShardSpecification.wasReceived(state, history, handover.bucket());
         chunk.getRecordsList().forEach(record -> {
             String key = BucketData.textOf(record.getKey());
             String value = BucketData.textOf(record.getValue());
@@ -200,16 +240,17 @@ final class ShardTransferJudge {
                     value.equals(copy.records().get(key)),
                     HANDOVER,
                     () -> Text.of(
-                            "shard-spec.wrong-record-in-chunk",
-                            facts,
-                            BucketData.showKey(key),
-                            BucketData.abbreviate(value),
-                            BucketData.describe(
-                                    copy.records(), Maps.filterKeys(copy.records(), other -> !other.equals(key)))));
+                                    "shard-spec.wrong-record-in-chunk",
+                                    facts,
+                                    BucketData.showKey(key),
+                                    BucketData.abbreviate(value),
+                                    BucketData.describe(
+                                            copy.records(),
+                                            Maps.filterKeys(copy.records(), other -> !other.equals(key))))
+                            .breaking(
+                                    copy.records().containsKey(key) ? "4B.3" : "4B.7", wasReceived ? "4B.11" : "4A.2"));
         });
-        chunk.getSessionsList().forEach(session -> {
-            long client = Keys.toLong(session.getKey(), 0);
-            long sequence = ScriptedState.Session.decode(session.getValue()).sequence();
+        BucketData.sessionsIn(chunk).forEach((client, sequence) -> {
             require(
                     sequence == copy.lastSequence(client),
                     EXACTLY_ONCE,
@@ -290,6 +331,7 @@ final class ShardTransferJudge {
 
     void checkDeleteRequest(Server server, Message message) {
         Handover handover = handoverOf(message);
+        hasRequestedDeletion = true;
         require(
                 states.stream().anyMatch(state -> state.pendingDeletions().contains(handover)),
                 HANDOVER,

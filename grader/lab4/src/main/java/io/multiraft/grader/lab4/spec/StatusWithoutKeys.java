@@ -25,6 +25,7 @@ final class StatusWithoutKeys {
             try {
                 StatusReply reply = member.status(
                         StatusRequest.newBuilder().setFirstBucket(first).build());
+                Violation.requireResult(reply, () -> Text.concat(server, ".status"));
                 BucketState.Builder skipped = BucketState.newBuilder()
                         .setBucket(first - 1)
                         .setStatus(BucketStatus.SERVING)

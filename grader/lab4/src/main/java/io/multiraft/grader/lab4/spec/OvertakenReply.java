@@ -18,24 +18,27 @@ import java.util.function.Predicate;
  * reply to a request about another bucket, with the same version and cursor. A design that sends no request with this
  * {@code method} is not affected.
  */
-record OvertakenReplyScript(
-        ShardModelTest test, ScriptedNeighbours neighbours, NeighbourGroup neighbour, String method) {
+record OvertakenReply(String method) implements ShardStep {
     /** Longer than a timeout and a pause. The whole script is shorter than the default deadline of a call. */
     private static final long TIME_FOR_RETRY = 2 * SECOND;
 
     private static final Answer WHOLE_BUCKET = Answer.chunksOf(Integer.MAX_VALUE);
 
-    void run() {
-        Optional<Message> first = awaitRequest(any -> true);
+    @Override
+    public void executeIn(ShardModelTest test) {
+        ScriptedNeighbours neighbours = test.neighbours;
+        NeighbourGroup neighbour = neighbours.first();
+        neighbours.advance(neighbour, Integer.MAX_VALUE);
+        Optional<Message> first = awaitRequest(test, any -> true);
         if (first.isEmpty()) {
             return;
         }
         Handover handover = handoverOf(first.get());
         neighbours.reply(neighbour, first.get(), WHOLE_BUCKET, /* isLate= */ true);
-        awaitRequest(handover::equals)
+        awaitRequest(test, handover::equals)
                 .ifPresent(retry -> neighbours.reply(neighbour, retry, WHOLE_BUCKET, /* isLate= */ false));
         test.run(10 * MILLI);
-        awaitRequest(other -> !other.equals(handover))
+        awaitRequest(test, other -> !other.equals(handover))
                 .ifPresent(lost ->
                         test.record(Text.of("shard-spec.request-lost", ScriptedNeighbours.describe(lost), lost.to())));
         neighbours.deliverLateReply(Pick.FIRST);
@@ -43,7 +46,8 @@ record OvertakenReplyScript(
     }
 
     /** Takes the next request for such a handover. All other requests to the neighbour are lost. */
-    private Optional<Message> awaitRequest(Predicate<Handover> isWanted) {
+    private Optional<Message> awaitRequest(ShardModelTest test, Predicate<Handover> isWanted) {
+        NeighbourGroup neighbour = test.neighbours.first();
         Predicate<Message> matches =
                 request -> request.methodName().equals(method) && isWanted.test(handoverOf(request));
         test.await(TIME_FOR_RETRY, () -> neighbour.requests().stream().anyMatch(matches));

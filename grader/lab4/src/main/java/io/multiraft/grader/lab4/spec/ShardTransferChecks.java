@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Those {@link ShardTaskSteps} that observe one half of a handover. Whether the group pulls or pushes, the steps before
- * the task on installing need no chunk to be installed.
+ * The checks that observe one half of a handover. Whether the group pulls or pushes, those before the task on installing
+ * need no chunk to be installed.
  */
-record ShardTransferSteps(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
+record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
     /** The limit of rule 4B.20 for 30 chunks. */
     private static final long TIME_FOR_MANY_CHUNKS = 2 * SECOND;
 
@@ -71,7 +71,7 @@ record ShardTransferSteps(ShardModelTest test, GroupUnderTest group, ShardJudge 
 
     void awaitPushes(NeighbourGroup neighbour) {
         if (mustPush(neighbour)) {
-            awaitEachServer(neighbour, "Push", () -> outgoing(neighbour));
+            awaitServers(neighbour, Integer.MAX_VALUE, "Push", () -> outgoing(neighbour));
         }
     }
 
@@ -89,9 +89,9 @@ record ShardTransferSteps(ShardModelTest test, GroupUnderTest group, ShardJudge 
 
     // ==== The group receives =========================================================================================
 
-    void awaitRequests(NeighbourGroup neighbour) {
+    void awaitRequests(NeighbourGroup neighbour, int servers) {
         if (!incoming(neighbour).isEmpty() && !neighbours.pushes().isChunkProposed(neighbour)) {
-            awaitEachServer(neighbour, "Pull", () -> incoming(neighbour));
+            awaitServers(neighbour, servers, "Pull", () -> incoming(neighbour));
         }
     }
 
@@ -99,7 +99,7 @@ record ShardTransferSteps(ShardModelTest test, GroupUnderTest group, ShardJudge 
         if (incoming(neighbour).isEmpty()) {
             return;
         }
-        test.execute(new ShardStep.ToggleCommitDelay());
+        test.faults.toggleCommits();
         long before = group.log().lastIndex();
         Runnable reply = () -> neighbours.replyToRequests(neighbour, Answer.chunksOf(Integer.MAX_VALUE));
         boolean isProposed = test.repeatUntil(() -> group.log().lastIndex() > before, SETTLE_TIMEOUT, PAUSE, () -> {
@@ -139,15 +139,17 @@ record ShardTransferSteps(ShardModelTest test, GroupUnderTest group, ShardJudge 
     // ==== Retries in either direction ================================================================================
 
     /** Nobody replies. The group may work on one of the {@code open} handovers at a time. */
-    private void awaitEachServer(NeighbourGroup neighbour, String method, Supplier<List<Handover>> open) {
+    private void awaitServers(NeighbourGroup neighbour, int count, String method, Supplier<List<Handover>> open) {
         Supplier<List<Address>> asked = () -> neighbour.requests().stream()
                 .filter(request ->
                         request.methodName().equals(method) && open.get().contains(handoverOf(request)))
                 .map(Message::to)
                 .distinct()
                 .toList();
-        String key = method.equals("Pull") ? "shard-task.servers-not-asked" : "shard-task.servers-not-pushed-to";
-        for (int servers : List.of(1, neighbour.addresses().size())) {
+        for (int servers : List.of(1, Math.min(count, neighbour.addresses().size()))) {
+            String key = method.equals("Push")
+                    ? "shard-task.servers-not-pushed-to"
+                    : servers == 1 ? "shard-spec.bucket-not-requested" : "shard-task.servers-not-asked";
             long timeout = servers == 1 ? SETTLE_TIMEOUT : TIME_FOR_ALL_SERVERS;
             require(
                     test.repeatUntil(
