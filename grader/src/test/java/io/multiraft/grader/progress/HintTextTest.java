@@ -29,7 +29,7 @@ class HintTextTest {
 
     private static HintText text(Path home, String hint, String test) {
         return HintText.forFailure(
-                home, Hints.withId(hint).orElseThrow(), Optional.empty(), test, Text.EMPTY, Property.PROTOCOL);
+                home, home, Hints.withId(hint).orElseThrow(), Optional.empty(), test, Text.EMPTY, Property.PROTOCOL);
     }
 
     private static String lastLevel(Path home, String hint, String test) {

@@ -3,6 +3,8 @@ package io.multiraft.grader.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.text.Text;
@@ -46,5 +48,15 @@ class FailureTextTest {
                         "The calls that led there, innermost first: Node.java:7.",
                         "Caused by java.lang.ArithmeticException: / by zero.",
                         "This happened while n1 handled timer t.");
+    }
+
+    @Test
+    void theSummaryIsTheSentenceThatStatesTheFault() {
+        Text fault = Text.of("run.not-reproducible");
+        Text facts = Text.sentences(Text.verbatim("n1 has installed a snapshot. ".repeat(7)), fault)
+                .asSentence();
+
+        assertThat(fault.asSentence().toString())
+                .startsWith(FailureText.summary(new Finding(Property.DETERMINISM, facts)));
     }
 }

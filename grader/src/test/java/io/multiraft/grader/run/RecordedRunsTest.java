@@ -196,8 +196,8 @@ class RecordedRunsTest {
                 text -> text.replace(VOTE, "").replaceAll("(?<!\\.)\\brequestVote\\b", "onBallot"),
                 WorkerPool.FAST_START_OPTIONS);
         Hint hint = Hints.forFinding(failure.finding(), VOTE_TEST.step(), VOTE_TEST.name());
-        HintText text =
-                HintText.forFailure(home, hint, Optional.empty(), VOTE_TEST.name(), Text.EMPTY, failure.property());
+        HintText text = HintText.forFailure(
+                home, home, hint, Optional.empty(), VOTE_TEST.name(), Text.EMPTY, failure.property());
 
         assertThat(Iterables.getLast(text.levels())).doesNotContain("onBallot", "requestVote");
         assertThat(text.place()).isEmpty();

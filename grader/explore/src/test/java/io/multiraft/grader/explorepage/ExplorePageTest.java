@@ -181,7 +181,7 @@ class ExplorePageTest {
         String verdict = textOf("#verdict");
         assertThat(verdict).isEqualTo("Solved! n1 and n2 have both become leader of term 1.");
         assertThat(textOf(".harmed .name")).isEqualTo("n1|n2");
-        assertThat(textOf("#outcome")).contains("step 6: Restart n3", "would vote again", "rule 1 of step 1C");
+        assertThat(textOf("#outcome")).contains("step 6: Restart n3", "would vote again", "rule 1C.1");
         press("b");
         assertThat(textOf("[data-node=n3] .changed")).isEqualTo("no vote in this term|voted for n1");
         press("r");

@@ -170,7 +170,7 @@ public record Hint(String id, JsonNode table) {
         String[] stepAndNumber = rule.split("\\.", 2);
         LabStep step = LabStep.named(stepAndNumber[0]);
         return stepAndNumber[1].matches("\\d+")
-                ? Text.of("course.in-handout", stepAndNumber[1], step.name(), Text.page(step.handout()))
+                ? Text.of("course.in-handout", rule, Text.page(step.handout()))
                 : Text.page(step.handout());
     }
 

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
+import com.google.common.collect.Iterators;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -88,7 +90,10 @@ final class StepShrinker<S> {
         return input();
     }
 
-    /** Phrases for the plain values with which the shrunk input passes the test. */
+    /**
+     * Phrases for the plain values with which the events of the shrunk input pass the test. If other events happen with a
+     * value, the run may merely avoid the bug.
+     */
     List<Text> valuesThatPass() {
         Map<TestInput<S>, Text> candidates = new LinkedHashMap<>();
         for (PlainValues<?> plain : plainValues) {
@@ -106,11 +111,17 @@ final class StepShrinker<S> {
             if (!phrase.isEmpty()
                     && !phrases.contains(phrase)
                     && events < 2 * MAX_EVENTS
-                    && executeAndCount(candidate.withAllParts()).hasPassed()) {
+                    && passesSameEvents(executeAndCount(candidate.withAllParts()))) {
                 phrases.add(phrase);
             }
         });
         return List.copyOf(phrases);
+    }
+
+    private boolean passesSameEvents(TestExecution<S> plainer) {
+        Iterator<String> events = plainer.kindsOfEvents().iterator();
+        return plainer.hasPassed()
+                && smallest.kindsOfEvents().stream().allMatch(kind -> Iterators.contains(events, kind));
     }
 
     private TestInput<S> input() {

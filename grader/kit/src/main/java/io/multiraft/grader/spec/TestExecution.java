@@ -54,6 +54,15 @@ public record TestExecution<S>(TestInput<S> input, ModelBasedTest<S> test, Optio
                 && (failsLike(other) || harm.equals(other.violation().flatMap(Violation::alsoViolated)));
     }
 
+    /** The first key of each event, except for the waits. */
+    List<String> kindsOfEvents() {
+        return test.sentences().stream()
+                .flatMap(event -> event.parts().limit(1))
+                .map(Text::key)
+                .filter(key -> !key.equals("spec.time-passes") && !key.equals("spec.time-passed"))
+                .toList();
+    }
+
     /** The events as the report lists them. */
     List<Text> story() {
         return test.folding()

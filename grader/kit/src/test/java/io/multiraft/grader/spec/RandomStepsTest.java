@@ -41,8 +41,7 @@ class RandomStepsTest {
     @Test
     void aNumberThatTheBugNeedsStaysAndIsPointedOut() {
         assertThat(storyIfBugNeeds(256))
-                .containsExactly(
-                        "300=1", "300=1", "(The values matter: the test passes with small, positive numbers.)");
+                .containsExactly("300=1", "300=1", "(The same events pass the test with small, positive numbers.)");
     }
 
     @Test

@@ -118,7 +118,10 @@ public final class ConfigCluster extends ServerGroup {
             require(
                     result instanceof ConfigResult.Changed,
                     Property.PROTOCOL,
-                    Text.of("config.valid-command-failed", CommandRules.describe(command), ResultText.of(result)));
+                    Text.of(
+                            "config.valid-command-failed",
+                            CommandRules.describeRefused(command),
+                            ResultText.of(result)));
             return ((ConfigResult.Changed) result).version();
         }
 

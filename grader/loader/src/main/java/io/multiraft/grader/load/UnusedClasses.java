@@ -11,16 +11,19 @@ import java.util.Optional;
 /** The classes of the skeleton that a student with a design of their own has left in place. */
 public final class UnusedClasses {
     private final Path home;
+    private final Path repository;
     private final Map<SourceTree, Optional<UsedCode>> labs = new HashMap<>();
 
-    public UnusedClasses(Path home) {
+    /** Looks at the code in {@code repository}, and compiles it into the cache of {@code home}. */
+    public UnusedClasses(Path home, Path repository) {
         this.home = home;
+        this.repository = repository;
     }
 
     /** Whether the student has a file for the class {@code name}, but no factory leads to its code, or the design does not need it. */
     public boolean contains(String name) {
         for (Layer layer : Layer.values()) {
-            SourceTree tree = SourceTree.ofStudent(home, layer);
+            SourceTree tree = SourceTree.ofStudent(repository, layer);
             Path file = tree.folder().resolve(name + ".java");
             if (Files.exists(file)) {
                 if (StubsForPulling.isUnneededClass(name, tree)) {

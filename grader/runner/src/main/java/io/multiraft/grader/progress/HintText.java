@@ -23,24 +23,24 @@ import java.util.stream.Stream;
 public record HintText(Text topic, List<String> levels, Optional<String> place) {
     /**
      * The hint for a failed test.
-     *
+     * @param code the repository that has the tested code; usually {@code home}
      * @param aboutBook what the book does differently, if its code can lead to such a failure
      */
     public static HintText forFailure(
-            Path home, Hint hint, Optional<Text> aboutBook, String test, Text title, Property property) {
+            Path home, Path code, Hint hint, Optional<Text> aboutBook, String test, Text title, Property property) {
         Text rule = Text.sentences(
                 hint.ruleWithReferences(),
                 aboutBook.map(note -> Text.of("tasks.if-from-book", note)).orElse(Text.EMPTY));
-        UnusedClasses unused = new UnusedClasses(home);
+        UnusedClasses unused = new UnusedClasses(home, code);
         List<String> methods = hint.methodsFor(test).stream()
                 .filter(method -> !unused.contains(method.substring(0, method.indexOf('.'))))
                 .toList();
         return new HintText(
                 Text.of("report.failure-topic", title, property),
-                levels(hint, rule, pointer("report.look-at", home, methods)),
+                levels(hint, rule, pointer("report.look-at", code, methods)),
                 hint.methodOfRule(test)
                         .filter(methods::contains)
-                        .flatMap(method -> SourceMethods.locate(home, method)));
+                        .flatMap(method -> SourceMethods.locate(code, method)));
     }
 
     /** The hint that explains how to begin a step. */

@@ -17,6 +17,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.GraderVersion;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.ImplementationException;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
@@ -274,23 +275,42 @@ public final class ProgressFile {
         return Optional.ofNullable(content.results().get(test.name()))
                 .filter(result -> result.property() != null)
                 .map(result -> hint(
-                        result.hint(), /* book= */ null, result.property(), test.step(), test.name(), test.title()));
+                        home,
+                        result.hint(),
+                        /* book= */ null,
+                        result.property(),
+                        test.step(),
+                        test.name(),
+                        test.title()));
     }
 
     /** The hint for a failure that has violated a property. */
     public HintText hintFor(LastFailure failure) {
+        Layer layer = Layer.firstOf(LabStep.named(failure.step()).lab());
+        String code = failure.implementation() == null
+                ? OWN_CODE
+                : failure.implementation().of(layer);
         return hint(
-                failure.hint(), failure.book(), failure.property(), failure.step(), failure.test(), failure.title());
+                code.equals(OWN_CODE) || code.equals("reference")
+                        ? home
+                        : Path.of(code).toAbsolutePath().normalize(),
+                failure.hint(),
+                failure.book(),
+                failure.property(),
+                failure.step(),
+                failure.test(),
+                failure.title());
     }
 
     /** If this release has no hint with the stored {@code id}, chooses one by the property alone. */
-    private HintText hint(String id, String book, Property property, String step, String test, String title) {
+    private HintText hint(
+            Path code, String id, String book, Property property, String step, String test, String title) {
         Hint hint = Hints.withId(id).orElseGet(() -> Hints.forFinding(new Finding(property, Text.EMPTY), step, test));
         Optional<Text> aboutBook = Hints.notesAboutBook(LabStep.named(step).lab())
                 .filter(note -> note.id().equals(book))
                 .findFirst()
                 .map(Hint::note);
-        return HintText.forFailure(home, hint, aboutBook, test, TestTitles.of(test, title), property);
+        return HintText.forFailure(home, code, hint, aboutBook, test, TestTitles.of(test, title), property);
     }
 
     /** The last results of all steps of the course; {@code tests} are all graded tests. */

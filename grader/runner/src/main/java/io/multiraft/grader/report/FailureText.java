@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Columns;
@@ -38,6 +40,17 @@ public final class FailureText {
             length += sentence.length();
         }
         return lines;
+    }
+
+    /** The line that states the fault: the headline of the message that gives the finding its kind. */
+    static String summary(Finding finding) {
+        Text facts = finding.facts();
+        String whole = GradeReport.Failure.shownLine(facts);
+        return lines(
+                        Columns.width(whole) <= MAX_HEADLINE_COLUMNS || finding.property() == Property.CRASH
+                                ? facts
+                                : facts.sentenceWith(finding.kind()))
+                .get(0);
     }
 
     /** Prints the first wrong action of the run, and then the {@code facts} of the finding. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
+import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.course.Hint;
@@ -32,6 +33,9 @@ public final class TextReport {
     public static final int WIDTH = 100;
 
     private static final int REASON_INDENT = 13;
+
+    /** Only values of the code under test make a summary longer. */
+    private static final int MAX_SUMMARY_LINES = 3;
 
     private static final Pattern PLACE_IN_CODE = Pattern.compile("\\w+\\.java:\\d+");
 
@@ -201,15 +205,16 @@ public final class TextReport {
         return hasPrefix ? failure.facts() : GradeReport.Failure.skipped(failure.facts());
     }
 
-    /** A violation gets one line, because {@link #printPrimaryFailure} describes one in full. Other reasons appear only here. */
+    /** A violation gets a summary, because {@link #printPrimaryFailure} describes one in full. Other reasons appear only here. */
     private void printReason(GradeReport.Failure failure) {
-        List<String> lines = failure.property() == null
-                ? Columns.wrapped(GradeReport.Failure.shownLine(failure.reason()), WIDTH - REASON_INDENT)
-                : List.of(Columns.shortened(
+        int width = WIDTH - REASON_INDENT;
+        String reason = failure.property() == null
+                ? GradeReport.Failure.shownLine(failure.reason())
+                : Columns.shortened(
                         failure.property() + ": "
-                                + FailureText.lines(failure.reason()).get(0),
-                        WIDTH - REASON_INDENT));
-        lines.forEach(line -> out.println(" ".repeat(REASON_INDENT) + line));
+                                + FailureText.summary(new Finding(failure.property(), failure.reason())),
+                        MAX_SUMMARY_LINES * width);
+        Columns.wrapped(reason, width).forEach(line -> out.println(" ".repeat(REASON_INDENT) + line));
     }
 
     private void printTest(GradeReport.Test test) {

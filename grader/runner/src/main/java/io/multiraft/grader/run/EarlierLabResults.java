@@ -182,7 +182,7 @@ final class EarlierLabResults {
      */
     private static Optional<Text> whyStepDoesNotPass(GradeReport.Step step, Set<String> hiddenTests) {
         if (step.status() == Status.NOT_STARTED) {
-            return Optional.of(withCause(Text.of("run.step-not-started", step.step()), step, hiddenTests));
+            return Optional.of(Text.of("run.step-not-started", step.step()));
         }
         return step.tests().stream()
                 .filter(test -> test.status() != Status.PASSED)

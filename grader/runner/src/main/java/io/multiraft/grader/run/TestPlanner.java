@@ -171,6 +171,9 @@ final class TestPlanner {
             return REFERENCE;
         } else if (!hasReferenceFor(layer, test)) {
             return implementation;
+        } else if (isForChecks) {
+            replacedLabs.add(layer.lab());
+            return REFERENCE;
         }
         Optional<Text> problem = earlierLabs
                 .resultOf(layer, implementation)

@@ -356,6 +356,7 @@ final class WatchScreen {
             LabStep failed = LabTask.checkedBy(shown.test()).map(LabTask::step).orElse(step);
             HintText hint = HintText.forFailure(
                     home,
+                    home,
                     Hints.forFinding(cause, failed.name(), shown.test()),
                     Hints.aboutBook(finding, failed, shown.test()).map(Hint::note),
                     shown.test(),

@@ -25,6 +25,7 @@ public final class Text {
 
     static final String SENTENCE = "text.sentence";
     static final String CAPITALIZED = "text.capitalized";
+    private static final String SENTENCES = "text.join.sentences";
     private static final String OWN_KEYS = "text.";
     private static final String PAGES = "docs/";
     private static final Pattern BETWEEN_WORDS = Pattern.compile("[^\\w-]+");
@@ -94,7 +95,7 @@ public final class Text {
 
     /** The sentences, one after the other. */
     public static Text sentences(Collection<Text> sentences) {
-        return join("text.join.sentences", sentences);
+        return join(SENTENCES, sentences);
     }
 
     /** The items, separated by commas. */
@@ -151,6 +152,20 @@ public final class Text {
     /** Whether one of the {@link #parts} is the message {@code partKey}. */
     public boolean has(String partKey) {
         return parts().anyMatch(part -> part.key.equals(partKey));
+    }
+
+    /** Of the {@link #sentences} that this text joins, the first that {@link #has} this message; else the whole text. */
+    public Text sentenceWith(String partKey) {
+        if (!key.equals(SENTENCE) && !key.equals(SENTENCES)) {
+            return this;
+        }
+        return values.stream()
+                .filter(Text.class::isInstance)
+                .map(Text.class::cast)
+                .filter(each -> each.has(partKey))
+                .findFirst()
+                .map(each -> each.sentenceWith(partKey).asSentence())
+                .orElse(this);
     }
 
     /** Whether {@code wanted} is one of the values, or of the values of a text among them. */

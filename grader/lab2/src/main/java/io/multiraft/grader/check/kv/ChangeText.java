@@ -8,12 +8,14 @@ import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Text;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Describes what two servers have stored under one key. An empty value means that the key does not exist. */
 record ChangeText(SimNode node, Optional<ByteString> value, SimNode otherNode, Optional<ByteString> otherValue) {
     private static final int MAX_KEY_BYTES = 60;
     private static final int MAX_VALUE_BYTES = 24;
     private static final int BYTES_BEFORE_DIFFERENCE = 8;
+    private static final int BYTES_SEEN_AT_A_GLANCE = 4;
     private static final int MAX_COMMAND_CHARACTERS = 120;
 
     /** Leaves out a command that is long or has an unknown format, because it would only hide the difference. */
@@ -24,7 +26,12 @@ record ChangeText(SimNode node, Optional<ByteString> value, SimNode otherNode, O
     }
 
     Text ofRecord(ByteString key, Optional<ByteString> before) {
-        return Text.of("kv.record-differs", nameOf(key), contrast(change(value, before), change(otherValue, before)));
+        return Text.sentences(
+                Text.of("kv.record-differs", nameOf(key), contrast(change(value, before), change(otherValue, before))),
+                Stream.of(value, otherValue)
+                                .allMatch(each -> each.orElse(ByteString.EMPTY).size() > BYTES_SEEN_AT_A_GLANCE)
+                        ? Text.of("kv.first-differing-byte", firstDifference())
+                        : Text.EMPTY);
     }
 
     Text ofSession(EntryChanges.SessionKey session, boolean isChanged, boolean isChangedByOther) {
@@ -58,11 +65,14 @@ record ChangeText(SimNode node, Optional<ByteString> value, SimNode otherNode, O
         if (bytes.size() <= MAX_VALUE_BYTES) {
             return Text.verbatim(FieldText.escaped(bytes));
         }
-        int difference = Arrays.mismatch(
+        int start = Math.max(0, firstDifference() - BYTES_BEFORE_DIFFERENCE);
+        return Text.of("kv.change.long-value", excerpt(bytes, start, MAX_VALUE_BYTES), bytes.size());
+    }
+
+    private int firstDifference() {
+        return Arrays.mismatch(
                 value.orElse(ByteString.EMPTY).toByteArray(),
                 otherValue.orElse(ByteString.EMPTY).toByteArray());
-        int start = Math.max(0, difference - BYTES_BEFORE_DIFFERENCE);
-        return Text.of("kv.change.long-value", excerpt(bytes, start, MAX_VALUE_BYTES), bytes.size());
     }
 
     /** The key as the pages of a run show it, unless they give only its length. */

@@ -26,6 +26,9 @@ import java.util.TreeMap;
  * 10 of step 3B, and the table of invalid commands. {@link BalanceChecker} has the rules for rebalancing.
  */
 public final class CommandRules {
+    /** Limits both their number and the length of each. */
+    private static final int MAX_SHOWN_OF_ADDRESSES = 30;
+
     private CommandRules() {}
 
     /** A clause that says why {@code command} is not a valid change of {@code before}; empty if it is one. */
@@ -141,6 +144,20 @@ public final class CommandRules {
             case QUERY -> Text.of("config.query", command.getQuery().getVersion());
             case COMMAND_NOT_SET -> Text.of("config.empty-command");
         };
+    }
+
+    /** The same with the addresses of a Join, for which it may have been refused. */
+    public static Text describeRefused(ConfigCommand command) {
+        List<String> addresses = command.getJoin().getGroupsList().stream()
+                .flatMap(group -> group.getAddressesList().stream())
+                .map(address -> '"' + address + '"')
+                .toList();
+        return addresses.isEmpty()
+                ? describe(command)
+                : Text.of(
+                        "config.with-addresses",
+                        describe(command),
+                        Text.list(addresses).limitedTo(MAX_SHOWN_OF_ADDRESSES));
     }
 
     /** What a query for {@code version} asks for. */

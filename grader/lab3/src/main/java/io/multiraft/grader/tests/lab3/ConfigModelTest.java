@@ -250,7 +250,12 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         fixedBucketCount = isCommand ? Optional.of(nBuckets) : fixedBucketCount;
         ExecutionResult result = n1.execute(logged);
         ConfigReply reply = parse(result.reply());
-        record(Text.of("config.executes", n1.name, description, describe(reply)));
+        boolean isRefused = reply.getError() != ErrorCode.OK && bucketsOfReceiver == nBuckets;
+        record(Text.of(
+                "config.executes",
+                n1.name,
+                isRefused ? CommandRules.describeRefused(command) : description,
+                describe(reply)));
         log.add(new ExecutedCommand(logged, reply));
         n1.executedCount++;
         require(
