@@ -110,7 +110,7 @@ class GarbledReferenceTest {
             return new Bug(
                     places.get(random.nextInt(places.size())),
                     1 + random.nextInt(4),
-                    Garbling.Way.values()[random.nextInt(Garbling.Way.values().length)],
+                    List.of(Garbling.Way.values()).get(random.nextInt(Garbling.Way.values().length)),
                     random.nextLong(Long.MAX_VALUE));
         }
 

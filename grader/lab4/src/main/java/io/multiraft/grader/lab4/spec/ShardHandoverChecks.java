@@ -148,7 +148,7 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
         long deletions = neighbours.groups().stream()
                 .filter(other -> other != neighbour)
                 .flatMap(other -> other.state().copies().keySet().stream())
-                .filter(state.pendingDeletions()::contains)
+                .filter(handover -> state.pendingDeletions().contains(handover))
                 .count();
         return test.profile.hasDeletion() && deletions > 0
                 ? Text.sentences(delay.breaking("4C.3").asSentence(), Text.of("shard-spec.deletions-wait", deletions))

@@ -102,9 +102,6 @@ public final class ShardStageInputs {
             new ShardStep.Reply(GROUP_2, QueuePosition.OLDEST, Answer.chunksOf(100), /* isLate= */ true);
     private static final ShardStep DELIVER_LATE_REPLY = new ShardStep.DeliverLateReply(Pick.FIRST);
 
-    /** Addresses that differ only in their ports, as those of {@code cluster up} do. */
-    private static final IntFunction<Address> ON_ONE_HOST = number -> new Address("host:" + (7_000 + number));
-
     private final ShardStage stage;
     private final Implementations implementations;
     private final long seed;
@@ -182,7 +179,13 @@ public final class ShardStageInputs {
         return Cases.concat(
                 ClientStageInputs.cases(stage, cases, seed, cluster(1, factory, seed)),
                 List.of(ClientStageInputs.withNewServer(stage, seed, cluster(3, factory, seed))),
-                ClientStageInputs.cases(stage, hintsToEachServer(), seed, cluster(1, ON_ONE_HOST, factory, seed)));
+                ClientStageInputs.cases(
+                        stage, hintsToEachServer(), seed, cluster(1, ShardStageInputs::onOneHost, factory, seed)));
+    }
+
+    /** Addresses that differ only in their ports, as those of {@code cluster up} do. */
+    private static Address onOneHost(int number) {
+        return new Address("host:" + (7_000 + number));
     }
 
     /** The first server that the client asks names each member of its group as the leader. */
