@@ -74,6 +74,16 @@ class CandidatesTest {
     }
 
     @Test
+    void consentIsAskedForOnlyWhenTheNewGradeIsKnown() {
+        handInAs("vossada_1001_5001_a.zip", 50);
+        you.returnGrades();
+        you.put("in/vossada_LATE_1001_5002_a.zip", 100);
+        assertThat(you.run(1, "grade lab3 in")).contains("(held at 50)").doesNotContain("--accept-changes");
+        you.rules(RULES, "days-late.lab3.1001.5002 = 1");
+        assertThat(you.run("table")).contains("50 -> 90", "--accept-changes");
+    }
+
+    @Test
     void enteredDaysBelongToOneUpload() {
         assertThat(handInAs("vossada_LATE_1001_5001_a.zip", 50)).contains("as 1001.5001 = DAYS");
         you.rules(RULES, "days-late.lab3.1001 = 1");

@@ -426,7 +426,7 @@ final class RandomSemester {
                 .as("%s%n%s", log, output)
                 .isEqualTo(hasConflict);
         assertThat(you.exitCode)
-                .isEqualTo(hasConflict || output.contains("no result: ") || output.contains("lab: held") ? 1 : 0);
+                .isEqualTo(hasConflict || output.contains("no result: ") || output.contains("held") ? 1 : 0);
     }
 
     /** The other machine has today's grader, whose results only fill gaps. Returns whether one contradicts a stored one. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** What the students and the platform of a {@link RandomSemester} have got, and which changes the instructor has allowed since. */
@@ -62,9 +63,12 @@ final class ReturnedSemester {
                 if (returned.containsKey(who)
                         && !allowed.contains(who)
                         && !returned.get(who).cell().equals(now)) {
+                    String change = Pattern.quote(who + ": " + returned.get(who).cell() + " -> " + now + " (");
+                    String stillOpen = lab + " is open for .*" + row.name() + " \\(held at "
+                            + returned.get(who).cell();
                     assertThat(output)
                             .as("%s", log)
-                            .contains(who + ": " + returned.get(who).cell() + " -> " + now + " (");
+                            .containsPattern(standing.isHeld() && now.equals("open") ? stillOpen : change);
                 }
             });
         }

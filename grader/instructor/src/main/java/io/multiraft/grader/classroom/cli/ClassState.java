@@ -14,7 +14,6 @@ import io.multiraft.grader.classroom.table.GradeTable.Row;
 import io.multiraft.grader.classroom.table.GradingRules;
 import io.multiraft.grader.classroom.table.OpenGrades;
 import io.multiraft.grader.classroom.table.OutdatedWork;
-import io.multiraft.grader.classroom.table.Standing;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.report.ShellWords;
@@ -82,9 +81,12 @@ final class ClassState {
         return OutdatedWork.addedTo(table.withNotes(heldNotes(table)), LabHome.path(), results);
     }
 
+    /** Consent is asked for once the new grade is known. Until then, the note about the open grade says what to do. */
     private List<String> heldNotes(GradeTable table) {
-        List<String> notes = new ArrayList<>(
-                Lists.transform(table.changes(Standing::isHeld), change -> "held, because it was returned: " + change));
+        List<String> changes = table.changes(
+                standing -> standing.isHeld() && !standing.computed().isOpen());
+        List<String> notes =
+                new ArrayList<>(Lists.transform(changes, change -> "held, because it was returned: " + change));
         if (!notes.isEmpty()) {
             String words = record.equals(GradeRecord.USUAL)
                     ? "table "
@@ -190,7 +192,9 @@ final class ClassState {
             GradeTable table = table(semester);
             labs.forEach(lab -> updateCopies(table, lab));
             printChanges(table, out);
-            labs.forEach(lab -> OpenGrades.notes(lab, table.rows()).forEach(notices));
+            table.labs().stream()
+                    .filter(lab -> labs.contains(lab) || table.holdsGradeIn(List.of(lab)))
+                    .forEach(lab -> OpenGrades.notes(lab, table.rows()).forEach(notices));
             heldNotes(table).forEach(notices);
             printOutdated(table);
             OutdatedWork.uncheckedMeetings(results, table).forEach(notices);

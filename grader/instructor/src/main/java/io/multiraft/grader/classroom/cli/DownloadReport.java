@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +31,9 @@ final class DownloadReport {
     private final MisnamedUploads misnamed;
     private final Map<String, Student> students;
     private final Map<String, Choice> choices;
+    /** The submissions whose grades are open, so that another attempt may still count. */
+    private final Set<String> undecided;
+
     private final List<String> lines = new ArrayList<>();
 
     /** {@code table} must already contain the download. */
@@ -38,6 +42,11 @@ final class DownloadReport {
         this.misnamed = misnamed;
         students = table.semester().rosterOf(lab).map(Roster::byKey).orElse(Map.of());
         choices = table.computedChoices(lab);
+        undecided = table.rows().stream()
+                .filter(row -> row.standings().get(lab).computed().isOpen()
+                        && row.standings().get(lab).choice() != null)
+                .map(row -> row.standings().get(lab).choice().submission())
+                .collect(Collectors.toSet());
     }
 
     /** The remarks need no decision. The table has them too, so only a dry run lists them. */
@@ -51,7 +60,7 @@ final class DownloadReport {
         section("handed in more than once", (group, choice) -> choice.isRepeated() ? remarks(choice) : "");
         section(
                 "an attempt from another download counts",
-                (group, choice) -> isIn(group, choice) || choice.attempt().isUnread()
+                (group, choice) -> isIn(group, choice) || undecided.contains(choice.submission())
                         ? ""
                         : choice.arrival().file());
         section(
