@@ -3,8 +3,7 @@ package io.multiraft.client;
 
 import io.multiraft.host.rpc.DescribeRequest;
 import io.multiraft.host.rpc.GroupServiceGrpc;
-import io.multiraft.host.rpc.GroupView;
-import io.multiraft.host.rpc.KnownGroup;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
@@ -12,11 +11,8 @@ import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -27,10 +23,12 @@ final class ClusterWatch implements Node {
     private final Optional<ServerProbe.Group> group;
     private final Optional<SharedConfig> config;
 
-    /** The ids of the cluster and of the directories of {@link #group}, which survive replacements and restores. */
-    private final Set<String> ids = new HashSet<>();
+    /** The servers with an open stream, which they have accepted. */
+    private final Set<Address> ownServers = new HashSet<>();
 
-    private final Map<Address, Boolean> isOwnByServer = new HashMap<>();
+    /** The servers that have refused the last stream, because they belong to another cluster. */
+    private final Set<Address> foreignServers = new HashSet<>();
+
     private final AvailabilityTracker tracker = new AvailabilityTracker();
     private NodeContext context;
     private volatile Availability availability = Availability.UNKNOWN;
@@ -40,14 +38,13 @@ final class ClusterWatch implements Node {
     ClusterWatch(Optional<ServerProbe.Group> group, Optional<SharedConfig> config) {
         this.group = group;
         this.config = config;
-        group.map(ServerProbe.Group::view).ifPresent(this::recognize);
     }
 
     Availability availability() {
         return availability;
     }
 
-    /** Why no command can be sent safely; empty if there is no such reason. */
+    /** Why no server will execute a command; empty if there is no such reason. */
     Optional<String> problem() {
         return problem;
     }
@@ -82,46 +79,29 @@ final class ClusterWatch implements Node {
     }
 
     private Optional<String> findProblem() {
-        if (isOwnByServer.isEmpty() || isOwnByServer.containsValue(true)) {
+        if (!checksServers() || foreignServers.isEmpty() || !ownServers.isEmpty()) {
             return Optional.empty();
         }
-        Address server = isOwnByServer.keySet().iterator().next();
+        Address server = foreignServers.iterator().next();
         return Optional.of("another cluster answers at " + server + ", and no server of this connection's cluster"
                 + " does: start it with its own data, or connect again to use the other one");
     }
 
-    /** Takes note of how {@code server} describes itself, and returns whether it may get commands. */
-    boolean admit(Address server, GroupView view) {
-        if (checksServers() && view.hasGroup()) {
-            isOwnByServer.put(server, recognize(view));
-        }
-        return isOwnByServer.getOrDefault(server, !checksServers());
+    void noteDescription(Address server) {
+        ownServers.add(server);
+        foreignServers.remove(server);
     }
 
-    /**
-     * Returns whether a server belongs to this connection's cluster, and if so, remembers its ids. A shard server belongs
-     * to the cluster of its config servers.
-     */
-    private boolean recognize(GroupView view) {
-        String kind = group.orElseThrow().kind();
-        KnownGroup known = view.getName().equals(kind)
-                ? view.getGroup()
-                : view.getOtherGroupsOrDefault(kind, KnownGroup.getDefaultInstance());
-        if (known.getCluster().isEmpty()) {
-            return config.isPresent() && view.getOwnsBuckets();
+    void noteFailure(Address server, Throwable cause) {
+        if (RequiredCluster.refusingDirectory(cause).isPresent()) {
+            foreignServers.add(server);
+        } else {
+            foreignServers.remove(server);
         }
-        boolean isOwn = ids.isEmpty()
-                || ids.contains(known.getCluster())
-                || !Collections.disjoint(ids, known.getDirectoriesList());
-        if (isOwn) {
-            ids.add(known.getCluster());
-            ids.addAll(known.getDirectoriesList());
-        }
-        return isOwn;
     }
 
     void forget(Address server) {
-        isOwnByServer.remove(server);
+        ownServers.remove(server);
     }
 
     void noteAttempt(SessionCommand command) {

@@ -19,7 +19,7 @@ class ConnectFailures implements HostListener {
             CacheBuilder.newBuilder().expireAfterWrite(LIFETIME).build();
 
     @Override
-    public final void connectFailed(Address node, Address peer, Throwable cause) {
+    public void connectFailed(Address node, Address peer, Throwable cause) {
         if (Channels.isNotListening(cause)) {
             reasons.invalidate(peer); // that is what a missing reply suggests anyway
         } else {

@@ -3,6 +3,7 @@ package io.multiraft.client;
 
 import com.google.common.base.Preconditions;
 import com.google.protobuf.ByteString;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
@@ -13,7 +14,6 @@ import io.multiraft.txn.TxnResult;
 import io.multiraft.txn.layer.TxnClient;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -76,26 +76,26 @@ public final class KeyValueStore implements AutoCloseable {
      * @throws CommandFailedException if the code of a client throws at its start
      */
     public static KeyValueStore open(Supplier<KvClient> clients, int sessions, Duration timeout) {
-        return open(clients, Optional.empty(), sessions, timeout, Set.of());
+        return open(clients, Optional.empty(), sessions, timeout, RequiredCluster.ANY);
     }
 
     /** Like {@link #open(Supplier, int, Duration)}, with transactions. */
     public static KeyValueStore open(
             Supplier<KvClient> clients, Supplier<TxnClient> txnClients, int sessions, Duration timeout) {
-        return open(clients, Optional.of(txnClients), sessions, timeout, Set.of());
+        return open(clients, Optional.of(txnClients), sessions, timeout, RequiredCluster.ANY);
     }
 
     /**
      * Like {@link #open(Supplier, int, Duration)}, for a cluster that the caller has identified.
      *
-     * @param requiredCluster the {@link io.multiraft.host.HostConfig#requiredCluster}; servers of others get no command
+     * @param requiredCluster the servers of any other cluster refuse the commands
      */
     public static KeyValueStore open(
             Supplier<KvClient> clients,
             Optional<Supplier<TxnClient>> txnClients,
             int sessions,
             Duration timeout,
-            Set<String> requiredCluster) {
+            RequiredCluster requiredCluster) {
         requireValid(timeout);
         Preconditions.checkArgument(sessions > 0, "the number of sessions must be positive, not %s", sessions);
         return new KeyValueStore(new SessionPool(
@@ -323,14 +323,23 @@ public final class KeyValueStore implements AutoCloseable {
             throw new CommandFailedException(
                     "the transaction has too many operations: the limit is " + tooMany.limit());
         } else if (result instanceof TxnResult.Unsupported unsupported) {
-            throw new CommandFailedException(unsupported.reason()
-                    + "; use a sharded cluster and a client with the steps 4E to 4G, such as the reference");
+            throw new CommandFailedException(unsupported.reason() + "; " + adviceFor(unsupported.reason()));
         } else if (result instanceof TxnResult.Aborted aborted) {
             throw new CommandFailedException("the transaction was aborted: " + aborted.reason());
         } else if (result instanceof TxnResult.Unknown unknown) {
             throw StoreException.afterSending(transaction.isReadOnly(), "no result: " + unknown.reason(), null);
         }
         return result;
+    }
+
+    private static String adviceFor(String reasonOfRefusal) {
+        return switch (reasonOfRefusal) {
+            case TxnClient.NOT_THE_REFERENCE -> "start Java with -Dlab.impl=reference";
+            case TxnClient.OTHER_CODE ->
+                "name their repository with -Dlab.impl=FOLDER, or restart them if you have changed their code";
+            case TxnClient.MIXED_CODE -> "run all groups with the same code";
+            default -> "use a sharded cluster and a client with the steps 4E to 4G, such as the reference";
+        };
     }
 
     private static Transaction conditionalPut(byte[] key, Optional<byte[]> expected, byte[] value) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Sends requests on the stream to one server, as its {@link SendWindow}s allow. It sends none until the server has
- * described itself, and the {@link ClusterWatch} has admitted it.
+ * described itself, so a server of another cluster, which refuses the stream, gets no command.
  */
 final class ServerLink {
     /** Smaller writes, such as those that unlock keys, do not wait for large ones. */
@@ -49,7 +49,7 @@ final class ServerLink {
         this.onEnd = onEnd;
     }
 
-    /** How the server has last described itself; empty unless it may get commands. */
+    /** How the server has last described itself; empty until it has replied. */
     Optional<GroupView> view() {
         return view;
     }
@@ -127,20 +127,21 @@ final class ServerLink {
         }
     }
 
-    /** Asks the server to describe itself. {@code onView} gets the reply only if the server may get commands. */
+    /** Asks the server to describe itself. */
     void describe(Consumer<GroupView> onView) {
         long askedMicros = network.nowMicros();
         nextDescribeMicros = askedMicros + DESCRIBE_INTERVAL_MICROS;
         network.call(server, GroupServiceGrpc.getDescribeMethod(), DESCRIBE, CallOptions.DEFAULT, reply -> {
             if (!isClosed) {
                 handleView(reply, askedMicros);
-                view.ifPresent(onView);
+                onView.accept(reply);
             }
         });
     }
 
     private void handleView(GroupView reply, long askedMicros) {
-        view = cluster.admit(server, reply) ? Optional.of(reply) : Optional.empty();
+        view = Optional.of(reply);
+        cluster.noteDescription(server);
         minRoundTripMicros = Math.min(minRoundTripMicros, network.nowMicros() - askedMicros);
         lossDetector.findLost(askedMicros, network.nowMicros()).forEach(this::end);
         sendWaiting();

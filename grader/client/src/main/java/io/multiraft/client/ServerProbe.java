@@ -2,6 +2,7 @@
 package io.multiraft.client;
 
 import com.google.common.base.Splitter;
+import io.multiraft.host.membership.KnownGroups;
 import io.multiraft.host.rpc.DescribeRequest;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.GroupView;
@@ -9,6 +10,7 @@ import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusRequest;
 import io.multiraft.host.rpc.StatusServiceGrpc;
 import io.multiraft.host.server.ClientHost;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.host.transport.SocketAddresses;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
@@ -19,7 +21,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +42,7 @@ final class ServerProbe implements Node {
         this.servers = servers;
     }
 
-    /** The group of the first server in {@code addresses} that replies. */
+    /** The group of the first server in {@code addresses} that replies, and that knows its cluster. */
     static Group ask(String addresses, Duration timeout) {
         ServerProbe probe = new ServerProbe(Splitter.on(',')
                 .trimResults()
@@ -49,7 +50,8 @@ final class ServerProbe implements Node {
                 .map(ServerProbe::parse)
                 .toList());
         ConnectFailures failures = new ConnectFailures();
-        ClientHost<Node> host = SessionPool.openHost(failures, Set.of(), UnaryOperator.identity(), List.of(probe));
+        ClientHost<Node> host =
+                SessionPool.openHost(failures, RequiredCluster.ANY, UnaryOperator.identity(), List.of(probe));
         try (host) {
             return probe.firstReply.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
@@ -80,7 +82,7 @@ final class ServerProbe implements Node {
             context.call(
                     server,
                     GroupServiceGrpc.getDescribeMethod(),
-                    DescribeRequest.getDefaultInstance(),
+                    DescribeRequest.newBuilder().setAllGroups(true).build(),
                     CallOptions.DEFAULT,
                     view -> views.put(server, view));
             context.call(
@@ -94,7 +96,8 @@ final class ServerProbe implements Node {
     }
 
     private void handleStatus(Address server, StatusReply reply) {
-        if (views.containsKey(server)) {
+        if (views.containsKey(server)
+                && KnownGroups.isComplete(views.get(server).getGroup())) {
             List<Address> members =
                     reply.getMembersList().stream().map(Address::new).toList();
             firstReply.complete(new Group(reply.getKind(), members, views.get(server)));

@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.host.HostConfig;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.server.ClientHost;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
@@ -26,7 +27,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -56,6 +56,12 @@ final class SessionPool {
         @Override
         public void streamClosed(Address node, Address peer) {
             flowControl.streamClosed(peer);
+        }
+
+        @Override
+        public void connectFailed(Address node, Address peer, Throwable cause) {
+            super.connectFailed(node, peer, cause);
+            cluster.noteFailure(peer, cause);
         }
     };
 
@@ -87,12 +93,8 @@ final class SessionPool {
     /** {@code grace} is how long after the timeout a client may still give up by itself, and say why. */
     record Limits(int sessionsAtStart, int callsPerGroup, int maxSessions, Duration timeout, Duration grace) {}
 
-    SessionPool(Supplier<Session> newSession, Limits limits, ClusterWatch cluster) {
-        this(newSession, limits, cluster, Set.of());
-    }
-
-    /** Creates a pool whose commands reach only the servers of a {@link HostConfig#requiredCluster}. */
-    SessionPool(Supplier<Session> newSession, Limits limits, ClusterWatch cluster, Set<String> requiredCluster) {
+    /** Creates a pool whose commands reach only the servers of {@code requiredCluster}. */
+    SessionPool(Supplier<Session> newSession, Limits limits, ClusterWatch cluster, RequiredCluster requiredCluster) {
         this.newSession = newSession;
         this.limits = limits;
         this.cluster = cluster;
@@ -111,13 +113,13 @@ final class SessionPool {
     }
 
     static ClientHost<Node> openHost(
-            HostListener listener, Set<String> requiredCluster, UnaryOperator<NodeContext> network, List<Node> nodes) {
-        Address name = new Address("client-" + ProcessHandle.current().pid());
+            HostListener listener,
+            RequiredCluster requiredCluster,
+            UnaryOperator<NodeContext> network,
+            List<Node> nodes) {
+
         try {
-            return ClientHost.open(
-                    HostConfig.client(name).withListener(listener).withRequiredCluster(requiredCluster),
-                    network,
-                    nodes);
+            return ClientHost.open(HostConfig.clientOf(requiredCluster).withListener(listener), network, nodes);
         } catch (IOException | CompletionException e) {
             throw new CommandFailedException("the client cannot start: " + thrownByClient(e), thrownByClient(e));
         }

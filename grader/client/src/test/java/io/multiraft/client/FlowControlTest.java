@@ -136,14 +136,13 @@ class FlowControlTest {
     }
 
     @Test
-    void aRequestIsRepeatedOnANewStreamButOnlyToTheSameCluster() {
+    void aRequestIsRepeatedOnANewStreamOnlyWhenTheServerHasAcceptedThatStream() {
         retry(A);
-        for (String id : List.of("other", "own")) {
-            flow.streamClosed(A);
-            retry(A);
-            assertThat(commands).hasSize(1);
-            describe(id, A);
-        }
+        flow.streamClosed(A);
+        retry(A);
+        assertThat(commands).hasSize(1);
+
+        describe("own", A);
         assertThat(commands).hasSize(2);
     }
 

@@ -9,15 +9,16 @@ import io.multiraft.host.transport.ConnectionGuard;
 import io.multiraft.host.transport.Transport;
 import io.multiraft.host.transport.TransportListener;
 import io.multiraft.node.Address;
-import io.multiraft.node.TraceEvent;
 import io.multiraft.node.port.NodeRuntime;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -55,7 +56,14 @@ public final class Host implements AutoCloseable {
     private final Address listenAddress;
     private final OutputBuffer output;
     private final NodeLoop nodeLoop;
-    private final StartGate startGate;
+
+    /**
+     * Completed when the node may start. A restarted member that started at once would hear nothing from its leader until
+     * their connection is up again, and could depose it.
+     */
+    private final CompletableFuture<Void> mayStart = new CompletableFuture<>();
+
+    private final Set<Address> unconnectedPeers;
     private final Optional<Membership> membership;
     private final Map<Long, CompletableFuture<?>> pendingResults = new ConcurrentHashMap<>();
     private final AtomicLong lastResultId = new AtomicLong();
@@ -71,17 +79,19 @@ public final class Host implements AutoCloseable {
         this.eventLoopGroup = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("node " + config.self(), true), NioIoHandler.newFactory());
         this.eventLoop = eventLoopGroup.next();
-        this.startGate = new StartGate(config.peers());
+        this.unconnectedPeers = new HashSet<>(config.peers());
         this.transport = new Transport(
                 config.self(),
                 config.routes(),
                 eventLoop,
                 config.limits().transport(),
                 new IncomingMessages(),
-                membership.isPresent() ? membership.get() : ConnectionGuard.requiring(config.requiredCluster()));
+                membership.isPresent() ? membership.get() : ConnectionGuard.NONE,
+                config.requiredCluster());
         membership.ifPresent(each -> each.attach(transport, eventLoop, cause -> fail("the check of its peers", cause)));
         this.output = new OutputBuffer(transport, config.limits().maxPendingRequests());
-        this.nodeLoop = new NodeLoop(eventLoop, storage, output, config.limits(), new LoopEvents(), this::fail);
+        this.nodeLoop =
+                new NodeLoop(eventLoop, storage, output, config.limits(), config.listener(), this::address, this::fail);
         try {
             this.listenAddress = config.isServer() ? transport.serve(config.services()) : config.self();
             this.address = config.routes().listen().isPresent() ? config.self() : listenAddress;
@@ -143,8 +153,8 @@ public final class Host implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         RandomGenerator random = RandomGenerator.getDefault();
         Runnable startWhenPeersAreConnected = () -> {
-            // A separate task, because the gate may open inside a gRPC callback.
-            startGate.whenOpen(() -> eventLoop.execute(() -> {
+            // A separate task, because the future may be completed inside a gRPC callback.
+            Future<?> unusedStart = mayStart.thenRun(() -> eventLoop.execute(() -> {
                 reportServing();
                 nodeLoop.start(() -> new RequestFilter(
                         rules, output, nodeFactory, filtered -> new NodeRuntime(address, filtered, storage, random)));
@@ -152,14 +162,22 @@ public final class Host implements AutoCloseable {
             }));
             config.peers().forEach(transport::connect);
             Future<?> unused = eventLoop.schedule(
-                    startGate::open, config.limits().peerWaitTimeout().toNanos(), TimeUnit.NANOSECONDS);
+                    () -> mayStart.complete(null),
+                    config.limits().peerWaitTimeout().toNanos(),
+                    TimeUnit.NANOSECONDS);
+            startIfAllAreConnected();
         };
         // A server that its peers refuse should stop before it reports that it is ready.
-        executeOnEventLoop(
-                done,
-                () -> membership.ifPresentOrElse(
-                        each -> each.start(startWhenPeersAreConnected), startWhenPeersAreConnected));
+        Runnable greetPeers = () ->
+                membership.ifPresentOrElse(each -> each.start(startWhenPeersAreConnected), startWhenPeersAreConnected);
+        runTracked(done, () -> eventLoop.execute(greetPeers));
         return done;
+    }
+
+    private void startIfAllAreConnected() {
+        if (unconnectedPeers.isEmpty()) {
+            mayStart.complete(null);
+        }
     }
 
     private void reportServing() {
@@ -202,7 +220,7 @@ public final class Host implements AutoCloseable {
      * Returns when the port and the data directory are free again, or when the calling thread is interrupted.
      * Does nothing if the host has already stopped.
      *
-     * @throws IllegalStateException if the host does not stop in time, because the node's code does not return
+     * @throws IllegalStateException if a server does not stop in time, because the node's code does not return
      */
     public void stop() {
         stopAndWait(StopMode.GRACEFUL);
@@ -240,7 +258,9 @@ public final class Host implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException(address + " did not stop within " + STOP_TIMEOUT_SECONDS + " s", e);
+            if (config.isServer()) { // a client has no port and no data, so nothing depends on its end
+                throw new IllegalStateException(address + " did not stop within " + STOP_TIMEOUT_SECONDS + " s", e);
+            }
         }
     }
 
@@ -285,10 +305,6 @@ public final class Host implements AutoCloseable {
                 address + failure.map(cause -> " has failed: " + cause).orElse(" has stopped"), failure.orElse(null)));
     }
 
-    private void executeOnEventLoop(CompletableFuture<?> result, Runnable action) {
-        runTracked(result, () -> eventLoop.execute(action));
-    }
-
     /**
      * Runs {@code action}, which eventually completes {@code result}. If the host stops first, {@code result} fails.
      */
@@ -306,35 +322,21 @@ public final class Host implements AutoCloseable {
         }
     }
 
-    private final class LoopEvents implements NodeLoop.Listener {
-        @Override
-        public void traceEmitted(long nowMicros, TraceEvent event) {
-            config.listener().traceEmitted(address, nowMicros, event);
-        }
-
-        @Override
-        public void synced(long nanos) {
-            config.listener().synced(address, nanos);
-        }
-
-        @Override
-        public void repliesSent() {
-            config.listener().repliesSent(address);
-        }
-    }
-
     /** Passes messages from the transport to the node's event loop. */
     private final class IncomingMessages implements TransportListener {
         @Override
         public void requestReceived(
                 Address from, String method, ByteString payload, ReplySender replySender, Runnable onHandled) {
             nodeLoop.enqueueRequest(from, method, payload, replySender, onHandled);
-            startGate.requestReceived(from);
+            if (!mayStart.isDone() && config.peers().contains(from)) {
+                mayStart.complete(null); // leaders and candidates send requests
+            }
         }
 
         @Override
         public void peerConnected(Address from) {
-            startGate.peerConnected(from);
+            unconnectedPeers.remove(from);
+            startIfAllAreConnected();
         }
 
         @Override

@@ -2,7 +2,7 @@
 package io.multiraft.host;
 
 import io.grpc.ServiceDescriptor;
-import io.multiraft.host.transport.ConnectionGuard;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
 import java.util.List;
@@ -18,9 +18,8 @@ import java.util.Set;
  * @param limits timeouts and memory limits
  * @param listener is notified of trace events and failures
  * @param routes where to listen and connect, if not at the nodes' own addresses
- * @param peers the other members of the node's group; the node waits for them before it starts ({@link StartGate})
- * @param requiredCluster if not empty, the requests of a client reach only servers of this cluster; see
- *     {@link ConnectionGuard#requiredCluster}
+ * @param peers the other members of the node's group; the node waits for them before it starts ({@link Host#start})
+ * @param requiredCluster the cluster whose servers may execute the node's requests
  */
 public record HostConfig(
         Address self,
@@ -30,27 +29,33 @@ public record HostConfig(
         HostListener listener,
         Routes routes,
         Set<Address> peers,
-        Set<String> requiredCluster) {
+        RequiredCluster requiredCluster) {
 
     public HostConfig {
         services = List.copyOf(services);
         peers = Set.copyOf(peers);
-        requiredCluster = Set.copyOf(requiredCluster);
     }
 
     /** Configuration of a server at {@code address} that serves {@code services}, with the default limits. */
     public static HostConfig server(Address address, ServiceDescriptor... services) {
-        return of(address, true, List.of(services));
+        return of(address, true, List.of(services), RequiredCluster.ANY);
     }
 
     /** Configuration of a client, which does not listen. Servers see {@code name} as the sender of its requests. */
     public static HostConfig client(Address name) {
-        return of(name, false, List.of());
+        return of(name, false, List.of(), RequiredCluster.ANY);
     }
 
-    private static HostConfig of(Address self, boolean isServer, List<ServiceDescriptor> services) {
+    /** Configuration of a client of {@code cluster} that is named after this process. */
+    public static HostConfig clientOf(RequiredCluster cluster) {
+        Address name = new Address("client-" + ProcessHandle.current().pid());
+        return of(name, false, List.of(), cluster);
+    }
+
+    private static HostConfig of(
+            Address self, boolean isServer, List<ServiceDescriptor> services, RequiredCluster cluster) {
         return new HostConfig(
-                self, isServer, services, HostLimits.DEFAULT, HostListener.SILENT, Routes.DIRECT, Set.of(), Set.of());
+                self, isServer, services, HostLimits.DEFAULT, HostListener.SILENT, Routes.DIRECT, Set.of(), cluster);
     }
 
     /** A copy with another listener. */
@@ -71,10 +76,5 @@ public record HostConfig(
     /** A copy for a member of a group, whose other members are {@code newPeers}. */
     public HostConfig withPeers(Set<Address> newPeers) {
         return new HostConfig(self, isServer, services, limits, listener, routes, newPeers, requiredCluster);
-    }
-
-    /** A copy with another {@link #requiredCluster}. */
-    public HostConfig withRequiredCluster(Set<String> cluster) {
-        return new HostConfig(self, isServer, services, limits, listener, routes, peers, cluster);
     }
 }

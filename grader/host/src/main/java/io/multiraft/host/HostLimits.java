@@ -33,28 +33,4 @@ public record HostLimits(
      */
     public static final HostLimits DEFAULT = new HostLimits(
             1_024, 4 << 20, Duration.ofMillis(10), 1 << 20, 100_000, Duration.ofSeconds(1), TransportLimits.DEFAULT);
-
-    /** A copy with other limits of the transport. */
-    public HostLimits withTransport(TransportLimits limits) {
-        return new HostLimits(
-                maxBatchEvents,
-                maxBatchBytes,
-                maxRelaxedDelay,
-                maxRelaxedBytes,
-                maxPendingRequests,
-                peerWaitTimeout,
-                limits);
-    }
-
-    /** A copy with another time to wait for the peers. */
-    public HostLimits withPeerWaitTimeout(Duration timeout) {
-        return new HostLimits(
-                maxBatchEvents,
-                maxBatchBytes,
-                maxRelaxedDelay,
-                maxRelaxedBytes,
-                maxPendingRequests,
-                timeout,
-                transport);
-    }
 }

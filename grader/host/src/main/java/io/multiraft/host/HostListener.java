@@ -36,6 +36,9 @@ public interface HostListener {
     /** An attempt to connect to {@code peer} has failed. It is repeated for as long as the connection is needed. */
     default void connectFailed(Address node, Address peer, Throwable cause) {}
 
+    /** The server has waited long for others to start. {@code advice} is a line for the user who starts them. */
+    default void waits(Address node, String advice) {}
+
     /** The stream to {@code peer} has ended, so the requests that were sent on it will get no reply. */
     default void streamClosed(Address node, Address peer) {}
 

@@ -6,7 +6,6 @@ import io.multiraft.host.StageLatencies.Stage;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.transport.TransportListener;
 import io.multiraft.node.Address;
-import io.multiraft.node.TraceEvent;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import io.multiraft.node.port.NodePort;
@@ -51,7 +50,8 @@ final class NodeLoop {
     private final DurableStorage storage;
     private final OutputBuffer output;
     private final HostLimits limits;
-    private final Listener listener;
+    private final HostListener listener;
+    private final Supplier<Address> self;
     private final BiConsumer<String, Throwable> onFailure;
     private final long bootNanos = System.nanoTime();
 
@@ -77,16 +77,6 @@ final class NodeLoop {
     /** An event that the node has not handled yet; {@code bytes} is the size of its message. */
     private record QueuedEvent(int bytes, long queuedNanos, Runnable handler) {}
 
-    /** The part of {@link HostListener} that the loop calls. */
-    interface Listener {
-        void synced(long nanos);
-
-        void repliesSent();
-
-        /** The node emitted {@code event} at {@code nowMicros} of its clock. */
-        void traceEmitted(long nowMicros, TraceEvent event);
-    }
-
     /**
      * Creates a loop without a node; events are queued until {@link #start}.
      *
@@ -98,13 +88,15 @@ final class NodeLoop {
             DurableStorage storage,
             OutputBuffer output,
             HostLimits limits,
-            Listener listener,
+            HostListener listener,
+            Supplier<Address> self,
             BiConsumer<String, Throwable> onFailure) {
         this.eventLoop = eventLoop;
         this.storage = storage;
         this.output = output;
         this.limits = limits;
         this.listener = listener;
+        this.self = self;
         this.onFailure = onFailure;
     }
 
@@ -266,7 +258,7 @@ final class NodeLoop {
         } else if (effect instanceof NodeEffect.CancelTimer timer) {
             timers.cancel(timer.name());
         } else if (effect instanceof NodeEffect.Traced traced) {
-            listener.traceEmitted(now, traced.event());
+            listener.traceEmitted(self.get(), now, traced.event());
         } else if (effect instanceof NodeEffect.Call call) {
             stageLatencies.startRoundTrip(call.callId());
             output.add(call);
@@ -306,7 +298,7 @@ final class NodeLoop {
         }
         long startNanos = stageLatencies.start();
         output.release();
-        listener.repliesSent();
+        listener.repliesSent(self.get());
         stageLatencies.stop(Stage.SEND, startNanos);
         if (nowMicros() - batchStartMicros > STALL_MICROS) {
             timerCutoffMicros = batchStartMicros;
@@ -328,7 +320,7 @@ final class NodeLoop {
         try {
             long startNanos = System.nanoTime();
             storage.commit();
-            listener.synced(System.nanoTime() - startNanos);
+            listener.synced(self.get(), System.nanoTime() - startNanos);
             stageLatencies.stop(Stage.SYNC, startNanos);
             commitDueMicros = Long.MAX_VALUE;
             return true;

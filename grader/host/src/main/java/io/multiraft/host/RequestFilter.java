@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host;
 
-import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -70,16 +69,10 @@ final class RequestFilter implements NodePort {
         return effects;
     }
 
-    private final class FilteredServices implements Services {
-        private final Services services;
+    private final class FilteredServices extends ForwardingServices {
 
         FilteredServices(Services services) {
-            this.services = services;
-        }
-
-        @Override
-        public <Q, R> void handle(MethodDescriptor<Q, R> rpc, Function<Q, R> handler) {
-            handleAsync(rpc, (request, reply) -> reply.send(handler.apply(request)));
+            super(services);
         }
 
         @Override
@@ -96,11 +89,6 @@ final class RequestFilter implements NodePort {
                 }
                 handler.accept(admitted, reply);
             });
-        }
-
-        @Override
-        public void handleTask(String name, BiConsumer<ByteString, Reply<ByteString>> handler) {
-            services.handleTask(name, handler);
         }
     }
 }

@@ -45,7 +45,7 @@ class HostStartTest extends HostTestBase {
     private Host openMember(Address self, Set<Address> peers, Duration peerWaitTimeout) throws Exception {
         HostConfig config = HostConfig.server(self, RaftServiceGrpc.getServiceDescriptor())
                 .withPeers(peers)
-                .withLimits(HostLimits.DEFAULT.withPeerWaitTimeout(peerWaitTimeout));
+                .withLimits(TestLimits.withPeerWaitTimeout(peerWaitTimeout));
         return open(config, new VolatileStorage());
     }
 

@@ -12,7 +12,6 @@ import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.storage.NodeIdentity;
 import io.multiraft.host.storage.VolatileStorage;
-import io.multiraft.host.transport.TransportLimits;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.node.Node;
@@ -194,8 +193,7 @@ abstract class HostTestBase {
     }
 
     static HostLimits withMaxQueuedBytes(int maxQueuedBytesPerPeer) {
-        return HostLimits.DEFAULT.withTransport(
-                TransportLimits.DEFAULT.withMaxQueuedBytesPerPeer(maxQueuedBytesPerPeer));
+        return TestLimits.withMaxQueuedBytesPerPeer(maxQueuedBytesPerPeer);
     }
 
     Host startAdder() {

@@ -76,9 +76,7 @@ class LargeRepliesTest extends HostTestBase {
             }
         });
         return start(
-                serverConfig()
-                        .withLimits(HostLimits.DEFAULT.withTransport(LIMITS))
-                        .withListener(listener),
+                serverConfig().withLimits(TestLimits.withTransport(LIMITS)).withListener(listener),
                 new VolatileStorage(),
                 node);
     }

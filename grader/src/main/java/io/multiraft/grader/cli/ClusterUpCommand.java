@@ -7,18 +7,17 @@ import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.RaftOnlyClient;
+import io.multiraft.grader.cluster.RepositoryClients;
+import io.multiraft.grader.cluster.ServerCode;
 import io.multiraft.grader.cluster.ServerTimeouts;
 import io.multiraft.grader.cluster.cli.ConfigTable;
 import io.multiraft.grader.cluster.cli.ElectionTimeoutOption;
 import io.multiraft.grader.cluster.cli.EngineOption;
 import io.multiraft.grader.clusterpage.ClusterPage;
 import io.multiraft.grader.clusterpage.RunningCluster;
-import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.text.Text;
@@ -92,7 +91,13 @@ final class ClusterUpCommand extends Subcommand {
         ServerTimeouts timeouts = electionTimeout.orElse(noPage ? ServerTimeouts.DEFAULT : ServerTimeouts.SHORT);
         LocalCluster cluster = loadCluster().withTimeouts(timeouts);
         Routes parsedRoutes = new Routes(Optional.empty(), Addresses.parseRoutes(routes));
-        Implementations code = loadServers(cluster);
+        ServerCode code = ServerCode.forDirectories(
+                cluster.folder(),
+                cluster.directories(),
+                raftOnly ? List.of(Layer.RAFT) : cluster.layers(),
+                layers,
+                this::printNotice);
+        printLine(Text.format("cluster.code", code.describe()));
         Optional<ClusterPage> page = noPage
                 ? Optional.empty()
                 : Optional.of(ClusterPage.open(optional(pagePort).orElse(0)));
@@ -114,7 +119,7 @@ final class ClusterUpCommand extends Subcommand {
             printLine(Text.format("cluster.first-command")
                     + folder().map(path -> " --data " + path).orElse(""));
             RunningCluster running = new RunningCluster(cluster, code, foreground, parsedRoutes);
-            page.map(each -> each.serve(running, this::loadClient, folder()))
+            page.map(each -> each.serve(running, clientLayers -> loadClient(clientLayers.get(0), code), folder()))
                     .ifPresent(address -> printLine(Text.format("clusterpage.address", address.toString())));
             foreground.awaitStopped();
         }
@@ -161,33 +166,11 @@ final class ClusterUpCommand extends Subcommand {
         return cluster;
     }
 
-    /** A Raft counts as unfinished until step 2D. With {@code --raft-only}, the reference must not replace it. */
-    private Implementations loadServers(LocalCluster cluster) {
-        List<Layer> used = raftOnly ? List.of(Layer.RAFT) : cluster.layers();
-        ImplementationChoice choice = raftOnly
-                ? layers.choiceInCourse(used, this::printNotice)
-                : layers.runnableChoice(LabStep::isOptional, used, this::printNotice);
-        Implementations code = new Implementations(new LayerCompiler(LabHome.path()).compile(choice, used));
-        List<Text> authors = used.stream()
-                .filter(layer -> layer != Layer.SHARD_CLIENT)
-                .map(layer -> Text.of("cluster.code-of-lab", describe(choice.of(layer)), layer.lab()))
-                .toList();
-        printLine(Text.format("cluster.code", Text.list(authors)));
-        return code;
-    }
-
-    private static Text describe(String implementation) {
-        return switch (implementation) {
-            case "reference" -> Text.of("cluster.reference");
-            case "mine" -> Text.of("cluster.your-code");
-            default -> Text.of("cluster.code-in-folder", implementation);
-        };
-    }
-
-    private Implementations loadClient(List<Layer> clientLayers) {
+    private Implementations loadClient(Layer client, ServerCode servers) {
+        Layer server = client == Layer.KV_CLIENT ? Layer.KV : Layer.SHARD;
         return raftOnly
                 ? RaftOnlyClient.implementations()
-                : layers.loadRunnable(LabStep::isOptional, clientLayers, notice -> {});
+                : new RepositoryClients(layers).load(client, Optional.of(servers.codeOf(server)));
     }
 
     private static OptionalInt optional(Integer number) {

@@ -4,12 +4,13 @@ package io.multiraft.grader.cli;
 import com.google.common.base.Throwables;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
+import io.multiraft.grader.cluster.ServerCode;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.load.Implementations;
-import io.multiraft.grader.load.LayerCompiler;
+import io.multiraft.grader.options.AllLayerOptions;
+import io.multiraft.grader.options.LayerOptions;
 import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.GradingProgress;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine;
 
 /**
  * Exercises the code of the most frequent commands. The launcher records which classes this run
@@ -42,10 +45,9 @@ final class TrainingRun {
         CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .execute(() -> Runtime.getRuntime().halt(ExitCode.FAILURE));
         try {
-            ImplementationChoice reference = ImplementationChoice.all("reference");
             Lab.commandLine();
-            grade(reference);
-            useCluster(reference, Path.of(args[0]));
+            grade(ImplementationChoice.all("reference"));
+            useCluster(Path.of(args[0]));
         } catch (RuntimeException e) {
             System.err.println(Throwables.getStackTraceAsString(e));
         } finally {
@@ -60,15 +62,16 @@ final class TrainingRun {
         Json.toIndentedText(Grading.execute(request, GradingProgress.NONE).report());
     }
 
-    private static void useCluster(ImplementationChoice choice, Path folder) {
+    private static void useCluster(Path folder) {
         OptionalInt one = OptionalInt.of(1);
         int anyFreePort = 0;
         LocalCluster cluster = LocalCluster.loadOrCreate(
                 folder, new LocalCluster.Shape(one, one, one, OptionalInt.empty()), anyFreePort);
         PrintWriter silent = new PrintWriter(Writer.nullWriter());
-        ForegroundServers servers = new ForegroundServers(silent, silent, false);
+        LayerOptions reference = CommandLine.populateCommand(new AllLayerOptions(), "--impl=reference");
+        ForegroundServers servers = new ForegroundServers(silent, silent, false, UnaryOperator.identity());
         cluster.open(
-                new Implementations(new LayerCompiler(LabHome.path()).compile(choice, cluster.layers())),
+                ServerCode.forDirectories(folder, cluster.directories(), cluster.layers(), reference, notice -> {}),
                 servers,
                 Routes.DIRECT);
         if (servers.start()) {

@@ -7,6 +7,7 @@ import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.cluster.CurrentMembers;
+import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.LocalMembers;
 import io.multiraft.grader.files.FileAccess;
@@ -69,8 +70,11 @@ class MemberMistakesTest {
                 .contains("data directory of " + first);
         servers.start(founding, folder.resolve("first"));
         outputOf("group remove " + first + " --servers " + second);
-        assertThat(CurrentMembers.knownTo(List.of(new Address(second))).findOtherGroupOf(new Address(first), "shard 1"))
-                .isPresent();
+        CurrentMembers members;
+        try (GrpcCalls calls = new GrpcCalls()) {
+            members = CurrentMembers.knownTo(List.of(new Address(second)), calls);
+        }
+        assertThat(members.findOtherGroupOf(new Address(first), "shard 1")).isPresent();
     }
 
     private static String otherName(String address) {

@@ -30,8 +30,18 @@ final class RealServers implements AfterEachCallback {
     }
 
     LabProcess start(List<String> wrapper, List<String> javaOptions, String words, Path data) throws IOException {
+        return launch(wrapper, javaOptions, words + " --impl reference", data);
+    }
+
+    /** Like {@link #start(String, Path)}, but only the {@code words} choose code. */
+    LabProcess startWithoutImpl(String words, Path data) throws IOException {
+        return launch(List.of(), List.of(), words, data);
+    }
+
+    private LabProcess launch(List<String> wrapper, List<String> javaOptions, String words, Path data)
+            throws IOException {
         List<String> arguments = new ArrayList<>(Splitter.on(' ').splitToList(words));
-        arguments.addAll(List.of("--impl", "reference", "--data", data.toString()));
+        arguments.addAll(List.of("--data", data.toString()));
         LabProcess process = LabProcess.start(wrapper, javaOptions, arguments);
         processes.add(process);
         return process;
@@ -52,11 +62,11 @@ final class RealServers implements AfterEachCallback {
 
     /** Repeats {@code cluster status} until it fails with a line that contains {@code text}. */
     static void awaitProblem(String text, String... destination) throws InterruptedException {
-        LabCommand status = lab("cluster status", destination);
+        LabCommand status = lab("cluster status --timeout 10", destination);
         Polling polling = new Polling();
         while (status.out().lines().noneMatch(line -> line.startsWith("problem: ") && line.contains(text))) {
             polling.pause(status.out());
-            status = lab("cluster status", destination);
+            status = lab("cluster status --timeout 10", destination);
         }
         assertThat(status.exitCode()).isEqualTo(1);
     }

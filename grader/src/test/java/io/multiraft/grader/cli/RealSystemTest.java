@@ -92,7 +92,9 @@ class RealSystemTest {
 
     /** Whether a server has had to wait for others depends on the speed of the machine. */
     private static boolean isWaitingNotice(String line) {
-        return line.contains("does not vote until") || line.contains("is waiting for the config servers");
+        return line.contains("does not vote until")
+                || line.contains("is waiting for the config servers")
+                || line.contains("is still waiting for other servers");
     }
 
     private static JsonNode json(String text) throws IOException {
@@ -186,7 +188,7 @@ class RealSystemTest {
                 .isEqualTo("lab: data directory " + data + " is in use by process " + first.pid());
         assertThat(startError(1, servers, folder.resolve("another")))
                 .startsWith("lab: cannot listen on " + servers.get(0) + ": ")
-                .contains("--peers", "--port");
+                .contains("--peers", "--listen");
         first.terminate();
         assertThat(startError(2, servers, data)).endsWith("belongs to node kv 1, not to node kv 2");
         String marker = Files.readString(data.resolve("FORMAT"));

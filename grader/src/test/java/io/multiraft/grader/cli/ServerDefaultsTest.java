@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -56,8 +57,8 @@ class ServerDefaultsTest {
     }
 
     /** A repository whose labs 2 and 4 are copies of the reference. */
-    private Path learnersRepository() throws IOException {
-        Path repository = folder.resolve("learner");
+    private Path repository(String name) throws IOException {
+        Path repository = folder.resolve(name);
         for (Layer layer : List.of(Layer.KV, Layer.SHARD)) {
             Path target = Files.createDirectories(
                     repository.resolve(layer.module() + "/src/main/java/io/multiraft/" + layer.lab()));
@@ -71,10 +72,118 @@ class ServerDefaultsTest {
         return repository;
     }
 
+    /** A repository whose store gives its records other names than the reference does. */
+    private Path repositoryWithOwnFormat(String name) throws IOException {
+        Path repository = repository(name);
+        Path store = repository.resolve("lab2-kv/src/main/java/io/multiraft/lab2/Store.java");
+        Files.writeString(
+                store,
+                Files.readString(store)
+                        .replaceAll(
+                                "state\\.(get|put|delete)\\(key",
+                                "state.$1(ByteString.copyFromUtf8(\"kv/\").concat(key)"));
+        return repository;
+    }
+
+    private void assertStartIsRefused(String options, Path data, String... phrases) throws IOException {
+        LabProcess start = servers.startWithoutImpl("cluster up --no-page " + options, data);
+        assertThat(start.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
+        assertThat(start.err()).singleElement().asString().contains(phrases);
+    }
+
+    @Test
+    void aFolderKeepsTheCodeThatHasWrittenItAlsoIfBothMove() throws Exception {
+        Path data = folder.resolve("data");
+        Path friend = repositoryWithOwnFormat("friend");
+        LabProcess cluster = up("0 --kv " + friend + SINGLE, data);
+        outputOf("kv put k stored", in(data));
+        cluster.terminate();
+
+        Path moved = Files.move(data, folder.resolve("moved"));
+        assertStartIsRefused("--impl reference", moved, "--kv " + friend.toRealPath());
+        assertStartIsRefused("--kv " + repository("other"), moved, "--kv " + friend.toRealPath());
+        assertThat(outputOf("kv export -", "--data=" + moved.resolve("kv-1"))).contains("stored");
+
+        Path renamed = Files.move(friend, folder.resolve("renamed"));
+        assertStartIsRefused("--replicas 1", moved, "no longer there", "--kv");
+        up("0 --kv " + renamed, moved).terminate();
+
+        LabProcess again = servers.startWithoutImpl("cluster up --no-page", moved);
+        again.awaitLine("The cluster is running");
+        assertThat(again.err())
+                .anySatisfy(line -> assertThat(line).contains("using the code that has written", "renamed"));
+        assertThat(outputOf("kv get k", "--data=" + moved)).isEqualTo("stored\n");
+    }
+
+    @Test
+    void aLayerThatHasStoredNothingCanRunOtherCode() throws Exception {
+        Path data = folder.resolve("data");
+        LabProcess cluster = up("0 --kv " + repositoryWithOwnFormat("friend") + SINGLE, data);
+        cluster.awaitLine("leads in term");
+        cluster.terminate();
+
+        up("0", data);
+        outputOf("kv put k v", in(data));
+        assertThat(outputOf("kv get k", in(data))).isEqualTo("v\n");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aBackupInThePlaceOfARunningFolderIsNotTakenForIt() throws Exception {
+        Path data = folder.resolve("data");
+        LabProcess cluster = up("0" + SINGLE, data);
+        outputOf("kv put k backup", in(data));
+        cluster.terminate();
+        RealServers.copyTree(data, folder.resolve("backup"));
+        cluster = up("0", data);
+        Files.move(data, folder.resolve("aside"));
+        Files.move(folder.resolve("backup"), data);
+
+        assertThat(lab("kv put k new --timeout 5", in(data)).exitCode()).isNotZero();
+        assertThat(cluster.awaitExitCode()).isNotZero();
+        for (Path each : List.of(data, folder.resolve("aside"))) {
+            assertThat(outputOf("kv export -", in(each.resolve("kv-1"))))
+                    .isEqualTo("{\"key\":\"k\",\"value\":\"backup\"}\n");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void newDataAndExportsArePrivate() throws Exception {
+        Path data = folder.resolve("data");
+        Path export = Files.writeString(folder.resolve("export"), "");
+        up("0" + SINGLE, data);
+        outputOf("kv put k secret", in(data));
+        outputOf("kv export", in(data, export.toString()));
+
+        for (Path each : List.of(data, data.resolve("kv-1"), export)) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(each)))
+                    .endsWith("------");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theStatusWaitsForASlowServerAndAdvisesWhenItsTimeIsUp() throws Exception {
+        Path data = folder.resolve("data");
+        String pid = Long.toString(up("0" + SINGLE, data).pid());
+        outputOf("kv put k v", in(data));
+        new ProcessBuilder("kill", "-STOP", pid).start().waitFor();
+        LabCommand late = lab("cluster status --timeout 1", "--data=" + data);
+        assertThat(late.exitCode()).isEqualTo(ExitCode.FAILURE);
+        assertThat(late.out()).contains("--timeout");
+
+        Process resume = new ProcessBuilder("sh", "-c", "sleep 4; kill -CONT " + pid).start();
+        assertThat(outputOf("cluster status --timeout 120", "--data=" + data))
+                .contains("leader")
+                .doesNotContain("problem");
+        resume.waitFor();
+    }
+
     @Test
     void otherCodeNeitherOpensAShardedClusterNorCoordinatesItsTransactions() throws Exception {
         Path data = folder.resolve("data");
-        Path learner = learnersRepository();
+        Path learner = repository("learner");
         LabProcess cluster = up("0 --groups 1", data);
         assertThat(cluster.out().get(0)).contains("the reference for lab1", "the reference for lab4");
         outputOf("kv txn put k v", in(data));
@@ -88,7 +197,7 @@ class ServerDefaultsTest {
         assertThat(other.awaitExitCode()).isEqualTo(ExitCode.CANNOT_START);
         assertThat(other.err()).singleElement().asString().contains("--kv reference --shard reference", "new folder");
         Path directory = data.resolve("shard-1-1");
-        assertRefused(lab("kv export -", in(directory, "--kv=" + learner)), 2, "choose it with --kv reference.");
+        assertRefused(lab("kv export -", in(directory, "--kv=" + learner)), 2, "--kv reference");
         assertThat(outputOf("kv export - --bucket 0-9", in(directory))).isEqualTo("{\"key\":\"k\",\"value\":\"v\"}\n");
     }
 
@@ -172,6 +281,7 @@ class ServerDefaultsTest {
             outputOf("kv put k v --impl reference --servers " + address);
             assertThat(FileAccess.list(Path.of("/proc/" + server.pid() + "/fd")))
                     .hasSizeLessThan(450);
+            assertThat(server.err()).filteredOn(line -> line.contains("ulimit")).hasSize(1);
         } finally {
             for (Socket socket : idle) {
                 socket.close();

@@ -9,6 +9,7 @@ import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.cli.Main;
 import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.load.Implementations;
@@ -46,9 +47,11 @@ class RealPartitionTest {
     }
 
     @Test
-    void theLibraryFindsTheMajority() {
+    void theLibraryFindsTheMajority() throws InterruptedException {
         NAMES.forEach(name -> startServer(name, NAMES, "kv"));
-        servers.forEach(server -> assertThat(server.awaitReady()).isEmpty());
+        for (ServerProcess server : servers) {
+            server.awaitReady();
+        }
         try (KeyValueStore store = KeyValueStore.connect(peers, TIMEOUT)) {
             String leader = null;
             Polling polling = new Polling();
@@ -70,14 +73,17 @@ class RealPartitionTest {
     }
 
     @Test
-    void commandsAndTransactionsLeaveAFormerOwnerWithoutALeader() {
+    void commandsAndTransactionsLeaveAFormerOwnerWithoutALeader() throws InterruptedException {
         List<String> former = List.of("1", "2", "3");
         String config = addressOf("5").text();
         startServer("5", List.of("5"), "config");
         former.forEach(name -> startServer(name, former, "shard", "--gid", "1", "--config", config));
         startServer("4", List.of("4"), "shard", "--gid", "2", "--config", config);
-        servers.forEach(server -> assertThat(server.awaitReady()).isEmpty());
-        try (BlockingConfigClient admin = BlockingConfigClient.open(List.of(addressOf("5")), TIMEOUT);
+        for (ServerProcess server : servers) {
+            server.awaitReady();
+        }
+        try (BlockingConfigClient admin =
+                        BlockingConfigClient.open(Destination.sharded(List.of(addressOf("5"))), TIMEOUT);
                 KeyValueStore plain = KeyValueStore.connect(config, TIMEOUT);
                 KeyValueStore transactional = KeyValueStore.connect(config, TIMEOUT);
                 KeyValueStore observer = KeyValueStore.connect(config, TIMEOUT)) {

@@ -39,6 +39,9 @@ public final class TxnCommands {
             .setExtra(Keys.ofText("\0multiraft.txn.Release\0"))
             .build();
 
+    /** Marks a request that a server has put in place of one with another protocol. It names the server's protocol. */
+    static final ByteString OTHER_PROTOCOL = Keys.ofText("\0multiraft.txn.OtherProtocol\0");
+
     /** Sessions never expire, so a longer reply must not stay in one. */
     static final int MAX_KEPT_REPLY_BYTES = 1 << 10;
 

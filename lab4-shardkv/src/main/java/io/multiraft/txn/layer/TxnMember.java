@@ -122,8 +122,29 @@ final class TxnMember implements ShardMember {
                     .ifPresentOrElse(
                             problem -> reply.send(TxnCommands.replyWith(
                                     TxnCommands.refusal(problem).toByteString())),
-                            () -> member.doCommand(request, reply));
+                            () -> member.doCommand(
+                                    isOfOtherProtocol(wrapped.get()) ? refusalOf(request) : request, reply));
         }
+    }
+
+    private boolean isOfOtherProtocol(TxnRequest request) {
+        return !request.getProtocol().isEmpty()
+                && !layer.protocol().isEmpty()
+                && !request.getProtocol().equals(layer.protocol());
+    }
+
+    /**
+     * The refusal goes through the log, in the place of the request. So only the owner of the bucket refuses it, and a
+     * retry of a request that was executed before the code changed gets the reply from its session.
+     */
+    private ShardRequest refusalOf(ShardRequest request) {
+        TxnRequest refusal = TxnRequest.newBuilder()
+                .setExtra(TxnCommands.OTHER_PROTOCOL)
+                .setProtocol(layer.protocol())
+                .build();
+        return request.toBuilder()
+                .setCommand(TxnCommands.wrap(request.getCommand().getKey(), refusal))
+                .build();
     }
 
     private Optional<String> problemOf(TxnRequest request, ByteString key) {

@@ -72,6 +72,14 @@ public final class TxnStore implements Application<KvCommand> {
     }
 
     private ExecutionResult handle(TxnRequest request, StoredBucket bucket) {
+        if (request.getExtra().equals(TxnCommands.OTHER_PROTOCOL)) {
+            // a coordinator gets this reason only if another group has accepted its protocol
+            TxnReply refusal = TxnCommands.refusal(TxnClient.MIXED_CODE).toBuilder()
+                    .setProtocol(request.getProtocol())
+                    .build();
+            return new ExecutionResult(
+                    TxnCommands.replyWith(refusal.toByteString()).toByteString(), true);
+        }
         TxnReply reply = request.equals(TxnCommands.RELEASE)
                 ? TxnReply.getDefaultInstance()
                 : participant.get().handle(request, bucket);

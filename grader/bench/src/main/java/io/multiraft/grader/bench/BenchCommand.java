@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.bench;
 
+import com.google.common.base.Suppliers;
 import io.multiraft.grader.cluster.CannotRunException;
-import io.multiraft.grader.cluster.CodeAuthors;
+import io.multiraft.grader.cluster.ChosenCluster;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.LoadKeys;
+import io.multiraft.grader.cluster.RepositoryClients;
 import io.multiraft.grader.cluster.TemporaryCluster;
 import io.multiraft.grader.cluster.cli.DestinationOptions;
-import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.Implementations;
@@ -15,6 +16,7 @@ import io.multiraft.grader.options.ClientLayerOptions;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.scale.ScaleCommand;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.Code;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -121,18 +123,24 @@ public final class BenchCommand extends Subcommand {
     }
 
     private int measureRunningCluster() {
-        Destination target = destinationOptions.destination(timeout, this::printNotice);
-        Implementations code = layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {});
+        Destination target;
+        Optional<Code> ofServers;
+        try (ChosenCluster cluster = destinationOptions.choose(timeout)) {
+            ofServers = DestinationOptions.identify(cluster, timeout, this::printNotice);
+            target = cluster.destination();
+        }
+        Implementations code =
+                new RepositoryClients(layers).load(target.layers().get(0), ofServers);
         if (kind == Workload.Kind.TRANSFER) {
             return runTransfers(target, code);
         } else if (moves == 0) {
             return run(target, code, /* buckets= */ 0, () -> NO_MOVES);
         }
-        if (!(target instanceof Destination.Sharded sharded)) {
+        if (!target.isSharded()) {
             throw new IllegalArgumentException(
                     "--moves requires a sharded cluster, but this cluster is a single group");
         }
-        try (BucketMover mover = new BucketMover(sharded)) {
+        try (BucketMover mover = new BucketMover(target)) {
             if (clients < mover.bucketCount()) {
                 throw new IllegalArgumentException("--moves requires at least one client per bucket: use --clients "
                         + mover.bucketCount() + " or more");
@@ -147,8 +155,7 @@ public final class BenchCommand extends Subcommand {
             Implementations code,
             int buckets,
             Supplier<CompletableFuture<Set<Integer>>> startMoves) {
-        try (LabClients labs =
-                LabClients.open(target, code, clients, Duration.ofSeconds(timeout), /* withTransactions= */ false)) {
+        try (LabClients labs = LabClients.open(target, code, clients, Duration.ofSeconds(timeout), Optional.empty())) {
             LoadGenerator load = loadWithOwnKeys(labs, valueBytes, buckets);
             return runAndDeleteKeys(load, () -> {
                 populateIfNeeded(load);
@@ -159,11 +166,12 @@ public final class BenchCommand extends Subcommand {
     }
 
     private int runTransfers(Destination target, Implementations code) {
-        if (target instanceof Destination.Sharded sharded) {
-            CodeAuthors.requireSameTransactions(sharded, code);
-        }
-        try (LabClients labs =
-                LabClients.open(target, code, clients, Duration.ofSeconds(timeout), /* withTransactions= */ true)) {
+        try (LabClients labs = LabClients.open(
+                target,
+                code,
+                clients,
+                Duration.ofSeconds(timeout),
+                Optional.of(Suppliers.memoize(() -> new RepositoryClients(layers).transactionsOf(code))))) {
             LoadGenerator load = loadWithOwnKeys(labs, Transfers.VALUE_BYTES, /* buckets= */ 0);
             return runAndDeleteKeys(load, () -> measureTransfers(target, labs, load));
         }

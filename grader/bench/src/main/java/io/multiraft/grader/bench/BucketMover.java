@@ -31,7 +31,7 @@ final class BucketMover implements AutoCloseable {
      *
      * @throws CannotRunException if they do not reply, or if the cluster has fewer than two groups
      */
-    BucketMover(Destination.Sharded cluster) {
+    BucketMover(Destination cluster) {
         configClient = BlockingConfigClient.open(cluster, TIMEOUT);
         initialConfig = queryLatest();
         if (initialConfig.groups().size() < 2) {

@@ -12,7 +12,6 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.options.LayerOptions;
-import io.multiraft.host.HostConfig;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
@@ -21,42 +20,35 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.node.Address;
 import io.multiraft.node.Node;
 import io.multiraft.txn.layer.TxnClient;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.multiraft.txn.layer.TxnLayer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Clients of this project's store, which share the event loop of {@code host}. */
 record LabClients(List<KvClient> clients, List<TxnClient> txnClients, ClientHost<Node> host) implements LoadClients {
     /** Starts {@code count} clients, which give up a command after {@code timeout}. */
     static LabClients open(
-            Destination target, Implementations code, int count, Duration timeout, boolean withTransactions) {
+            Destination target,
+            Implementations code,
+            int count,
+            Duration timeout,
+            Optional<Supplier<TxnLayer>> transactions) {
         KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(timeout);
         List<KvClient> clients = Stream.generate(() -> target.createClient(code, options))
                 .limit(count)
                 .toList();
-        List<TxnClient> txnClients = Stream.generate(() -> target.createTxnClient(code, options))
-                .limit(withTransactions ? count : 0)
+        List<TxnClient> txnClients = transactions.stream()
+                .flatMap(layer -> Stream.generate(() -> target.createTxnClient(layer, options))
+                        .limit(count))
                 .toList();
         List<Node> nodes =
                 Stream.<Node>concat(clients.stream(), txnClients.stream()).toList();
-        Address name = new Address("load-" + ProcessHandle.current().pid());
-        try {
-            return new LabClients(
-                    clients,
-                    txnClients,
-                    ClientHost.open(
-                            HostConfig.client(name).withRequiredCluster(target.requiredCluster()),
-                            UnaryOperator.identity(),
-                            nodes));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new LabClients(clients, txnClients, target.start(nodes));
     }
 
     /** Starts the servers of lab 2 in {@code cluster}, and then the clients. */
@@ -75,13 +67,13 @@ record LabClients(List<KvClient> clients, List<TxnClient> txnClients, ClientHost
                 "--until-eof"));
         List<Address> servers = Addresses.parse("--peers", peers);
         cluster.awaitLeader(() -> Optional.ofNullable(StatusQuery.query(servers).leader()));
-        Destination target = new Destination.SingleGroup(servers);
+        Destination target = Destination.singleGroup(servers);
         return open(
                 target,
                 layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {}),
                 count,
                 timeout,
-                /* withTransactions= */ false);
+                Optional.empty());
     }
 
     @Override

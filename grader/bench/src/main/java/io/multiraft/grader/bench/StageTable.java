@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.host.rpc.StageLatency;
 import io.multiraft.host.rpc.StagesReply;
@@ -25,7 +26,11 @@ record StageTable(LabClients clients, List<StatusQuery.ServerStatus> servers) {
 
     /** Starts to measure in the clients and in all servers that are reachable. */
     static StageTable start(Destination target, LabClients clients) {
-        List<StatusQuery.ServerStatus> servers = target.groups().stream()
+        List<List<Address>> groups;
+        try (GrpcCalls calls = new GrpcCalls()) {
+            groups = target.groups(calls);
+        }
+        List<StatusQuery.ServerStatus> servers = groups.stream()
                 .flatMap(group -> StatusQuery.query(group).servers().stream())
                 .filter(StatusQuery.ServerStatus::reachable)
                 .toList();

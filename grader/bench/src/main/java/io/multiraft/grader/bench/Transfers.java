@@ -4,7 +4,7 @@ package io.multiraft.grader.bench;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.CannotRunException;
-import io.multiraft.grader.text.Text;
+import io.multiraft.grader.cluster.RepositoryClients;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.Operation;
@@ -39,7 +39,7 @@ record Transfers(LabClients clients, LoadGenerator load, int accountCount) {
         CompletableFuture<TxnResult> result = clients.host()
                 .call(0, (node, onResult) -> clients.txnClients().get(0).execute(sample, onResult));
         if (result.join() instanceof TxnResult.Unsupported unsupported) {
-            throw new CannotRunException(Text.format("cluster.txn-unsupported", unsupported.reason()));
+            throw new CannotRunException(RepositoryClients.explain(unsupported).shown());
         }
     }
 

@@ -119,14 +119,14 @@ final class RealTestbed implements Testbed {
 
     @Override
     public ConfigResult execute(ConfigCommand command) {
-        try (BlockingConfigClient client = BlockingConfigClient.open(configServers, TIMEOUT)) {
+        try (BlockingConfigClient client = BlockingConfigClient.open(Destination.sharded(configServers), TIMEOUT)) {
             return client.execute(command);
         }
     }
 
     @Override
     public List<Client> startClients(int count) {
-        Destination store = new Destination.Sharded(configServers);
+        Destination store = Destination.sharded(configServers);
         List<KvClient> clients = Stream.generate(
                         () -> store.createClient(program.code(), KvClientOptions.DEFAULT.withDeadline(TIMEOUT)))
                 .limit(count)

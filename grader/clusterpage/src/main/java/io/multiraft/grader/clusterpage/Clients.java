@@ -2,6 +2,7 @@
 package io.multiraft.grader.clusterpage;
 
 import com.google.common.base.Suppliers;
+import io.multiraft.client.KeyValueStore;
 import io.multiraft.config.ConfigClient;
 import io.multiraft.config.ConfigClientOptions;
 import io.multiraft.config.ConfigResult;
@@ -9,20 +10,19 @@ import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.BlockingKvClient;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
-import io.multiraft.node.Address;
 import io.multiraft.node.Node;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -31,9 +31,6 @@ import java.util.stream.Stream;
 final class Clients {
     /** A client gives up after this time on its own clock. */
     static final Duration DEADLINE = Duration.ofSeconds(10);
-
-    private static final Address NAME =
-            new Address("page-" + ProcessHandle.current().pid());
 
     private final RunningCluster cluster;
     private final Supplier<Implementations> code;
@@ -64,7 +61,14 @@ final class Clients {
     }
 
     BlockingKvClient openKvClient() {
-        return BlockingKvClient.open(createKvClient(), DEADLINE.multipliedBy(Collections.max(Conditions.SLOWDOWNS)));
+        KvClient client = createKvClient();
+        Duration timeout = DEADLINE.multipliedBy(Collections.max(Conditions.SLOWDOWNS));
+        return BlockingKvClient.open(() -> KeyValueStore.open(
+                () -> client,
+                Optional.empty(),
+                1,
+                timeout,
+                cluster.destination().requiredCluster()));
     }
 
     ClientHost<KvClient> openKvClients(int count) {
@@ -87,7 +91,7 @@ final class Clients {
         })));
     }
 
-    private static <C extends Node> ClientHost<C> open(List<C> clients) {
-        return FileAccess.unchecked(() -> ClientHost.open(NAME, clients));
+    private <C extends Node> ClientHost<C> open(List<C> clients) {
+        return cluster.destination().start(clients);
     }
 }

@@ -60,7 +60,7 @@ record ClusterView(
     }
 
     /** A bucket of a group. Its {@code status} is serving, pulling, frozen or unknown. */
-    record Bucket(int bucket, String status, long records, String note) {}
+    record Bucket(int bucket, String status, Long records, String note) {}
 
     /**
      * A server.

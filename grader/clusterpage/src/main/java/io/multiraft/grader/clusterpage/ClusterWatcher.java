@@ -179,7 +179,7 @@ final class ClusterWatcher {
         List<ClusterView.Bucket> shown = reported.map(this::tilesOf)
                 .orElseGet(() -> owned.stream()
                         .limit(MAX_BUCKETS_PER_GROUP)
-                        .map(bucket -> new ClusterView.Bucket(bucket, "unknown", 0, null))
+                        .map(bucket -> new ClusterView.Bucket(bucket, "unknown", null, null))
                         .toList());
         return new ClusterView.Group(
                 gid,

@@ -5,6 +5,7 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.cluster.ReceiverCheck;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -70,9 +71,11 @@ record GroupActions(
     }
 
     private ActionResult change(ConfigCommand command, Text effect) {
-        Optional<Text> obstacle = configs.latest()
-                .flatMap(latest -> ReceiverCheck.findObstacle(
-                        cluster.layout().configServers(), latest, command, Duration.ZERO, cluster.members()));
+        Optional<Text> obstacle;
+        try (GrpcCalls calls = new GrpcCalls()) {
+            ReceiverCheck check = new ReceiverCheck(cluster.layout().configServers(), calls, cluster.members());
+            obstacle = configs.latest().flatMap(latest -> check.findObstacle(latest, command, Duration.ZERO));
+        }
         if (obstacle.isPresent()) {
             return ActionResult.failed(Text.of("cluster.change-refused-early", obstacle.get()));
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.clusterpage;
 
-import io.multiraft.grader.cluster.CurrentMembers;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.node.Address;
@@ -28,8 +27,7 @@ final class RemoteGroups {
             queries.put(
                     gid,
                     CompletableFuture.runAsync(
-                                    () -> replies.put(
-                                            gid, ShardedStatusQuery.queryGroup(gid, CurrentMembers.of(servers))),
+                                    () -> replies.put(gid, ShardedStatusQuery.queryGroup(gid, servers)),
                                     query -> new Thread(query, "page-query").start())
                             .thenRunAsync(
                                     () -> {},

@@ -7,7 +7,7 @@ import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.ForegroundServers;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.LocalMembers;
-import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.cluster.ServerCode;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 public final class RunningCluster {
     private final LocalCluster cluster;
     private final LocalMembers members;
-    private final Implementations code;
+    private final ServerCode code;
     private final ForegroundServers servers;
     private final Routes routes;
 
     /** Takes over {@code servers}, which run {@code code} and have been started. */
-    public RunningCluster(LocalCluster cluster, Implementations code, ForegroundServers servers, Routes routes) {
+    public RunningCluster(LocalCluster cluster, ServerCode code, ForegroundServers servers, Routes routes) {
         this.cluster = cluster;
         this.members = new LocalMembers(cluster.folder());
         this.code = code;
@@ -79,10 +79,7 @@ public final class RunningCluster {
     }
 
     Destination destination() {
-        SortedMap<Long, List<Address>> groups = members.groups();
-        return isSharded()
-                ? new Destination.Sharded(members.configServers())
-                : new Destination.SingleGroup(groups.get(groups.firstKey()));
+        return members.destination();
     }
 
     synchronized void crash(Address server) {

@@ -3,8 +3,10 @@ package io.multiraft.grader.clusterpage;
 
 import io.multiraft.grader.cluster.GroupAdmin;
 import io.multiraft.grader.cluster.GroupChangeException;
+import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,8 +52,12 @@ record ServerActions(
         if (group.isEmpty()) {
             return ActionResult.failed(Text.of("clusterpage.unknown-server", name));
         }
-        try (GroupAdmin admin =
-                new GroupAdmin(group, Clients.DEADLINE.multipliedBy(conditions.slowdown()), waitingFor -> {})) {
+        Duration timeout = Clients.DEADLINE.multipliedBy(conditions.slowdown());
+        try (GroupAdmin admin = new GroupAdmin(
+                group,
+                timeout,
+                waitingFor -> {},
+                new GrpcCalls(cluster.destination().requiredCluster(), timeout))) {
             admin.transfer(Optional.of(server));
             return report(Text.of("clusterpage.transferred", name));
         } catch (GroupChangeException e) {

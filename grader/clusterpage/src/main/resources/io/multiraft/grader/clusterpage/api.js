@@ -28,7 +28,7 @@ const VIEW_TIMEOUT_MILLIS = 8000;
  *   failure: ?string,
  *   raft: ?Raft,
  * }} Member
- * @typedef {{bucket: number, status: string, records: number, note: ?string}} Bucket
+ * @typedef {{bucket: number, status: string, records: ?number, note: ?string}} Bucket
  * @typedef {{
  *   gid: number,
  *   servers: Member[],

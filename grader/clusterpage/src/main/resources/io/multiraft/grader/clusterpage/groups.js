@@ -97,9 +97,11 @@ function shownStatus(status, { availability }) {
  */
 function tile({ bucket, status: reported, records, note }, group, marks) {
   const status = shownStatus(reported, group);
-  const details = OWN_STATUSES.includes(status)
-    ? say('bucket-without-count', { bucket, status: say(`bucket.${status}`) })
-    : say('bucket-details', { bucket, status: statusName(status), count: records });
+  const name = OWN_STATUSES.includes(status) ? say(`bucket.${status}`) : statusName(status);
+  const details =
+    OWN_STATUSES.includes(status) || typeof records !== 'number'
+      ? say('bucket-without-count', { bucket, status: name })
+      : say('bucket-details', { bucket, status: name, count: records });
   return html(
     'button',
     {

@@ -26,7 +26,7 @@ class HandoversTest {
     /** The handovers while each group has this version, and this status of bucket 1. */
     private List<String> view(long version, String status, long nowNanos) {
         GroupBuckets buckets =
-                new GroupBuckets(version, List.of(new BucketInfo(1, status, version, 0, 0, false, null, null)));
+                new GroupBuckets(version, List.of(new BucketInfo(1, status, version, 0L, 0L, false, null, null)));
         return handovers.view(versions, gid -> Optional.of(buckets), nowNanos).stream()
                 .map(each -> each.buckets() + " " + each.from() + " to " + each.to() + (each.isDone() ? " done" : ""))
                 .toList();

@@ -90,7 +90,7 @@ final class ConfigServerCheck {
                     if (greets) {
                         handleAnswers(greeter, answers);
                     }
-                    problems.set(WAITING, describeWait());
+                    problems.setWait(WAITING, describeWait());
                     network.schedule(pauseAfter(network.now().minus(greetedAt), answers), this::runRound);
                 });
     }

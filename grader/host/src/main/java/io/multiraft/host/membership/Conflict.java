@@ -5,14 +5,14 @@ import static io.multiraft.host.membership.Identities.CONFIG_GROUP;
 import static io.multiraft.host.membership.Identities.isAdmitted;
 import static io.multiraft.host.membership.Identities.isEstablished;
 
-import io.multiraft.host.rpc.Author;
+import io.multiraft.host.rpc.Code;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownDirectory;
 import io.multiraft.host.rpc.KnownGroup;
-import io.multiraft.host.storage.CodeRecord;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -79,18 +79,29 @@ record Conflict(String message, Optional<String> culprit) {
 
     /** Members exchange log entries and snapshots, whose format is up to the code above Raft. */
     private static Optional<Conflict> ofCode(Identity one, Identity other) {
-        return CodeRecord.differences(one.getCodeMap(), other.getCodeMap()).keySet().stream()
-                .filter(layer -> !layer.equals(RAFT_LAYER))
+        return one.getRunningCodeMap().keySet().stream()
+                .filter(layer -> !layer.equals(RAFT_LAYER) && differ(layer, one, other.getRunningCodeMap()))
                 .sorted()
                 .findFirst()
-                .flatMap(layer -> mutual(one.getAddress() + " runs " + describe(one.getCodeOrThrow(layer)) + " for --"
-                        + layer + ", but " + other.getAddress() + " runs " + describe(other.getCodeOrThrow(layer))
+                .flatMap(layer -> mutual(describeCode(layer, one, other.getAddress(), other.getRunningCodeMap())
                         + ". Start all servers of a group with the same code, and give a new directory to a server"
                         + " whose code changes."));
     }
 
-    private static String describe(Author author) {
-        return author == Author.REFERENCE ? "the reference" : "a learner's code";
+    /** Two versions of one repository count as the same code, and so do two repositories with the same sources. */
+    private static boolean differ(String layer, Identity server, Map<String, Code> ofOther) {
+        Code own = server.getRunningCodeMap().get(layer);
+        Code other = ofOther.get(layer);
+        return own != null
+                && other != null
+                && !own.getRepository().equals(other.getRepository())
+                && !own.getVersion().equals(other.getVersion());
+    }
+
+    private static String describeCode(String layer, Identity server, String other, Map<String, Code> ofOther) {
+        return server.getAddress() + " runs --" + layer + " "
+                + server.getRunningCodeOrThrow(layer).getRepository() + ", but " + other + " runs --" + layer + " "
+                + ofOther.get(layer).getRepository();
     }
 
     private static Optional<Conflict> ofClusters(Identity one, Identity other) {
@@ -181,23 +192,28 @@ record Conflict(String message, Optional<String> culprit) {
                 .or(() -> ofStoreOfNewGroup(other, one));
     }
 
-    /** A group that the config servers know already may have data, so only a new one is refused. */
+    /**
+     * A group that the config servers know already may have data, so only a new one is refused. One group with its code
+     * is enough, because what is known of a group that has left may be outdated.
+     */
     private static Optional<Conflict> ofStoreOfNewGroup(Identity server, Identity configServer) {
+        SortedMap<String, KnownGroup> others = new TreeMap<>(configServer.getOtherGroupsMap());
+        others.values().removeIf(group -> !group.containsRunningCode(STORE_LAYER));
         if (!configServer.getGroup().equals(CONFIG_GROUP)
-                || Identities.otherGroup(configServer, server.getGroup()).getDirectoriesCount() > 0) {
+                || Identities.otherGroup(configServer, server.getGroup()).getDirectoriesCount() > 0
+                || others.isEmpty()
+                || !others.values().stream()
+                        .allMatch(group -> differ(STORE_LAYER, server, group.getRunningCodeMap()))) {
             return Optional.empty();
         }
-        return new TreeMap<>(configServer.getOtherGroupsMap())
-                .entrySet().stream()
-                        .filter(group -> CodeRecord.differences(group.getValue().getCodeMap(), server.getCodeMap())
-                                .containsKey(STORE_LAYER))
-                        .findFirst()
-                        .flatMap(group -> mutual(server.getAddress() + " runs "
-                                + describe(server.getCodeOrThrow(STORE_LAYER)) + " for --" + STORE_LAYER
-                                + ", but the group '" + group.getKey() + "' runs "
-                                + describe(group.getValue().getCodeOrThrow(STORE_LAYER))
-                                + ", so neither could read the buckets of the other. Start this group with the code"
-                                + " of the others, and with new directories."));
+        String name = others.lastKey();
+        return mutual(describeCode(
+                        STORE_LAYER,
+                        server,
+                        "the group '" + name + "'",
+                        others.get(name).getRunningCodeMap())
+                + ", so neither could read the buckets of the other. Start this group with the code of the others,"
+                + " and with new directories.");
     }
 
     private static Optional<KnownGroup> configServersOf(Identity server) {

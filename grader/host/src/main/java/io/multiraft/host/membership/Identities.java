@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
+import com.google.common.collect.Maps;
+import io.multiraft.host.rpc.Author;
 import io.multiraft.host.rpc.Generation;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownDirectory;
@@ -194,7 +196,15 @@ final class Identities {
 
     /** {@code server} after it has stored the group of the established server {@code other}. */
     static Identity withGroupOf(Identity server, Identity other) {
-        return withGroup(server, other.getGroup(), asKnownGroup(other));
+        KnownGroup latest = KnownGroups.newer(
+                server.getOtherGroupsOrDefault(other.getGroup(), asKnownGroup(other)), asKnownGroup(other));
+        return server.toBuilder()
+                .putOtherGroups(
+                        other.getGroup(),
+                        latest.toBuilder()
+                                .putAllRunningCode(other.getRunningCodeMap())
+                                .build())
+                .build();
     }
 
     /** {@code server} after it has stored {@code group}. A group that it knows is only replaced by a later state. */
@@ -255,7 +265,10 @@ final class Identities {
         return group.setMembers(members(server))
                 .addAllAddresses(addresses)
                 .setCluster(server.getCluster())
-                .putAllCode(server.getCodeMap())
+                .putAllRunningCode(server.getRunningCodeMap())
+                .putAllCode(Maps.transformValues(
+                        server.getRunningCodeMap(),
+                        code -> code.getRepository().equals("reference") ? Author.REFERENCE : Author.LEARNER))
                 .addAllDirectories(directories(server).values().stream()
                         .map(KnownDirectory::getId)
                         .toList())

@@ -14,6 +14,11 @@ public final class KnownGroups {
         return !Collections.disjoint(one.getDirectoriesList(), other.getDirectoriesList());
     }
 
+    /** Whether {@code group} has the directories of a majority. Every other such description shares one of them. */
+    public static boolean isComplete(KnownGroup group) {
+        return 2 * group.getDirectoriesCount() > group.getMembers().getVotersCount();
+    }
+
     /** Whether the group's members have ever changed. */
     public static boolean hasChanged(KnownGroup group) {
         return group.getMembers().getIndex() > 0;

@@ -396,7 +396,7 @@ final class Member {
             update(admission.admitted());
         }
         boolean isWaiting = !admission.isPossible() && hasElapsed(QUIET_PERIOD, startedAt);
-        problems.set(ADMISSION, isWaiting ? Optional.of(admission.describeWait()) : Optional.empty());
+        problems.setWait(ADMISSION, isWaiting ? Optional.of(admission.describeWait()) : Optional.empty());
     }
 
     private boolean hasElapsed(Duration duration, Duration since) {

@@ -11,11 +11,13 @@ import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.host.rpc.MembershipServiceGrpc;
 import io.multiraft.host.rpc.StatusReply;
+import io.multiraft.host.storage.DirectoryKey;
 import io.multiraft.host.storage.DurableStorage;
 import io.multiraft.host.storage.IdentityRecord;
 import io.multiraft.host.storage.StorageException;
 import io.multiraft.host.transport.Caller;
 import io.multiraft.host.transport.ConnectionGuard;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.host.transport.Transport;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
@@ -46,7 +48,8 @@ import java.util.stream.Stream;
 public final class Membership implements ConnectionGuard {
     private final MemberOptions options;
     private final DurableStorage storage;
-    private final String directory;
+    private final Path directory;
+    private final String directoryKey;
     private final Identity identityAtStart;
     private final Problems problems;
     private Member member;
@@ -55,27 +58,29 @@ public final class Membership implements ConnectionGuard {
     private boolean closed;
 
     private Membership(
-            MemberOptions options,
-            DurableStorage storage,
-            Path directory,
-            Identity identity,
-            Consumer<String> warnings) {
-        this.directory = directory.toUri().toString();
+            MemberOptions options, DurableStorage storage, Path directory, Identity identity, Problems problems) {
+        this.directory = directory;
+        this.directoryKey = DirectoryKey.of(directory);
         this.options = options;
         this.storage = storage;
         this.identityAtStart = identity;
-        this.problems = new Problems(warnings);
+        this.problems = problems;
     }
 
     /**
      * Compares the stored identity with {@code options}, and records the start.
      *
      * @param directory the directory of {@code storage}
-     * @param warnings receives a line for the user whenever the server begins to refuse or to wait for another one
+     * @param warnings receives a line for the user whenever the server begins to refuse another one
+     * @param waits receives such a line if the server has waited long for others to start
      * @throws RefusedException if the directory was used with another address or member list
      */
     public static Membership open(
-            MemberOptions options, DurableStorage storage, Path directory, Consumer<String> warnings) {
+            MemberOptions options,
+            DurableStorage storage,
+            Path directory,
+            Consumer<String> warnings,
+            Consumer<String> waits) {
         Identity stored = IdentityRecord.readOrCreate(storage);
         Identity given = stored.toBuilder()
                 .setGroup(options.group())
@@ -94,9 +99,12 @@ public final class Membership implements ConnectionGuard {
                     .clearCurrent()
                     .build(); // the user means another group than that of which it has heard
         }
-        Identity started = Identities.started(given, ThreadLocalRandom.current().nextLong());
+        Identity started = Identities.started(given, ThreadLocalRandom.current().nextLong()).toBuilder()
+                .clearRunningCode()
+                .putAllRunningCode(options.code())
+                .build();
         IdentityRecord.write(storage, started);
-        return new Membership(options, storage, realPathOf(directory), started, warnings);
+        return new Membership(options, storage, realPathOf(directory), started, new Problems(warnings, waits));
     }
 
     private static Path realPathOf(Path directory) {
@@ -176,7 +184,7 @@ public final class Membership implements ConnectionGuard {
         member.groupToJoin().ifPresent(view::setGroupToJoin);
         return view.setName(identity.getGroup())
                 .setAddress(identity.getAddress())
-                .setDataDirectory(directory)
+                .setDataDirectory(directory.toUri().toString())
                 .setJoined(identity.getJoined())
                 .setOwnsBuckets(options.configLink().isPresent())
                 .addAllRefusedGroups(identity.getRefusedGroupsList())
@@ -296,12 +304,23 @@ public final class Membership implements ConnectionGuard {
     }
 
     @Override
-    public boolean belongsTo(Set<String> cluster) {
-        Optional<KnownGroup> known = options.configLink().isPresent()
-                ? configServers()
-                : Optional.of(Identities.asKnownGroup(member.identity()));
-        return known.filter(group -> !Collections.disjoint(cluster, group.getDirectoriesList()))
-                .isPresent();
+    public Status check(Set<String> directoryIds, Optional<String> key) {
+        if (!key.orElse(directoryKey).equals(directoryKey)) {
+            return RequiredCluster.refusal(directory);
+        } else if (directoryIds.isEmpty() || belongsTo(directoryIds)) {
+            return Status.OK;
+        }
+        boolean knowsCluster = options.configLink().isPresent()
+                ? configServers().isPresent()
+                : Identities.isEstablished(member.identity());
+        return knowsCluster
+                ? RequiredCluster.refusal(directory)
+                : Status.UNAVAILABLE.withDescription("the server does not know its cluster yet");
+    }
+
+    private boolean belongsTo(Set<String> directoryIds) {
+        return Stream.concat(Stream.of(Identities.asKnownGroup(member.identity())), configServers().stream())
+                .anyMatch(group -> !Collections.disjoint(directoryIds, group.getDirectoriesList()));
     }
 
     @Override

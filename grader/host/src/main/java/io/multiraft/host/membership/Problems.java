@@ -11,17 +11,28 @@ import java.util.function.Consumer;
 final class Problems {
     private final Map<String, String> bySubject = new TreeMap<>();
     private final Consumer<String> warnings;
+    private final Consumer<String> waits;
 
-    Problems(Consumer<String> warnings) {
+    Problems(Consumer<String> warnings, Consumer<String> waits) {
         this.warnings = warnings;
+        this.waits = waits;
     }
 
     /** Replaces the problem with {@code subject}; an empty one means that all is well. */
     void set(String subject, Optional<String> problem) {
+        set(subject, problem, warnings);
+    }
+
+    /** Like {@link #set}, for a problem that ends by itself if other servers are merely slow to start. */
+    void setWait(String subject, Optional<String> problem) {
+        set(subject, problem, waits);
+    }
+
+    private void set(String subject, Optional<String> problem, Consumer<String> receiver) {
         if (problem.isEmpty()) {
             bySubject.remove(subject);
         } else if (!problem.get().equals(bySubject.put(subject, problem.get()))) {
-            warnings.accept(problem.get());
+            receiver.accept(problem.get());
         }
     }
 

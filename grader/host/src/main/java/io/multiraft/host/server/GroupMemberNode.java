@@ -73,7 +73,7 @@ final class GroupMemberNode implements Node {
         router = new GroupRouter(context, configServers, membership::recordConfigServers);
         membership.configServers().ifPresent(router::learn);
         definition.node().start(new SilentAfterRemoval(router), services);
-        definition.raft().ifPresent(access -> access.startRetention(new SilentAfterRemoval(context)));
+        definition.raft().startRetention(new SilentAfterRemoval(context));
         if (latestMembers().isEmpty()) {
             membership.requireFixedMembers();
         }
@@ -86,7 +86,7 @@ final class GroupMemberNode implements Node {
     }
 
     private Optional<Raft> raft() {
-        return definition.raft().flatMap(RaftAccess::raft);
+        return definition.raft().raft();
     }
 
     private Optional<Members> latestMembers() {

@@ -4,6 +4,7 @@ package io.multiraft.host.server;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import io.multiraft.host.ForwardingServices;
 import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.node.ForwardingNodeContext;
@@ -144,18 +145,17 @@ final class Pacing implements ApplyQueue.Pace {
         }
     }
 
-    private final class MeasuredServices implements Services {
-        private final Services services;
+    private final class MeasuredServices extends ForwardingServices {
 
         MeasuredServices(Services services) {
-            this.services = services;
+            super(services);
         }
 
         @Override
         public <Q, R> void handle(MethodDescriptor<Q, R> rpc, Function<Q, R> handler) {
             if (RaftServiceGrpc.SERVICE_NAME.equals(rpc.getServiceName())) {
                 // only an asynchronous handler can drop a request
-                handleAsync(rpc, (request, reply) -> reply.send(handler.apply(request)));
+                super.handle(rpc, handler);
             } else {
                 // the cluster page needs the result of Status at once
                 services.handle(rpc, request -> {
@@ -176,11 +176,6 @@ final class Pacing implements ApplyQueue.Pace {
                     });
                 }
             });
-        }
-
-        @Override
-        public void handleTask(String name, BiConsumer<ByteString, Reply<ByteString>> handler) {
-            services.handleTask(name, handler);
         }
     }
 }

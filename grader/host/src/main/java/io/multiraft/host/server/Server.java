@@ -2,7 +2,6 @@
 package io.multiraft.host.server;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.ServiceDescriptor;
 import io.multiraft.host.Host;
 import io.multiraft.host.HostConfig;
@@ -13,10 +12,8 @@ import io.multiraft.host.membership.RefusedException;
 import io.multiraft.host.rpc.GroupServiceGrpc;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusServiceGrpc;
-import io.multiraft.host.storage.CodeRecord;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.LevelDbStorage;
-import io.multiraft.host.storage.OtherCodeException;
 import io.multiraft.host.storage.RateLimitedStorage;
 import io.multiraft.host.storage.StorageException;
 import io.multiraft.host.transport.Routes;
@@ -53,7 +50,6 @@ public final class Server implements AutoCloseable {
      * @throws DataDirectoryException if the directory cannot be used; the message is a single line for the user
      * @throws IOException if the server cannot listen, or if the directory was used with other addresses; the
      *     message is a single line for the user
-     * @throws OtherCodeException if other code has written the directory
      */
     public static Server open(
             ServerDefinition definition,
@@ -65,14 +61,15 @@ public final class Server implements AutoCloseable {
         LevelDbStorage storage = LevelDbStorage.open(dataDirectory, definition.identity(), warnings);
         Membership membership;
         try {
-            CodeRecord.recordOrRequire(storage, definition.code());
-            membership = Membership.open(definition.memberOptions(), storage, dataDirectory, warnings);
+            membership = Membership.open(
+                    definition.memberOptions(),
+                    storage,
+                    dataDirectory,
+                    warnings,
+                    advice -> listener.waits(definition.address(), advice));
         } catch (RefusedException | StorageException e) {
             storage.close();
             throw new IOException(e.getMessage(), e);
-        } catch (OtherCodeException e) {
-            storage.close();
-            throw e;
         }
         List<ServiceDescriptor> services = new ArrayList<>(definition.services());
         services.add(StatusServiceGrpc.getServiceDescriptor());
@@ -83,12 +80,9 @@ public final class Server implements AutoCloseable {
                 .withPeers(membership.peersAtStart());
         long diskRate = definition.diskBytesPerSecond();
         Host host = Host.open(config, diskRate > 0 ? new RateLimitedStorage(storage, diskRate) : storage, membership);
-        HealthReportingNode member = new HealthReportingNode(
-                new GroupMemberNode(definition, membership, warnings), definition, membership, host);
-        return new Server(
-                host,
-                new StatusReportingNode(member, definition, dataDirectory, host.stageLatencies(), membership),
-                new GroupRequestRules(definition, member::recordRequestOfLeader).all());
+        StatusReportingNode node = new StatusReportingNode(
+                new GroupMemberNode(definition, membership, warnings), definition, dataDirectory, host, membership);
+        return new Server(host, node, new GroupRequestRules(definition, node::recordRequestOfLeader).all());
     }
 
     /**
@@ -104,15 +98,8 @@ public final class Server implements AutoCloseable {
 
     /** The current status. Fails if the server has stopped, or stops before it replies. */
     public CompletableFuture<StatusReply> status() {
-        return host.submit(StatusReportingNode.STATUS, ByteString.EMPTY).thenApply(Server::decode);
-    }
-
-    private static StatusReply decode(ByteString encoded) {
-        try {
-            return StatusReply.parseFrom(encoded);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException(e);
-        }
+        return host.submit(StatusReportingNode.STATUS, ByteString.EMPTY)
+                .thenApply(encoded -> StatusServiceGrpc.getStatusMethod().parseResponse(encoded.newInput()));
     }
 
     /** Submits a task to the server's node; see {@link Host#submit}. */

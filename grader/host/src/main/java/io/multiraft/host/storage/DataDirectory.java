@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ final class DataDirectory implements AutoCloseable {
     private final NodeIdentity identity;
     private final FileChannel lockFile;
     private final FreeSpace freeSpace;
+    private final String key;
     private int dataFormat;
     private Optional<Rescue> rescue = Optional.empty();
 
@@ -58,6 +60,7 @@ final class DataDirectory implements AutoCloseable {
         this.identity = identity;
         this.dataFormat = dataFormat;
         this.lockFile = lockFile;
+        this.key = DirectoryKey.of(path);
     }
 
     /**
@@ -125,6 +128,19 @@ final class DataDirectory implements AutoCloseable {
             SyncedFiles.syncFolder(databasePath());
         } catch (IOException e) {
             throw new StorageException("cannot sync the directory of LevelDB", e);
+        }
+    }
+
+    /**
+     * Fails if the directory is no longer at its path. The next start would not find further writes, and new files would
+     * damage the directory that has taken its place.
+     */
+    void requireInPlace() {
+        if (!key.equals(DirectoryKey.of(path))) {
+            throw new StorageException(
+                    "the data directory is gone",
+                    new DataDirectoryException(
+                            path, "was moved, replaced or deleted while in use. Stop the servers before you do this."));
         }
     }
 
@@ -254,6 +270,7 @@ final class DataDirectory implements AutoCloseable {
             throws IOException, DataDirectoryException {
         Optional<FormatFile> stored = FormatFile.read(path);
         if (stored.isEmpty()) {
+            makePrivate(path);
             new FormatFile(Migrations.CURRENT_FORMAT, identity.toString(), Migrations.CURRENT_FORMAT).write(path);
             return Migrations.CURRENT_FORMAT;
         }
@@ -262,6 +279,14 @@ final class DataDirectory implements AutoCloseable {
                     path, "belongs to node " + stored.get().owner() + ", not to node " + identity);
         }
         return stored.get().dataVersion();
+    }
+
+    private static void makePrivate(Path path) {
+        try {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException | UnsupportedOperationException e) {
+            // the directory is somebody else's, or its file system has no such permissions, as on Windows
+        }
     }
 
     private static String describe(IOException e) {

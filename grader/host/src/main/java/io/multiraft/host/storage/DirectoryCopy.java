@@ -20,17 +20,14 @@ public final class DirectoryCopy {
      * @throws DataDirectoryException if the source is in use, is no data directory of a known format, or cannot be copied
      */
     public static NodeIdentity create(Path source, Path target) throws DataDirectoryException {
+        NodeIdentity owner = LevelDbStorage.ownerOf(source)
+                .orElseThrow(() -> new DataDirectoryException(source, "has no FORMAT file"));
         try {
-            String[] owner =
-                    FormatFile.read(source).map(FormatFile::owner).orElse("").split(" ", -1);
-            if (owner.length != 2) {
-                throw new DataDirectoryException(source, "has no FORMAT file that names the node that owns it");
-            }
             Closeable lock = DataDirectory.lockForReading(source);
             try (lock) {
                 copy(source, target);
             }
-            return new NodeIdentity(owner[0], owner[1]);
+            return owner;
         } catch (IOException e) {
             throw new DataDirectoryException(source, "cannot be copied to " + target + ": " + e, e);
         }

@@ -2,6 +2,7 @@
 package io.multiraft.host.storage;
 
 import com.google.common.collect.RangeSet;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -191,13 +193,14 @@ public final class LevelDbStorage implements DurableStorage {
     }
 
     /**
-     * Checks, without writing anything, that the directory {@code path} has a format that this program can open. A
-     * directory that does not exist passes.
+     * The node that owns the directory {@code path}; empty if no server has used it. Writes nothing.
+     *
+     * @throws DataDirectoryException if this program cannot open its format
      */
-    public static void requireKnownFormat(Path path) throws DataDirectoryException {
+    public static Optional<NodeIdentity> ownerOf(Path path) throws DataDirectoryException {
         try {
-            FormatFile.read(path);
-        } catch (IOException e) {
+            return FormatFile.read(path).map(format -> NodeIdentity.parse(format.owner()));
+        } catch (IOException | IllegalArgumentException e) {
             throw new DataDirectoryException(path, "cannot be read: " + e.getMessage(), e);
         }
     }
@@ -366,8 +369,9 @@ public final class LevelDbStorage implements DurableStorage {
         return keyspaceNumbers.isEmpty();
     }
 
-    boolean hasKeyspacesOtherThan(String keyspace) {
-        return keyspaceNumbers.keySet().stream().anyMatch(name -> !name.equals(keyspace));
+    /** The names of the keyspaces that the node has created. */
+    public Set<String> keyspacesOfNode() {
+        return Sets.difference(keyspaceNumbers.keySet(), Set.of(IdentityRecord.KEYSPACE));
     }
 
     @Override
@@ -424,6 +428,7 @@ public final class LevelDbStorage implements DurableStorage {
     @Override
     public void commit() {
         db.requireOpen();
+        directory.requireInPlace();
         try {
             checkFreeSpaceIfDue();
             appendAndFlush();
@@ -478,6 +483,7 @@ public final class LevelDbStorage implements DurableStorage {
 
     @Override
     public void reclaimSpace() {
+        directory.requireInPlace();
         boolean wasBusy = isBusy;
         boolean wasIdle = isIdle;
         isBusy = false;

@@ -16,6 +16,12 @@ public record NodeIdentity(String kind, String id) {
         requireWord(id);
     }
 
+    /** The reverse of {@link #toString}. */
+    static NodeIdentity parse(String text) {
+        int blank = text.indexOf(' ');
+        return new NodeIdentity(text.substring(0, Math.max(0, blank)), text.substring(blank + 1));
+    }
+
     private static void requireWord(String text) {
         if (Objects.requireNonNull(text, "text").isEmpty()
                 || text.chars().anyMatch(each -> Character.isWhitespace(each) || Character.isISOControl(each))) {

@@ -2,8 +2,15 @@
 package io.multiraft.host.transport;
 
 import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.multiraft.node.Address;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
@@ -15,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -81,6 +89,27 @@ public final class Channels {
         }
     }
 
+    /** Calls a unary method. The result is completed on a thread of the channel. */
+    public static <Q, R> CompletableFuture<R> call(
+            Channel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<R> result = new CompletableFuture<>();
+        FutureCallback<R> callback = new FutureCallback<>() {
+            @Override
+            public void onSuccess(R reply) {
+                result.complete(reply);
+            }
+
+            @Override
+            public void onFailure(Throwable error) {
+                result.completeExceptionally(error);
+            }
+        };
+        Futures.addCallback(
+                ClientCalls.futureUnaryCall(channel.newCall(method, options), request), callback, Runnable::run);
+        return result;
+    }
+
     /** Whether an attempt to connect has reached the machine, and has found that no server listens at the port. */
     public static boolean isNotListening(Throwable failure) {
         Throwable cause = Throwables.getRootCause(failure);
@@ -94,6 +123,8 @@ public final class Channels {
             return "unknown host";
         } else if (cause instanceof ConnectTimeoutException || cause instanceof TimeoutException) {
             return "timed out";
+        } else if (RequiredCluster.refusingDirectory(cause).isPresent()) {
+            return Status.fromThrowable(cause).getDescription();
         }
         return cause instanceof IOException && cause.getMessage() != null ? cause.getMessage() : cause.toString();
     }

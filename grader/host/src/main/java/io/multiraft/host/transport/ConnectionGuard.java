@@ -2,6 +2,7 @@
 package io.multiraft.host.transport;
 
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.node.Address;
 import java.util.List;
@@ -11,27 +12,12 @@ import java.util.Set;
 /** Decides with whom a node may have streams. Called on the node's event loop. */
 public interface ConnectionGuard {
 
-    /** The guard of a node that is no member of a group. It accepts all streams, and has this {@link #requiredCluster}. */
-    static ConnectionGuard requiring(Set<String> cluster) {
-        return new ConnectionGuard() {
-            @Override
-            public Set<String> requiredCluster() {
-                return cluster;
-            }
-        };
-    }
+    /** The guard of a node that is no member of a group. It accepts all calls. */
+    ConnectionGuard NONE = new ConnectionGuard() {};
 
-    /**
-     * The cluster to which the receiver of a stream must belong, or none. It is given by ids of data directories: of the
-     * config servers, or of a single group.
-     */
-    default Set<String> requiredCluster() {
-        return Set.of();
-    }
-
-    /** Whether this server is known to belong to the {@link #requiredCluster} of a caller. */
-    default boolean belongsTo(Set<String> cluster) {
-        return false;
+    /** Returns {@code OK} if this server is the one that a caller means; see {@link RequiredCluster}. */
+    default Status check(Set<String> directoryIds, Optional<String> directoryKey) {
+        return Status.OK;
     }
 
     /** The gRPC services through which guards talk to each other. */

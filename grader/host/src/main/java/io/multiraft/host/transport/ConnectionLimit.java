@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.transport;
 
+import com.google.common.util.concurrent.RateLimiter;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -35,6 +36,8 @@ public final class ConnectionLimit {
 
     private final int max;
     private final Set<Connection> open = new HashSet<>();
+    private final RateLimiter reports = RateLimiter.create(1.0 / 60);
+    private Runnable onExceeded = () -> {};
 
     ConnectionLimit(int max) {
         this.max = max;
@@ -48,6 +51,11 @@ public final class ConnectionLimit {
     /** The maximum number of connections. */
     public int max() {
         return max;
+    }
+
+    /** Runs {@code report} when a connection is closed because of this limit, but only about once a minute. */
+    public synchronized void whenExceeded(Runnable report) {
+        onExceeded = report;
     }
 
     /** A listening socket whose connections count towards this limit. They must use the socket's own event loop. */
@@ -71,6 +79,9 @@ public final class ConnectionLimit {
             open.remove(quietest);
             // This bypasses gRPC, which would wait for the other side to confirm.
             ChannelFuture unused = quietest.context.close();
+            if (reports.tryAcquire()) {
+                onExceeded.run();
+            }
         }
         open.add(added);
     }

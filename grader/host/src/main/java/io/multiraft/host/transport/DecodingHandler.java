@@ -2,6 +2,7 @@
 package io.multiraft.host.transport;
 
 import io.grpc.ForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -19,11 +20,12 @@ import java.util.List;
  * Ends a call whose message cannot be decoded with the status that gRPC specifies for this. By itself, grpc-java takes
  * it for a bug of the server: it replies {@code UNKNOWN}, and logs a stack trace.
  */
-final class DecodingHandler<Q, R> implements ServerCallHandler<InputStream, R> {
-    private final ServerMethodDefinition<Q, R> method;
+final class DecodingHandler<R> implements ServerCallHandler<Object, R> {
+    private final ServerMethodDefinition<Object, R> method;
 
-    private DecodingHandler(ServerMethodDefinition<Q, R> method) {
-        this.method = method;
+    @SuppressWarnings("unchecked") // the method gets only what its own marshaller has parsed
+    private DecodingHandler(ServerMethodDefinition<?, R> method) {
+        this.method = (ServerMethodDefinition<Object, R>) method;
     }
 
     /** A copy of {@code service} with such a handler in front of each method. */
@@ -39,32 +41,43 @@ final class DecodingHandler<Q, R> implements ServerCallHandler<InputStream, R> {
         return result.build();
     }
 
-    private ServerMethodDefinition<InputStream, R> definition() {
-        MethodDescriptor<Q, R> typed = method.getMethodDescriptor();
+    private ServerMethodDefinition<Object, R> definition() {
+        MethodDescriptor<Object, R> typed = method.getMethodDescriptor();
         return ServerMethodDefinition.create(
-                typed.toBuilder(new StreamMarshaller(), typed.getResponseMarshaller())
-                        .build(),
-                this);
+                typed.toBuilder().setRequestMarshaller(new Decoder()).build(), this);
     }
 
     @Override
-    public ServerCall.Listener<InputStream> startCall(ServerCall<InputStream, R> call, Metadata headers) {
-        TypedCall typed = new TypedCall(call);
-        return new DecodingListener(typed, method.getServerCallHandler().startCall(typed, headers));
+    public ServerCall.Listener<Object> startCall(ServerCall<Object, R> original, Metadata headers) {
+        ServerCall<Object, R> call = new SilentAfterClose(original);
+        return new ForwardingServerCallListener<>() {
+            private ServerCall.Listener<Object> next =
+                    method.getServerCallHandler().startCall(call, headers);
+
+            @Override
+            protected ServerCall.Listener<Object> delegate() {
+                return next;
+            }
+
+            @Override
+            public void onMessage(Object message) {
+                if (message instanceof Status refusal) {
+                    call.close(refusal, new Metadata());
+                    next.onCancel();
+                    next = new ServerCall.Listener<>() {};
+                } else {
+                    next.onMessage(message);
+                }
+            }
+        };
     }
 
     /** The call as the method's own handler sees it. What that handler sends after the call has ended is ignored. */
-    private final class TypedCall extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
+    private final class SilentAfterClose extends ForwardingServerCall.SimpleForwardingServerCall<Object, R> {
         private boolean closed;
 
-        @SuppressWarnings("unchecked") // only getMethodDescriptor depends on the type of the requests
-        TypedCall(ServerCall<InputStream, R> call) {
-            super((ServerCall<Q, R>) call);
-        }
-
-        @Override
-        public MethodDescriptor<Q, R> getMethodDescriptor() {
-            return method.getMethodDescriptor();
+        SilentAfterClose(ServerCall<Object, R> call) {
+            super(call);
         }
 
         @Override
@@ -83,72 +96,26 @@ final class DecodingHandler<Q, R> implements ServerCallHandler<InputStream, R> {
         }
     }
 
-    private final class DecodingListener extends ServerCall.Listener<InputStream> {
-        private final TypedCall call;
-        private ServerCall.Listener<Q> next;
-
-        DecodingListener(TypedCall call, ServerCall.Listener<Q> next) {
-            this.call = call;
-            this.next = next;
+    /** Parses a request, or returns the {@link Status} with which it is refused. */
+    private final class Decoder implements MethodDescriptor.Marshaller<Object> {
+        @Override
+        public InputStream stream(Object request) {
+            return method.getMethodDescriptor().streamRequest(request);
         }
 
         @Override
-        public void onMessage(InputStream encoded) {
-            Q message;
+        public Object parse(InputStream encoded) {
             try {
-                message = method.getMethodDescriptor().parseRequest(encoded);
+                Object request = method.getMethodDescriptor().parseRequest(encoded);
+                return request instanceof Greeting greeting && !Greetings.isComplete(greeting)
+                        ? Greetings.INCOMPLETE
+                        : request;
             } catch (RuntimeException e) {
                 Status status = Status.fromThrowable(e);
-                refuse(
-                        status.getCode() == Status.Code.UNKNOWN
-                                ? Status.INTERNAL.withDescription("cannot read the request")
-                                : status);
-                return;
+                return status.getCode() == Status.Code.UNKNOWN
+                        ? Status.INTERNAL.withDescription("cannot read the request")
+                        : status;
             }
-            if (message instanceof Greeting greeting && !Greetings.isComplete(greeting)) {
-                refuse(Greetings.INCOMPLETE);
-            } else {
-                next.onMessage(message);
-            }
-        }
-
-        private void refuse(Status status) {
-            call.close(status, new Metadata());
-            next.onCancel();
-            next = new ServerCall.Listener<>() {};
-        }
-
-        @Override
-        public void onHalfClose() {
-            next.onHalfClose();
-        }
-
-        @Override
-        public void onCancel() {
-            next.onCancel();
-        }
-
-        @Override
-        public void onComplete() {
-            next.onComplete();
-        }
-
-        @Override
-        public void onReady() {
-            next.onReady();
-        }
-    }
-
-    /** gRPC keeps the stream of a message open until the listener has returned. */
-    private static final class StreamMarshaller implements MethodDescriptor.Marshaller<InputStream> {
-        @Override
-        public InputStream stream(InputStream value) {
-            return value;
-        }
-
-        @Override
-        public InputStream parse(InputStream stream) {
-            return stream;
         }
     }
 }

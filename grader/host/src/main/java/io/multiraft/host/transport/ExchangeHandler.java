@@ -2,7 +2,6 @@
 package io.multiraft.host.transport;
 
 import com.google.common.base.Strings;
-import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -31,13 +30,6 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
     /** Header with the identity of the server that opened the stream. */
     static final Metadata.Key<Greeting> GREETING =
             Metadata.Key.of("multiraft-greeting-bin", ProtoUtils.metadataMarshaller(Greeting.getDefaultInstance()));
-
-    /** Header with the {@link ConnectionGuard#requiredCluster}; it is repeated for each id. */
-    static final Metadata.Key<String> CLUSTER = Metadata.Key.of("multiraft-cluster", Metadata.ASCII_STRING_MARSHALLER);
-
-    /** The status of a stream that was meant for another cluster. */
-    static final Status OTHER_CLUSTER =
-            Status.NOT_FOUND.withDescription("the server there is not known to belong to this cluster");
 
     /** The status of a stream that the {@link ConnectionGuard} has refused. */
     static final Status REFUSED =
@@ -83,14 +75,12 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
         try {
             greeting = Optional.ofNullable(headers.get(GREETING));
         } catch (IllegalArgumentException e) {
-            return refuseStream(call, Status.INTERNAL.withDescription("cannot parse the header " + GREETING.name()));
+            return refuse(call, Status.INTERNAL.withDescription("cannot parse the header " + GREETING.name()));
         }
         if (!greeting.map(Greetings::isComplete).orElse(true)) {
-            return refuseStream(call, Greetings.INCOMPLETE);
-        } else if (headers.containsKey(CLUSTER) && !guard.belongsTo(ImmutableSet.copyOf(headers.getAll(CLUSTER)))) {
-            return refuseStream(call, OTHER_CLUSTER);
+            return refuse(call, Greetings.INCOMPLETE);
         } else if (!guard.accepts(from, greeting)) {
-            return refuseStream(call, REFUSED);
+            return refuse(call, REFUSED);
         }
         call.sendHeaders(new Metadata());
         call.request(limits.maxUnhandledFrames());
@@ -98,7 +88,7 @@ final class ExchangeHandler implements ServerCallHandler<Frame, Frame> {
         return new IncomingStream(call, from, guard.identify(from, greeting));
     }
 
-    private static ServerCall.Listener<Frame> refuseStream(ServerCall<Frame, Frame> call, Status status) {
+    static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {
         call.close(status, new Metadata());
         return new ServerCall.Listener<>() {};
     }

@@ -12,7 +12,6 @@ import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.host.rpc.Item;
 import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -231,8 +230,8 @@ final class PeerConnection {
         public void onClose(Status status, Metadata trailers) {
             if (status.getCode() == ExchangeHandler.REFUSED.getCode()) {
                 guard.refusedBy(peer);
-            } else if (status.getCode() == ExchangeHandler.OTHER_CLUSTER.getCode()) {
-                listener.connectFailed(peer, new IOException(status.getDescription()));
+            } else if (status.getCode() == Status.Code.NOT_FOUND) { // see RequiredCluster
+                listener.connectFailed(peer, status.asException());
             }
             handleClosedStream(this);
         }

@@ -3,10 +3,7 @@ package io.multiraft.host.transport;
 
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
-import com.google.common.util.concurrent.FutureCallback;
-import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -19,7 +16,6 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.grpc.stub.ClientCalls;
 import io.multiraft.host.rpc.HostServiceGrpc;
 import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
@@ -54,6 +50,7 @@ public final class Transport {
     private final TransportLimits limits;
     private final TransportListener listener;
     private final ConnectionGuard guard;
+    private final RequiredCluster requiredCluster;
     private final Set<ManagedChannel> temporaryChannels = new HashSet<>();
     private final Map<Address, PeerConnection> connections = new HashMap<>();
     private final List<Runnable> pendingFlushes = new ArrayList<>();
@@ -75,8 +72,10 @@ public final class Transport {
             EventLoop loop,
             TransportLimits limits,
             TransportListener listener,
-            ConnectionGuard guard) {
+            ConnectionGuard guard,
+            RequiredCluster requiredCluster) {
         this.guard = guard;
+        this.requiredCluster = requiredCluster;
         this.self = self;
         this.routes = routes;
         this.loop = loop;
@@ -107,6 +106,7 @@ public final class Transport {
                 .permitKeepAliveWithoutCalls(true);
         setServing(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, false);
         services.forEach(service -> setServing(service.getName(), false));
+        builder.intercept(RequiredCluster.checkedBy(guard));
         allServices(services).forEach(service -> builder.addService(DecodingHandler.protect(service)));
         Server started;
         try {
@@ -225,21 +225,7 @@ public final class Transport {
     private <Q, R> CompletableFuture<R> callAndClose(
             Address to, ManagedChannel channel, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         temporaryChannels.add(channel);
-        CompletableFuture<R> result = new CompletableFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        FutureCallback<R> callback = new FutureCallback<>() {
-            @Override
-            public void onSuccess(R reply) {
-                result.complete(reply);
-            }
-
-            @Override
-            public void onFailure(Throwable error) {
-                result.completeExceptionally(error);
-            }
-        };
-        Futures.addCallback(
-                ClientCalls.futureUnaryCall(channel.newCall(method, options), request), callback, Runnable::run);
+        CompletableFuture<R> result = Channels.call(channel, method, request, timeout);
         return result.whenCompleteAsync(
                 (reply, error) -> {
                     // The deadline of the call may come before the attempt to connect can report its own timeout.
@@ -278,9 +264,8 @@ public final class Transport {
     }
 
     private Metadata headers(Address peer) {
-        Metadata headers = new Metadata();
+        Metadata headers = requiredCluster.headersFor(peer);
         headers.put(ExchangeHandler.SENDER, self.text());
-        guard.requiredCluster().forEach(id -> headers.put(ExchangeHandler.CLUSTER, id));
         guard.greetingFor(peer).ifPresent(greeting -> headers.put(ExchangeHandler.GREETING, greeting));
         return headers;
     }

@@ -31,16 +31,4 @@ public record TransportLimits(
      */
     public static final TransportLimits DEFAULT =
             new TransportLimits(1 << 20, 4 << 20, 8 << 20, 4, 10_000, 64 << 20, Duration.ofSeconds(30));
-
-    /** A copy with another maximum size of the queues. */
-    public TransportLimits withMaxQueuedBytesPerPeer(int bytes) {
-        return new TransportLimits(
-                maxFrameBytes,
-                maxMessageBytes,
-                bytes,
-                maxUnhandledFrames,
-                maxPendingUnaryCalls,
-                maxPendingUnaryBytes,
-                unaryCallTimeout);
-    }
 }

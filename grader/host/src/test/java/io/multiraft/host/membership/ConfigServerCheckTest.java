@@ -3,6 +3,9 @@ package io.multiraft.host.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.host.membership.Network.Answer;
+import io.multiraft.host.membership.Network.NoReply;
+import io.multiraft.host.membership.Network.Replied;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.rpc.KnownDirectory;
@@ -89,7 +92,11 @@ class ConfigServerCheckTest implements Network {
     private void start() {
         List<String> addresses = List.of("config:1", "config:2", "config:3");
         addresses.forEach(address -> configServers.add(member("config", address, addresses)));
-        new ConfigServerCheck(member("shard 1", "shard:1", List.of("shard:1")), link, this, new Problems(warning -> {}))
+        new ConfigServerCheck(
+                        member("shard 1", "shard:1", List.of("shard:1")),
+                        link,
+                        this,
+                        new Problems(warning -> {}, warning -> {}))
                 .start();
     }
 
@@ -107,7 +114,7 @@ class ConfigServerCheckTest implements Network {
                 /* firstStart= */ true,
                 this,
                 stored -> {},
-                new Problems(warning -> {}));
+                new Problems(warning -> {}, warning -> {}));
     }
 
     /** Lets the first {@code reachable} config servers reply, and begins the next round. */

@@ -3,7 +3,7 @@ package io.multiraft.host.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.multiraft.host.rpc.Author;
+import io.multiraft.host.rpc.Code;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
 import java.util.List;
@@ -17,8 +17,17 @@ class OtherCodeTest {
         Identity.Builder server =
                 Identity.newBuilder().setGroup(group).setAddress(address).setDirectory(address);
         Stream.of("raft", "kv", "shard")
-                .forEach(layer -> server.putCode(layer, layer.equals(ownLayer) ? Author.LEARNER : Author.REFERENCE));
+                .forEach(layer -> server.putRunningCode(
+                        layer, layer.equals(ownLayer) ? code("/mine", "1") : code("reference", "reference")));
         return server.build();
+    }
+
+    private static Code code(String repository, String version) {
+        return Code.newBuilder().setRepository(repository).setVersion(version).build();
+    }
+
+    private static Identity withStore(Identity server, Code store) {
+        return server.toBuilder().putRunningCode("kv", store).build();
     }
 
     private static Optional<String> betweenMembers(Identity one, Identity other) {
@@ -33,10 +42,31 @@ class OtherCodeTest {
         Identity reference = server("shard 1", "a", "");
         for (String layer : List.of("kv", "shard")) {
             assertThat(betweenMembers(server("shard 1", "b", layer), reference).orElseThrow())
-                    .startsWith("a runs the reference for --" + layer + ", but b runs a learner's code.");
+                    .startsWith("a runs --" + layer + " reference, but b runs --" + layer + " /mine.");
         }
         assertThat(betweenMembers(reference, server("shard 1", "b", "raft"))).isEmpty();
-        assertThat(betweenMembers(reference.toBuilder().clearCode().build(), server("shard 1", "b", "kv")))
+        assertThat(betweenMembers(reference.toBuilder().clearRunningCode().build(), server("shard 1", "b", "kv")))
+                .isEmpty();
+    }
+
+    @Test
+    void anotherVersionOrACopyOfARepositoryIsTheSameCodeButAnotherRepositoryIsNot() {
+        Identity mine = server("kv", "a", "kv");
+        Identity other = server("kv", "b", "kv");
+
+        assertThat(betweenMembers(mine, withStore(other, code("/mine", "2")))).isEmpty();
+        assertThat(betweenMembers(mine, withStore(other, code("/copy", "1")))).isEmpty();
+        assertThat(betweenMembers(mine, withStore(other, code("/friend", "2")))).isPresent();
+    }
+
+    @Test
+    void theOutdatedCodeOfAGroupThatHasLeftKeepsNoNewGroupOut() {
+        Identity left = server("shard 1", "a", "kv");
+        Identity remaining = server("shard 2", "b", "kv");
+        Identity config = Stream.of(left, remaining, withStore(remaining, code("/moved", "2")))
+                .reduce(server("config", "c", ""), Identities::withGroupOf);
+
+        assertThat(Conflict.betweenGroups(withStore(server("shard 3", "d", ""), code("/moved", "3")), config))
                 .isEmpty();
     }
 
@@ -46,7 +76,7 @@ class OtherCodeTest {
         Identity ownStore = server("shard 2", "b", "kv");
 
         assertThat(Conflict.betweenGroups(ownStore, config).orElseThrow().message())
-                .contains("b runs a learner's code for --kv", "'shard 1' runs the reference");
+                .contains("b runs --kv /mine", "'shard 1' runs --kv reference");
         assertThat(Conflict.betweenGroups(config, ownStore)).isPresent();
         assertThat(Conflict.betweenGroups(config, server("shard 2", "b", "shard")))
                 .isEmpty();

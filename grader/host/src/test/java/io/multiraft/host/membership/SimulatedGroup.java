@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.membership;
 
+import io.multiraft.host.membership.Network.Answer;
+import io.multiraft.host.membership.Network.NoReply;
+import io.multiraft.host.membership.Network.Replied;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.raft.rpc.MemberList;
@@ -166,7 +169,8 @@ final class SimulatedGroup {
 
         Incarnation(int server, boolean firstStart) {
             this.server = server;
-            member = new Member(disks.get(server), firstStart, this, this::store, new Problems(warnings::add));
+            member = new Member(
+                    disks.get(server), firstStart, this, this::store, new Problems(warnings::add, warnings::add));
         }
 
         private void store(Identity changed) {

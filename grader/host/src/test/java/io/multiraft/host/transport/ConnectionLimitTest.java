@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,11 +30,14 @@ class ConnectionLimitTest {
     private final MultiThreadIoEventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Socket> sockets = new ArrayList<>();
     private final Semaphore accepted = new Semaphore(0);
+    private final AtomicInteger reports = new AtomicInteger();
     private SocketAddress server;
 
     @BeforeEach
     void startEchoServer() {
-        ChannelFactory<ServerChannel> limited = new ConnectionLimit(2)::newServerSocket;
+        ConnectionLimit limit = new ConnectionLimit(2);
+        limit.whenExceeded(reports::incrementAndGet);
+        ChannelFactory<ServerChannel> limited = limit::newServerSocket;
         server = new ServerBootstrap()
                 .group(loop)
                 .channelFactory(limited)
@@ -89,6 +93,7 @@ class ConnectionLimitTest {
             idle = next;
         }
         assertAnswers(idle);
+        assertThat(reports).hasValue(1);
     }
 
     @Test
@@ -100,5 +105,6 @@ class ConnectionLimitTest {
 
         assertAnswers(connect());
         assertAnswers(first);
+        assertThat(reports).hasValue(0);
     }
 }

@@ -10,7 +10,6 @@ import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +34,7 @@ class PeerConnectionTest {
                     loop,
                     TransportLimits.DEFAULT,
                     null,
-                    ConnectionGuard.requiring(Set.of()));
+                    ConnectionGuard.NONE);
             loop.execute(connection::connect);
             assertThat(channel.awaitTermination(2, TimeUnit.MINUTES)).isTrue();
             assertThat(loop.submit(connection::isClosed).get()).isTrue();

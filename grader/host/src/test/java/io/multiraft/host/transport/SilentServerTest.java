@@ -18,7 +18,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,7 +59,8 @@ class SilentServerTest {
                 loop.next(),
                 TransportLimits.DEFAULT,
                 new FailureListener(reasons),
-                ConnectionGuard.requiring(Set.of()));
+                ConnectionGuard.NONE,
+                RequiredCluster.ANY);
 
         CompletableFuture<Greeting> call = transport.callOnNewConnection(
                 new Address("127.0.0.1:" + port.getLocalPort()),

@@ -34,6 +34,11 @@ public abstract class LayerOptions {
         return implementation != null || Stream.of(Layer.values()).anyMatch(layer -> optionFor(layer) != null);
     }
 
+    /** Whether an implementation was requested for {@code layer}, by its own option or by {@code --impl}. */
+    public final boolean isSpecified(Layer layer) {
+        return implementation != null || optionFor(layer) != null;
+    }
+
     /** The requested implementations. */
     public final ImplementationChoice choice() {
 

@@ -2,6 +2,7 @@
 package io.multiraft.grader.load;
 
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.txn.layer.TxnLayer;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,13 @@ public record CompiledPackage(String folder, String packageName) {
 
     boolean belongsToReference() {
         return packageName.startsWith(SourceTree.REFERENCE_PACKAGES);
+    }
+
+    /** The word {@code reference}, or the {@link SourceTree#hash} with which the cache has named the folder. */
+    public String version() {
+        return belongsToReference()
+                ? TxnLayer.REFERENCE
+                : folder.replaceFirst("(?s).*-(\\p{XDigit}+)-\\p{XDigit}+$", "$1");
     }
 
     boolean wasPublished() {

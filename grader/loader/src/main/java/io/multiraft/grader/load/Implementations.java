@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -45,7 +44,7 @@ public final class Implementations {
     private final Source source;
     private final Map<Class<?>, Object> factories = new HashMap<>();
     private final Set<Layer> layers;
-    private final Predicate<Layer> isReference;
+    private final Function<Layer, String> versions;
     private final Function<ShownSource, ProbedCode> loadWithProbes;
     private final Map<ShownSource, ProbedCode> probedCopies = new EnumMap<>(ShownSource.class);
 
@@ -62,16 +61,26 @@ public final class Implementations {
         boolean isAllReference = classes.layers().values().stream().allMatch(CompiledPackage::belongsToReference);
         this.source = loadingFrom(loaders, classes::packageOf, /* showsReference= */ isAllReference);
         this.layers = classes.layers().keySet();
-        this.isReference = layer -> classes.packageOf(layer).belongsToReference();
+        this.versions = layer -> classes.packageOf(layer).version();
         this.loadWithProbes = shown -> ProbedCode.load(this, classes, packages, shown);
     }
 
     /** Takes the factories from {@code source}. */
     public Implementations(Source source) {
+        this(source, Set.of(Layer.values()), layer -> "");
+    }
+
+    private Implementations(Source source, Set<Layer> layers, Function<Layer, String> versions) {
         this.source = source;
-        this.layers = Set.of(Layer.values());
-        this.isReference = layer -> false;
+        this.layers = layers;
+        this.versions = versions;
         this.loadWithProbes = shown -> ProbedCode.unavailable(this, Text.of("probe.runs-isolated"));
+    }
+
+    /** A copy in which {@code wrapper} is applied to the factory with this type. */
+    public <F> Implementations wrapping(Class<F> type, UnaryOperator<F> wrapper) {
+        return new Implementations(
+                wanted -> wanted == type ? wrapper.apply(factory(type)) : factory(wanted), layers, versions);
     }
 
     synchronized ProbedCode withProbes(ShownSource shown) {
@@ -187,9 +196,9 @@ public final class Implementations {
                 : layers.stream().anyMatch(layer -> layer.factories().contains(factory));
     }
 
-    /** Whether {@code layer}, which must be among the classes under test, is known to come from the reference. */
-    public boolean isReference(Layer layer) {
-        return isReference.test(layer);
+    /** The {@link CompiledPackage#version} of {@code layer}, which must be among the classes; empty if it is unknown. */
+    public String versionOf(Layer layer) {
+        return versions.apply(layer);
     }
 
     /** The factory with this type. */

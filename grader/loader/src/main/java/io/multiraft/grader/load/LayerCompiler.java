@@ -217,6 +217,24 @@ public final class LayerCompiler {
         return compile(tree, frameworkClassPath());
     }
 
+    /**
+     * The classes of {@code layer} with this {@link CompiledPackage#version}: those of the reference, or those that this
+     * repository has compiled before, from its own sources or from others. Empty if there are none.
+     */
+    public Optional<CompiledPackage> findVersion(Layer layer, String version) {
+        if (version.equals(REFERENCE)) {
+            return hasReference(layer)
+                    ? Optional.of(compile(ImplementationChoice.all(REFERENCE), layer))
+                    : Optional.empty();
+        } else if (!version.matches("\\p{XDigit}+")) {
+            return Optional.empty(); // the text comes from the network
+        }
+        String packageName = SourceTree.ofStudent(home, layer).packageName();
+        return Optional.of(folderInCache(packageName, version + "-" + newestModification(frameworkClassPath())))
+                .filter(folder -> Files.exists(folder.resolve(COMPLETE_MARKER)))
+                .map(folder -> new CompiledPackage(folder.toString(), packageName));
+    }
+
     /** Like {@link #compile(SourceTree)}, against other classes than those of the framework. */
     public CompiledPackage compile(SourceTree tree, List<Path> classPath) {
         String hash = tree.hash();
@@ -261,14 +279,18 @@ public final class LayerCompiler {
 
     /** Returns the package from the cache. If it is not there, {@code classes} writes it. */
     private CompiledPackage cached(String packageName, String version, ClassSource classes) {
-        // The folder of a hunt has all copies of the student's code, so deleting it deletes them. It may be handed out,
-        // so the reference stays in the repository around it.
-        Path owner = packageName.startsWith(SourceTree.REFERENCE_PACKAGES) ? LabHome.repositoryOf(home) : home;
-        Path target = owner.resolve(".lab/classes").resolve(packageName + "-" + version);
+        Path target = folderInCache(packageName, version);
         if (!Files.exists(target.resolve(COMPLETE_MARKER))) {
             FileAccess.runUnchecked(() -> addToCache(target, classes));
         }
         return new CompiledPackage(target.toString(), packageName);
+    }
+
+    private Path folderInCache(String packageName, String version) {
+        // The folder of a hunt has all copies of the student's code, so deleting it deletes them. It may be handed out,
+        // so the reference stays in the repository around it.
+        Path owner = packageName.startsWith(SourceTree.REFERENCE_PACKAGES) ? LabHome.repositoryOf(home) : home;
+        return owner.resolve(".lab/classes").resolve(packageName + "-" + version);
     }
 
     /** Uses a temporary folder, because other processes may look for the same classes at the same time. */

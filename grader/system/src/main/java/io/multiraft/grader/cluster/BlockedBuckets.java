@@ -36,20 +36,14 @@ public final class BlockedBuckets {
     private final HolderReports reports;
     private final BucketHolders holders = new BucketHolders();
 
-    BlockedBuckets(List<Address> configServers, UnaryCalls calls) {
+    public BlockedBuckets(List<Address> configServers, UnaryCalls calls) {
         this.calls = calls;
         this.config = new GroupClient(configServers, calls).survey();
         this.reports = new HolderReports(config, calls);
     }
 
     /** A warning for each group that gives or gets buckets in {@code version}, but waits for a silent group. */
-    public static List<Text> warnings(List<Address> configServers, LongFunction<Config> history, long version) {
-        try (UnaryCalls calls = new GrpcCalls()) {
-            return new BlockedBuckets(configServers, calls).warnings(history, version);
-        }
-    }
-
-    List<Text> warnings(LongFunction<Config> history, long version) {
+    public List<Text> warnings(LongFunction<Config> history, long version) {
         Config before = history.apply(version - 1);
         Config after = history.apply(version);
         SortedMap<Long, List<Integer>> moved = movedBuckets(before, after);

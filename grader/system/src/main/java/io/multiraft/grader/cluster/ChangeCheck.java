@@ -22,8 +22,9 @@ public final class ChangeCheck {
     private ChangeCheck() {}
 
     /** Why {@code servers} cannot be the group {@code gid}, if those that reply show it. */
-    public static Optional<String> findWrongAddress(long gid, List<Address> servers, CurrentMembers members) {
-        List<ServerStatus> statuses = StatusQuery.query(servers).servers();
+    public static Optional<String> findWrongAddress(
+            long gid, List<Address> servers, CurrentMembers members, GrpcCalls calls) {
+        List<ServerStatus> statuses = StatusQuery.query(servers, calls).servers();
         List<ServerStatus> withoutFormerMembers = statuses.stream()
                 .filter(each -> each.reachable()
                         || members.changedGroupOf(new Address(each.address())).isEmpty())
@@ -61,10 +62,10 @@ public final class ChangeCheck {
     }
 
     /** A line for each group that has joined, or must transfer buckets, but does not answer or has no successor. */
-    public static List<String> warnings(Config before, Config after) {
+    public static List<String> warnings(Config before, Config after, GrpcCalls calls) {
         List<String> warnings = new ArrayList<>();
         concernedGroups(before, after).forEach((gid, servers) -> {
-            List<String> silent = StatusQuery.query(servers).servers().stream()
+            List<String> silent = StatusQuery.query(servers, calls).servers().stream()
                     .filter(each -> !each.reachable())
                     .map(ServerStatus::address)
                     .toList();

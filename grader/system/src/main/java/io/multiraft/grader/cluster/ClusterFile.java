@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -260,14 +259,6 @@ public record ClusterFile(
         SortedMap<Long, List<String>> more = new TreeMap<>(groups);
         more.put(gid, List.copyOf(servers));
         return new ClusterFile(kv, config, more, buckets, added, removed, successors);
-    }
-
-    /** The servers to which clients connect; see {@link Destination#requiredCluster}. */
-    public Destination destination(Path folder, Set<String> requiredCluster) {
-        return isSharded()
-                ? new Destination.Sharded(configServers(folder), requiredCluster)
-                : new Destination.SingleGroup(
-                        List.copyOf(servers(folder, KvLayers.KIND).values()), requiredCluster);
     }
 
     private static List<Address> parseAddresses(Path folder, List<String> texts) {

@@ -26,10 +26,8 @@ public final class CurrentMembers {
     }
 
     /** Asks {@code configServers} which groups have changed. */
-    public static CurrentMembers knownTo(List<Address> configServers) {
-        try (GroupClient client = new GroupClient(configServers)) {
-            return knownTo(client.survey());
-        }
+    public static CurrentMembers knownTo(List<Address> configServers, UnaryCalls calls) {
+        return knownTo(new GroupClient(configServers, calls).survey());
     }
 
     static CurrentMembers knownTo(GroupSurvey configServers) {
@@ -37,26 +35,23 @@ public final class CurrentMembers {
     }
 
     /** The members of the group of {@code named} if one of these replies that they have changed; otherwise {@code named}. */
-    public static List<Address> of(List<Address> named) {
-        return ask(named)
+    public static List<Address> of(List<Address> named, UnaryCalls calls) {
+        return new GroupClient(named, calls)
+                .survey()
+                .group()
                 .filter(KnownGroups::hasChanged)
                 .map(CurrentMembers::addressesOf)
                 .orElse(named);
     }
 
     /** Whether one of {@code named} replies that {@code server} is or was a member of its group. */
-    public static boolean hasEverHad(List<Address> named, Address server) {
+    public static boolean hasEverHad(List<Address> named, Address server, UnaryCalls calls) {
         return named.contains(server)
-                || ask(named)
+                || new GroupClient(named, calls)
+                        .survey()
+                        .group()
                         .filter(group -> group.getAddressesList().contains(server.text()))
                         .isPresent();
-    }
-
-    private static Optional<KnownGroup> ask(List<Address> named) {
-        try (GroupClient client = new GroupClient(named)) {
-            client.survey();
-            return client.group();
-        }
     }
 
     /** The members of the group {@code gid}, which has joined with the addresses {@code joined}. */

@@ -34,20 +34,14 @@ public final class DataCheck {
     private final UnaryCalls calls;
     private final long startNanos;
 
-    DataCheck(List<Address> members, UnaryCalls calls) {
+    /** Prepares a comparison of {@code members}, which are all servers of one group. */
+    public DataCheck(List<Address> members, UnaryCalls calls) {
         this.members = members;
         this.calls = calls;
         this.startNanos = calls.nanoTime();
     }
 
-    /** Compares the data of {@code members}, which are all servers of one group. */
-    public static DataComparison compare(List<Address> members) {
-        try (UnaryCalls calls = new GrpcCalls()) {
-            return new DataCheck(members, calls).run();
-        }
-    }
-
-    DataComparison run() {
+    public DataComparison run() {
         long distance = 0;
         while (true) {
             long applied = highestApplied(ask(ONLY_LAST_APPLIED));
@@ -89,7 +83,7 @@ public final class DataCheck {
                 member -> pending.put(member, calls.call(member, StatusServiceGrpc.getDigestMethod(), request)));
         Map<Address, DigestReply> replies = new LinkedHashMap<>();
         pending.forEach((member, reply) -> {
-            calls.await(reply, UnaryCalls.TIMEOUT);
+            calls.await(reply, calls.patience());
             reply.getNow(Optional.empty()).ifPresent(found -> replies.put(member, found));
         });
         return replies;

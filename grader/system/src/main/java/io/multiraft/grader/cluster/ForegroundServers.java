@@ -13,11 +13,9 @@ import io.multiraft.host.server.Server;
 import io.multiraft.host.server.ServerDefinition;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.DiskFullException;
-import io.multiraft.host.storage.OtherCodeException;
 import io.multiraft.host.transport.ConnectionLimit;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.node.Address;
-import io.multiraft.node.TraceEvent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.BindException;
@@ -88,12 +86,8 @@ public final class ForegroundServers {
      * Creates an object without servers; {@link #open} adds them.
      *
      * @param printsTrace whether to print all trace events of the nodes, not only the most important ones
+     * @param instrumentation each server runs what this makes of its definition
      */
-    public ForegroundServers(PrintWriter out, PrintWriter err, boolean printsTrace) {
-        this(out, err, printsTrace, UnaryOperator.identity());
-    }
-
-    /** Like the other constructor; each server runs what {@code instrumentation} makes of its definition. */
     public ForegroundServers(
             PrintWriter out, PrintWriter err, boolean printsTrace, UnaryOperator<ServerDefinition> instrumentation) {
         this.instrumentation = instrumentation;
@@ -101,6 +95,8 @@ public final class ForegroundServers {
         this.err = err;
         this.printsTrace = printsTrace;
         GRPC_LOGGER.setLevel(printsTrace ? Level.INFO : Level.SEVERE);
+        ConnectionLimit limit = ConnectionLimit.OF_PROCESS;
+        limit.whenExceeded(() -> printError(Text.format("cluster.too-many-connections", limit.max())));
         Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop"));
     }
 
@@ -138,18 +134,10 @@ public final class ForegroundServers {
      * @throws CannotRunException if the directory or the port cannot be opened
      */
     public void open(ServerDefinition definition, Path data, Routes routes) {
-        try {
-            open(definition, data, routes, Text.format("cluster.free-port"));
-        } catch (OtherCodeException e) {
-            throw CodeAuthors.refusalToStart(data, e.needed());
-        }
+        open(definition, data, routes, Text.format("cluster.free-port"));
     }
 
-    /**
-     * Opens a server; {@code portAdvice} tells the user what to do if its port is in use.
-     *
-     * @throws OtherCodeException if other code has written the directory
-     */
+    /** Opens a server; {@code portAdvice} tells the user what to do if its port is in use. */
     void open(ServerDefinition definition, Path data, Routes routes, String portAdvice) {
         String name = definition.identity().toString();
         HostListener listener = listenerFor(name, definition.address());
@@ -186,19 +174,15 @@ public final class ForegroundServers {
     }
 
     private HostListener listenerFor(String name, Address address) {
-        HostListener printer = new NodeEventPrinter(name, printsTrace, this::printLine, failure -> {
+        Consumer<String> onFailure = failure -> {
             failures.put(address, failure);
             printError(failure);
-        });
-        return new HostListener() {
+        };
+        return new NodeEventPrinter(name, printsTrace, this::printLine, onFailure) {
+            /** The advice is for a user who starts the other servers. */
             @Override
-            public void traceEmitted(Address node, long nowMicros, TraceEvent event) {
-                printer.traceEmitted(node, nowMicros, event);
-            }
-
-            @Override
-            public void connectFailed(Address node, Address peer, Throwable cause) {
-                printer.connectFailed(node, peer, cause);
+            public void waits(Address node, String advice) {
+                printError(servers.size() == 1 ? name + ": " + advice : Text.format("cluster.waits-for-others", name));
             }
 
             @Override
@@ -208,7 +192,7 @@ public final class ForegroundServers {
                 }
                 synchronized (diskFull) { // one line is enough for all servers on the disk
                     if (!diskFull.isDone()) {
-                        printer.nodeFailed(node, during, cause);
+                        super.nodeFailed(node, during, cause);
                     }
                     if (cause.getCause() instanceof DiskFullException) {
                         diskFull.complete(null);
@@ -283,7 +267,8 @@ public final class ForegroundServers {
     /** Opens and starts servers, given by their data directories, while the others already run. */
     synchronized void add(Map<Path, ServerDefinition> added, Routes routes) {
         try {
-            added.forEach((data, definition) -> open(definition, data, routes));
+            added.forEach((data, definition) ->
+                    open(definition, data, routes, Text.format("cluster.free-port-of-old-cluster")));
         } finally {
             start(); // a server that was opened would otherwise keep its port without ever replying
         }

@@ -91,7 +91,8 @@ public final class GroupAdmin implements AutoCloseable {
         this(servers, timeout, onLongWait, new GrpcCalls());
     }
 
-    GroupAdmin(List<Address> servers, Duration timeout, Consumer<Text> onLongWait, UnaryCalls calls) {
+    /** Like the other constructor, with {@code calls} that are closed together with this object. */
+    public GroupAdmin(List<Address> servers, Duration timeout, Consumer<Text> onLongWait, UnaryCalls calls) {
         this.calls = calls;
         this.servers = List.copyOf(servers);
         this.timeout = timeout;
@@ -337,7 +338,8 @@ public final class GroupAdmin implements AutoCloseable {
             long now = calls.nanoTime();
             if (now - deadlineNanos >= 0 || Thread.currentThread().isInterrupted()) {
                 throw new GroupChangeException(
-                        Reason.TIMED_OUT, Text.of("group.timed-out", timeout.toSeconds(), missing.get()));
+                        Reason.TIMED_OUT,
+                        Text.of("group.timed-out", timeout.plusMillis(999).toSeconds(), missing.get()));
             } else if (!missing.equals(previous)) {
                 previous = missing;
                 noticeNanos = now + NOTICE_DELAY.toNanos();
@@ -369,6 +371,6 @@ public final class GroupAdmin implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
+        calls.close();
     }
 }

@@ -14,7 +14,12 @@ import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.host.rpc.TransferLeaderRequest;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
+import io.multiraft.shard.rpc.BucketState;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
+import io.multiraft.shard.rpc.StatusReply;
+import io.multiraft.shard.rpc.StatusRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** A blocking client of the {@code GroupService} of one group. It follows the group when its members change. */
-final class GroupClient implements AutoCloseable {
+final class GroupClient {
 
     /** Once the leader has replied, a survey waits only this long for the others. */
     private static final Duration STRAGGLER_TIME = Duration.ofMillis(300);
@@ -35,10 +40,6 @@ final class GroupClient implements AutoCloseable {
     private Optional<KnownGroup> known = Optional.empty();
 
     /** Creates a client of the group to which {@code servers} belong, or have belonged. */
-    GroupClient(List<Address> servers) {
-        this(servers, new GrpcCalls());
-    }
-
     GroupClient(List<Address> servers, UnaryCalls calls) {
         this.calls = calls;
         this.named = servers;
@@ -69,6 +70,14 @@ final class GroupClient implements AutoCloseable {
     }
 
     private GroupSurvey ask(List<Address> receivers) {
+        Map<Address, GroupView> views = describeAll(receivers);
+        known.or(() -> mostLikelyMeant(views.values().stream()).map(GroupView::getGroup))
+                .ifPresent(own -> views.values().removeIf(view -> !KnownGroups.isSameGroup(own, view.getGroup())));
+        return new GroupSurvey(views);
+    }
+
+    /** The views of those of {@code receivers} that reply and are members of any group. */
+    Map<Address, GroupView> describeAll(List<Address> receivers) {
         Map<Address, CompletableFuture<Optional<GroupView>>> replies = new LinkedHashMap<>();
         CompletableFuture<Void> leaderReplied = new CompletableFuture<>();
         for (Address server : receivers) {
@@ -80,21 +89,19 @@ final class GroupClient implements AutoCloseable {
             }));
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(replies.values().toArray(CompletableFuture<?>[]::new));
-        calls.await(CompletableFuture.anyOf(leaderReplied, all), UnaryCalls.TIMEOUT);
+        calls.await(CompletableFuture.anyOf(leaderReplied, all), calls.patience());
         calls.await(all, STRAGGLER_TIME);
         Map<Address, GroupView> views = new LinkedHashMap<>();
         replies.forEach((server, reply) -> reply.getNow(Optional.empty()).ifPresent(view -> views.put(server, view)));
-        known.or(() -> views.values().stream().map(GroupView::getGroup).max(Comparator.comparingLong(this::countNamed)))
-                .ifPresent(own -> views.values().removeIf(view -> !KnownGroups.isSameGroup(own, view.getGroup())));
-        return new GroupSurvey(views);
+        return views;
     }
 
     /** Tells the group that the user means from another cluster, which has taken over the address of a former member. */
-    private long countNamed(KnownGroup group) {
-        return named.stream()
+    Optional<GroupView> mostLikelyMeant(Stream<GroupView> views) {
+        return views.max(Comparator.comparingLong(view -> named.stream()
                 .map(Address::text)
-                .filter(group.getAddressesList()::contains)
-                .count();
+                .filter(view.getGroup().getAddressesList()::contains)
+                .count()));
     }
 
     /** The other groups of the cluster by name, as far as the servers of {@code survey} and their config servers know. */
@@ -138,18 +145,28 @@ final class GroupClient implements AutoCloseable {
         return call(leader, GroupServiceGrpc.getChangeMembersMethod(), request).map(GroupChangeReply::getResult);
     }
 
+    /** All pages of what a shard server says about its buckets, as one; empty if it does not reply. */
+    Optional<StatusReply> bucketsOf(Address server) {
+        List<BucketState> buckets = new ArrayList<>();
+        StatusRequest.Builder request = StatusRequest.newBuilder();
+        while (true) {
+            Optional<StatusReply> page = call(server, ShardKvServiceGrpc.getStatusMethod(), request.build());
+            page.ifPresent(reply -> buckets.addAll(reply.getBucketsList()));
+            if (page.isEmpty() || page.get().getNextBucket() <= request.getFirstBucket()) {
+                return page.map(last ->
+                        last.toBuilder().clearBuckets().addAllBuckets(buckets).build());
+            }
+            request.setFirstBucket(page.get().getNextBucket());
+        }
+    }
+
     /** Calls any server; empty if it does not reply. */
     <Q, R> Optional<R> call(Address server, MethodDescriptor<Q, R> method, Q request) {
         return resultOf(calls.call(server, method, request));
     }
 
     private <R> Optional<R> resultOf(CompletableFuture<Optional<R>> call) {
-        calls.await(call, UnaryCalls.TIMEOUT);
+        calls.await(call, calls.patience());
         return call.getNow(Optional.empty());
-    }
-
-    @Override
-    public void close() {
-        calls.close();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param local present if the cluster is one of {@code ./lab cluster up}, which also knows groups that have left
  */
-public record GroupFinder(Destination destination, Optional<LocalMembers> local) {
+public record GroupFinder(Destination destination, Optional<LocalMembers> local, GrpcCalls calls) {
     /**
      * Some servers of the group.
      *
@@ -23,13 +23,13 @@ public record GroupFinder(Destination destination, Optional<LocalMembers> local)
      * @throws IllegalArgumentException if the arguments do not identify a group
      */
     public List<Address> find(Optional<String> choice, Optional<Address> member) {
-        if (destination instanceof Destination.SingleGroup single) {
+        if (!destination.isSharded()) {
             if (choice.isPresent()) {
                 throw new IllegalArgumentException(Text.format("group.single-group"));
             }
-            return single.servers();
+            return destination.servers();
         }
-        List<Address> configServers = ((Destination.Sharded) destination).configServers();
+        List<Address> configServers = destination.servers();
         if (choice.isEmpty()) {
             return findByMember(
                     configServers,
@@ -52,21 +52,20 @@ public record GroupFinder(Destination destination, Optional<LocalMembers> local)
                 local.flatMap(members -> members.groupOf(member).map(members::servers));
         if (localGroup.isPresent()) {
             return localGroup.get();
-        } else if (CurrentMembers.hasEverHad(configServers, member)) {
+        } else if (CurrentMembers.hasEverHad(configServers, member, calls)) {
             return configServers;
         }
         return latestConfig(configServers).groups().values().stream()
-                .filter(servers -> CurrentMembers.hasEverHad(servers, member))
+                .filter(servers -> CurrentMembers.hasEverHad(servers, member, calls))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(Text.format("group.unknown-server", member)));
     }
 
-    private static Config latestConfig(List<Address> configServers) {
-        Config config = ShardedStatusQuery.queryConfigWithCurrentMembers(configServers);
-        if (config == null) {
-            throw new CannotRunException(Text.format("group.no-configuration"));
-        }
-        return config;
+    private Config latestConfig(List<Address> configServers) {
+        return calls.poll(
+                        new ShardedStatusQuery(configServers, calls)::latestWithCurrentMembers,
+                        found -> found.isPresent() || !calls.isUndecided())
+                .orElseThrow(() -> new CannotRunException(Text.format("group.no-configuration")));
     }
 
     /** Throws a {@link GroupChangeException} if clients would take {@code server} for a member of another group. */
@@ -74,8 +73,8 @@ public record GroupFinder(Destination destination, Optional<LocalMembers> local)
         Optional<Text> conflict = local.flatMap(members -> members.groupOf(server))
                 .filter(other -> !other.equals(group))
                 .map(other -> Text.of("group.address-of-other-group", server, other))
-                .or(() -> destination instanceof Destination.Sharded sharded
-                        ? CurrentMembers.knownTo(sharded.configServers()).findOtherGroupOf(server, group)
+                .or(() -> destination.isSharded()
+                        ? CurrentMembers.knownTo(destination.servers(), calls).findOtherGroupOf(server, group)
                         : Optional.empty());
         if (conflict.isPresent()) {
             throw GroupChangeException.refused(conflict.get());

@@ -2,9 +2,11 @@
 package io.multiraft.grader.cluster;
 
 import com.google.common.base.Throwables;
+import io.grpc.Status;
 import io.multiraft.grader.cluster.StatusQuery.ServerStatus;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.transport.Channels;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.node.Address;
 import java.net.SocketException;
 import java.net.UnknownHostException;
@@ -66,17 +68,33 @@ final class GroupProblems {
                 .findFirst();
     }
 
-    /** What the failure of a query shows about the way to {@code server}; nothing if the server is merely stopped or slow. */
+    /** What the latest failed call shows about {@code server}; nothing if the server is merely stopped. */
+    static List<String> ofConnection(Address server, GrpcCalls calls) {
+        return calls.failureOf(server)
+                .map(failure -> ofConnection(server, failure))
+                .orElse(List.of());
+    }
+
     static List<String> ofConnection(Address server, Throwable failure) {
         Throwable cause = Throwables.getRootCause(failure);
+        Optional<String> otherDirectory = RequiredCluster.refusingDirectory(failure);
+        if (otherDirectory.isPresent()) {
+            return List.of(Text.format("cluster.server-of-other-cluster", server, otherDirectory.get()));
+        } else if (isLate(failure)) {
+            return List.of(Text.format("cluster.server-is-late", server));
+        }
         return (cause instanceof SocketException || cause instanceof UnknownHostException)
                         && !Channels.isNotListening(cause)
                 ? List.of(Text.format("cluster.server-not-reached", server, Channels.describe(cause)))
                 : List.of();
     }
 
+    static boolean isLate(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
+    }
+
     /** Whether the group can still change its members. A server that does not reply may be a mere learner. */
-    private static boolean hasMajority(List<ServerStatus> servers, boolean hasLeader) {
+    static boolean hasMajority(List<ServerStatus> servers, boolean hasLeader) {
         List<ServerStatus> voters = servers.stream()
                 .filter(server -> !"learner".equals(server.role()))
                 .toList();

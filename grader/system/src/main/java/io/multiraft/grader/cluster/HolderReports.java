@@ -5,12 +5,10 @@ import io.multiraft.grader.cluster.BucketHolders.Holder;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import io.multiraft.shard.rpc.BucketState;
-import io.multiraft.shard.rpc.ShardKvServiceGrpc;
-import io.multiraft.shard.rpc.StatusReply;
-import io.multiraft.shard.rpc.StatusRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** What the leaders of groups say about their buckets. Each group is asked once, when its answer is first needed. */
 final class HolderReports {
@@ -61,22 +59,16 @@ final class HolderReports {
         GroupClient client = clientOf(holder);
         GroupSurvey group = client.survey();
         // An entry that the leader has not applied yet may delete a frozen copy.
-        Optional<Address> leader = group.leader()
+        return group.leader()
                 .filter(server -> group.isMajority(group.views().keySet()))
                 .filter(server ->
-                        awaitApplied(client, server, group.views().get(server).getLastIndex()));
-        Map<Integer, BucketState> buckets = new HashMap<>();
-        StatusRequest.Builder request = StatusRequest.newBuilder();
-        while (true) {
-            Optional<StatusReply> page = leader.flatMap(
-                            server -> client.call(server, ShardKvServiceGrpc.getStatusMethod(), request.build()))
-                    .filter(reply -> reply.getGid() == holder.gid());
-            page.ifPresent(reply -> reply.getBucketsList().forEach(state -> buckets.put(state.getBucket(), state)));
-            if (page.isEmpty() || page.get().getNextBucket() <= request.getFirstBucket()) {
-                return page.map(reply -> new Report(reply.getConfigVersion(), buckets));
-            }
-            request.setFirstBucket(page.get().getNextBucket());
-        }
+                        awaitApplied(client, server, group.views().get(server).getLastIndex()))
+                .flatMap(client::bucketsOf)
+                .filter(reply -> reply.getGid() == holder.gid())
+                .map(reply -> new Report(
+                        reply.getConfigVersion(),
+                        reply.getBucketsList().stream()
+                                .collect(Collectors.toMap(BucketState::getBucket, state -> state, (a, b) -> b))));
     }
 
     private boolean awaitApplied(GroupClient client, Address server, long index) {
@@ -84,6 +76,6 @@ final class HolderReports {
                 () -> client.describe(server)
                         .filter(view -> view.getLastApplied() >= index)
                         .isPresent(),
-                UnaryCalls.TIMEOUT);
+                calls.patience());
     }
 }

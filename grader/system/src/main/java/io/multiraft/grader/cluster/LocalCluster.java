@@ -7,19 +7,17 @@ import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigLayers;
 import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
+import io.multiraft.grader.files.PrivateFiles;
 import io.multiraft.grader.files.SolutionFiles;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.membership.KnownGroups;
-import io.multiraft.host.rpc.Author;
 import io.multiraft.host.rpc.KnownGroup;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.ServerDefinition;
-import io.multiraft.host.storage.DataDirectoryException;
-import io.multiraft.host.storage.LevelDbStorage;
-import io.multiraft.host.storage.OtherCodeException;
 import io.multiraft.host.transport.ReservedPorts;
 import io.multiraft.host.transport.Routes;
 import io.multiraft.kv.KvLayers;
@@ -30,12 +28,10 @@ import io.multiraft.service.ServiceOptions;
 import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,8 +41,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -186,11 +181,7 @@ public record LocalCluster(
 
     /** Ports that are not in use. On Linux, the system keeps them free for servers that start later. */
     public static List<Integer> freePorts(int count) {
-        try {
-            return ReservedPorts.choose(count);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileAccess.unchecked(() -> ReservedPorts.choose(count));
     }
 
     /** A copy whose servers have other timeouts than the {@linkplain ServerTimeouts#SHORT short} ones. */
@@ -208,36 +199,46 @@ public record LocalCluster(
         return isSharded() ? ProcessLayers.SHARDED_CLUSTER : ProcessLayers.KV_SERVER;
     }
 
+    /** The data directories of the servers that {@link #open} starts. */
+    public List<Path> directories() {
+        return allGroups(ClusterFile.readIfPresent(folder).orElseGet(this::newFile)).stream()
+                .flatMap(group -> group.directories().stream())
+                .toList();
+    }
+
     /**
      * Opens all servers in {@code foreground}, and saves their addresses in the folder.
      *
      * @param code implementations of {@link #layers}; for a single group, Raft alone is enough ({@link RaftOnlyServer})
      * @throws CannotRunException if a data directory or a port cannot be opened, or if other code has written the data
      */
-    public void open(Implementations code, ForegroundServers foreground, Routes routes) {
+    public void open(ServerCode code, ForegroundServers foreground, Routes routes) {
         Optional<ClusterFile> existing = ClusterFile.readIfPresent(folder);
         ClusterFile file = existing.orElseGet(this::newFile);
-        List<Group> all = allGroups(code, file);
-        all.stream().flatMap(group -> group.directories().stream()).forEach(LocalCluster::requireKnownFormat);
+        List<Group> all = allGroups(file);
         boolean hasData = existing.isPresent() && all.stream().anyMatch(Group::hasData);
         boolean isNew = existing.isEmpty() && all.stream().noneMatch(Group::hasData);
         String portAdvice = existing.isEmpty()
                 ? Text.format("cluster.free-port-of-new-cluster")
                 : Text.format("cluster.free-port-of-old-cluster");
         List<Group> lostGroups = new ArrayList<>();
-        Map<String, Author> neededCode = new HashMap<>();
         for (Group group : all) {
             if (hasData && !group.hasData()) {
                 reportLostGroup(group, group.equals(all.get(0)), foreground);
                 lostGroups.add(group);
                 continue;
             }
-            neededCode.putAll(openGroup(group, isNew, foreground, routes, portAdvice));
-        }
-        if (!neededCode.isEmpty()) {
-            throw CodeAuthors.refusalToStart(folder, neededCode);
+            Set<Path> lost = group.lostFounders();
+            group.servers().forEach((directory, position) -> {
+                if (lost.contains(directory)) {
+                    foreground.printError(Text.format("cluster.founder-lost", directory, position.address()));
+                } else {
+                    foreground.open(group.define(directory, code).withFirstStart(isNew), directory, routes, portAdvice);
+                }
+            });
         }
         if (existing.isEmpty()) {
+            PrivateFiles.restrict(folder);
             Json.writeDurably(folder.resolve(ClusterFile.FILE_NAME), file);
         }
         Set<Path> seen = new HashSet<>();
@@ -248,46 +249,27 @@ public record LocalCluster(
             startAddedServers(code, foreground, routes, seen);
             if (oncePerSecond.tryAcquire()) {
                 foreground.forEachStatus(removals::observe);
-                startForgottenGroups(lostGroups, foreground, routes);
+                startForgottenGroups(lostGroups, code, foreground, routes);
             }
         });
-    }
-
-    /** Returns the layers for which other code has written a directory, so that one message can name those of all groups. */
-    private static Map<String, Author> openGroup(
-            Group group, boolean isNew, ForegroundServers foreground, Routes routes, String portAdvice) {
-        Map<String, Author> neededCode = new HashMap<>();
-        Set<Path> lost = group.lostFounders();
-        group.servers().forEach((directory, server) -> {
-            if (lost.contains(directory)) {
-                foreground.printError(Text.format(
-                        "cluster.founder-lost", directory, server.get().address()));
-                return;
-            }
-            try {
-                foreground.open(server.get().withFirstStart(isNew), directory, routes, portAdvice);
-            } catch (OtherCodeException e) {
-                neededCode.putAll(e.needed());
-            }
-        });
-        return neededCode;
     }
 
     /** Starts those of {@code lostGroups} anew that the config servers have forgotten, unless their members had changed. */
-    private void startForgottenGroups(List<Group> lostGroups, ForegroundServers foreground, Routes routes) {
+    private void startForgottenGroups(
+            List<Group> lostGroups, ServerCode code, ForegroundServers foreground, Routes routes) {
         lostGroups.removeIf(group -> !new LocalMembers(folder)
                 .servers(group.name())
                 .equals(newFile().firstServers(folder).get(group.name())));
         if (lostGroups.isEmpty()) {
             return;
         }
-        try (GroupClient client = new GroupClient(new LocalMembers(folder).servers(ConfigLayers.KIND))) {
-            Map<String, KnownGroup> forgotten =
-                    Maps.filterValues(client.survey().otherGroups(), KnownGroups::isForgotten);
+        try (GrpcCalls calls = new GrpcCalls()) {
+            GroupSurvey config = new GroupClient(new LocalMembers(folder).servers(ConfigLayers.KIND), calls).survey();
+            Map<String, KnownGroup> forgotten = Maps.filterValues(config.otherGroups(), KnownGroups::isForgotten);
             for (Group group : List.copyOf(lostGroups)) {
                 if (forgotten.containsKey(group.name())) {
                     lostGroups.remove(group);
-                    foreground.add(Maps.transformValues(group.servers(), Supplier::get), routes);
+                    foreground.add(Maps.toMap(group.directories(), directory -> group.define(directory, code)), routes);
                 }
             }
         }
@@ -300,14 +282,15 @@ public record LocalCluster(
     }
 
     /** Starts the servers that {@link LocalMembers} has added to the file, unless their directories are in {@code seen}. */
-    private void startAddedServers(Implementations code, ForegroundServers foreground, Routes routes, Set<Path> seen) {
+    private void startAddedServers(ServerCode code, ForegroundServers foreground, Routes routes, Set<Path> seen) {
         Map<Path, ServerDefinition> added = new LinkedHashMap<>();
         ClusterFile.readIfPresent(folder)
                 .filter(file -> !file.added().isEmpty() || file.groups(folder).size() > groups.size())
-                .ifPresent(file -> allGroups(code, file)
-                        .forEach(group -> group.servers().forEach((directory, server) -> {
+                .ifPresent(file -> allGroups(file)
+                        .forEach(group -> group.directories().forEach(directory -> {
                             if (seen.add(directory)) {
-                                added.put(directory, server.get().withFirstStart(true));
+                                added.put(
+                                        directory, group.define(directory, code).withFirstStart(true));
                             }
                         })));
         if (!added.isEmpty()) {
@@ -320,19 +303,26 @@ public record LocalCluster(
      *
      * @throws CannotRunException if its data directory or its port cannot be opened
      */
-    public void restart(Address address, Implementations code, ForegroundServers foreground, Routes routes) {
-        for (Group group : allGroups(code, new LocalMembers(folder).read())) {
-            group.servers().forEach((directory, server) -> {
-                ServerDefinition definition = server.get();
-                if (definition.address().equals(address)) {
-                    foreground.add(Map.of(directory, definition), routes);
+    public void restart(Address address, ServerCode code, ForegroundServers foreground, Routes routes) {
+        for (Group group : allGroups(new LocalMembers(folder).read())) {
+            group.servers().forEach((directory, position) -> {
+                if (position.address().equals(address)) {
+                    foreground.add(Map.of(directory, group.define(directory, code)), routes);
                 }
             });
         }
     }
 
-    /** The definitions of the servers of a group, by their data directories; {@code founders} are those of the first. */
-    private record Group(String name, Map<Path, Supplier<ServerDefinition>> servers, Set<Path> founders) {
+    /** The servers of a group, by their data directories; {@code founders} are those of the first. */
+    private record Group(
+            String name,
+            Map<Path, GroupPosition> servers,
+            Set<Path> founders,
+            BiFunction<Implementations, GroupPosition, ServerDefinition> definition) {
+        ServerDefinition define(Path directory, ServerCode code) {
+            return code.define(directory, layers -> definition.apply(layers, servers.get(directory)));
+        }
+
         Set<Path> directories() {
             return servers.keySet();
         }
@@ -348,58 +338,44 @@ public record LocalCluster(
     }
 
     /** The config servers come first. */
-    private List<Group> allGroups(Implementations code, ClusterFile file) {
+    private List<Group> allGroups(ClusterFile file) {
         ServiceOptions service = timeouts.service();
         if (!isSharded()) {
             return List.of(group(
-                    code,
                     file,
                     KvLayers.KIND,
-                    position -> code.contains(ServiceFactory.class)
+                    (code, position) -> code.contains(ServiceFactory.class)
                             ? ProcessLayers.kvServer(code).define(position, service, KvLimits.DEFAULT)
                             : RaftOnlyServer.define(code.raft(), position, service.raft())));
         }
         List<Group> all = new ArrayList<>();
         all.add(group(
-                code,
                 file,
                 ConfigLayers.KIND,
-                position -> ProcessLayers.configServer(code).define(position, service, buckets)));
+                (code, position) -> ProcessLayers.configServer(code).define(position, service, buckets)));
         ShardOptions options = timeouts.shard();
         file.groups(folder)
                 .keySet()
                 .forEach(gid -> all.add(group(
-                        code,
                         file,
                         ShardLayers.KIND + " " + gid,
-                        position -> ProcessLayers.shardServer(code)
+                        (code, position) -> ProcessLayers.shardServer(code)
                                 .define(gid, position, file.configServers(folder), options))));
         return all;
     }
 
     private Group group(
-            Implementations code, ClusterFile file, String name, Function<GroupPosition, ServerDefinition> definition) {
-        Map<Path, Supplier<ServerDefinition>> servers = new LinkedHashMap<>();
-        file.servers(folder, name)
-                .keySet()
-                .forEach(id -> servers.put(
-                        folder.resolve(ClusterFile.directoryName(name, id)),
-                        () -> CodeAuthors.recordedIn(definition.apply(file.position(folder, name, id)), code)));
+            ClusterFile file, String name, BiFunction<Implementations, GroupPosition, ServerDefinition> definition) {
+        Map<Path, GroupPosition> servers = new LinkedHashMap<>();
+        for (int id : file.servers(folder, name).keySet()) {
+            servers.put(folder.resolve(ClusterFile.directoryName(name, id)), file.position(folder, name, id));
+        }
         Set<Path> founders = IntStream.rangeClosed(
                         1, file.firstServers(folder).get(name).size())
                 .mapToObj(id -> folder.resolve(ClusterFile.directoryName(name, id)))
                 .filter(servers::containsKey)
                 .collect(Collectors.toSet());
-        return new Group(name, servers, founders);
-    }
-
-    /** A single directory of a newer format must not leave the others migrated. */
-    private static void requireKnownFormat(Path directory) {
-        try {
-            LevelDbStorage.requireKnownFormat(directory);
-        } catch (DataDirectoryException e) {
-            throw new CannotRunException(e.getMessage(), e);
-        }
+        return new Group(name, servers, founders, definition);
     }
 
     /** Servers that are all empty would take themselves for a new group. */
@@ -431,8 +407,8 @@ public record LocalCluster(
      */
     public Config joinGroupsIfNew() {
         List<Address> servers = new LocalMembers(folder).servers(ConfigLayers.KIND);
-        try (BlockingConfigClient client = BlockingConfigClient.open(servers, TIMEOUT)) {
-            Config latest = queryLatest(client);
+        try (BlockingConfigClient client = BlockingConfigClient.open(Destination.sharded(servers), TIMEOUT)) {
+            Config latest = client.query(ConfigCommands.LATEST);
             if (latest.version() > 0) {
                 return latest;
             }
@@ -440,15 +416,7 @@ public record LocalCluster(
             if (!(joined instanceof ConfigResult.Changed)) {
                 throw new CannotRunException(Text.format("cluster.join-failed", joined));
             }
-            return queryLatest(client);
+            return client.query(ConfigCommands.LATEST);
         }
-    }
-
-    private static Config queryLatest(BlockingConfigClient client) {
-        ConfigResult result = client.execute(ConfigCommands.query(ConfigCommands.LATEST));
-        if (result instanceof ConfigResult.Found found) {
-            return found.config();
-        }
-        throw new CannotRunException(Text.format("cluster.query-failed", result));
     }
 }

@@ -2,9 +2,12 @@
 package io.multiraft.grader.cluster;
 
 import com.google.common.collect.Maps;
+import io.multiraft.config.ConfigLayers;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.storage.DirectoryKey;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardLayers;
@@ -16,9 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -56,6 +61,24 @@ public record LocalMembers(Path folder) {
                 file.groups(folder).keySet(),
                 gid -> List.copyOf(file.servers(folder, file.isSharded() ? ShardLayers.KIND + " " + gid : KvLayers.KIND)
                         .values())));
+    }
+
+    /** The servers to which clients connect. At an address of this folder, they reach only the server of its directory. */
+    public Destination destination() {
+        ClusterFile file = read();
+        String first = file.isSharded() ? ConfigLayers.KIND : KvLayers.KIND;
+        Map<Address, Path> directories = new HashMap<>();
+        for (String group : file.firstServers(folder).keySet()) {
+            file.servers(folder, group)
+                    .forEach((id, server) ->
+                            directories.put(server, folder.resolve(ClusterFile.directoryName(group, id))));
+        }
+        // a group that has lost its directories may run elsewhere, and is recognized by its config servers
+        List<Address> servers = servers(first);
+        directories.entrySet().removeIf(each -> !isUsed(each.getValue()) && !servers.contains(each.getKey()));
+        RequiredCluster cluster = new RequiredCluster(
+                Set.of(), server -> Optional.ofNullable(directories.get(server)).map(DirectoryKey::of));
+        return new Destination(servers, file.isSharded(), cluster);
     }
 
     /** Whether the folder has a cluster with these config servers and the group {@code gid}, but no data of that group. */

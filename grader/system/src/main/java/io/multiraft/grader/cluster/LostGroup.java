@@ -42,7 +42,7 @@ public final class LostGroup {
     private final BucketHolders holders = new BucketHolders();
     private final HolderReports reports;
 
-    LostGroup(long gid, List<Address> configServers, UnaryCalls calls) {
+    public LostGroup(long gid, List<Address> configServers, UnaryCalls calls) {
         this.gid = gid;
         this.calls = calls;
         this.configClient = new GroupClient(configServers, calls);
@@ -51,7 +51,7 @@ public final class LostGroup {
     }
 
     /**
-     * Makes the cluster forget the directories of the group {@code gid}.
+     * Makes the cluster forget the directories of the group.
      *
      * @param history returns the configuration with a given version, or the {@linkplain ConfigCommands#LATEST latest}
      * @param acceptsLoss whether buckets may fall back to frozen copies, which may lack writes
@@ -59,18 +59,7 @@ public final class LostGroup {
      * @return what has happened, and how the group can start again
      * @throws GroupChangeException if the group runs, if it may have data that is needed, or if servers do not reply
      */
-    public static Text forget(
-            long gid,
-            List<Address> configServers,
-            LongFunction<Config> history,
-            boolean acceptsLoss,
-            Consumer<Text> warnings) {
-        try (UnaryCalls calls = new GrpcCalls()) {
-            return new LostGroup(gid, configServers, calls).forget(history, acceptsLoss, warnings);
-        }
-    }
-
-    Text forget(LongFunction<Config> history, boolean acceptsLoss, Consumer<Text> warnings) {
+    public Text forget(LongFunction<Config> history, boolean acceptsLoss, Consumer<Text> warnings) {
         if (!config.isMajority(config.views().keySet())) {
             throw unconfirmed(Text.of("cluster.forget-unconfirmed"));
         }

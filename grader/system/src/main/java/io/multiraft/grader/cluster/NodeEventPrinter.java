@@ -7,9 +7,11 @@ import io.multiraft.config.WrongNumberOfBucketsException;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.load.TodoTexts;
+import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.membership.RefusedException;
+import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.DiskFullException;
 import io.multiraft.host.transport.Channels;
 import io.multiraft.node.Address;
@@ -27,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Prints a line for each important event of a node. */
-final class NodeEventPrinter implements HostListener {
+class NodeEventPrinter implements HostListener {
     /** Attempts to connect are repeated several times a second, so not each failure gets a line. */
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
 
@@ -88,7 +90,9 @@ final class NodeEventPrinter implements HostListener {
         if (event instanceof RaftEvent.BecameLeader leader) {
             return Optional.of(Text.format("cluster.leads", leader.term()));
         } else if (event instanceof RaftEvent.BecameFollower follower) {
-            return Optional.of(Text.format("cluster.follows", follower.term(), follower.reason()));
+            // the code of the lab gives its reason in English
+            String reason = Language.current() == Language.ENGLISH ? ": " + follower.reason() : "";
+            return Optional.of(Text.format("cluster.follows", follower.term(), reason));
         } else if (event instanceof RaftEvent.BecameCandidate candidate) {
             return Optional.of(Text.format("cluster.is-candidate", candidate.term()));
         } else if (event instanceof RaftEvent.InstalledSnapshot snapshot) {
@@ -117,9 +121,10 @@ final class NodeEventPrinter implements HostListener {
             err.accept(Text.format("cluster.server-refused", name, cause.getMessage()));
             return;
         }
-        Throwable reason = cause.getCause() instanceof DiskFullException full ? full : cause;
-        if (reason instanceof WrongNumberOfBucketsException || reason instanceof DiskFullException) {
-            err.accept(Text.format("cluster.server-stopped", name, reason.getMessage()));
+        boolean isOfDisk =
+                cause.getCause() instanceof DiskFullException || cause.getCause() instanceof DataDirectoryException;
+        if (isOfDisk || cause instanceof WrongNumberOfBucketsException) {
+            err.accept(Text.format("cluster.server-stopped", name, (isOfDisk ? cause.getCause() : cause).getMessage()));
             return;
         }
         err.accept(Text.format(

@@ -8,6 +8,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.shard.ShardLayers;
+import io.multiraft.txn.layer.TxnLayer;
 import java.util.List;
 
 /** The layers whose code runs in each kind of process. */
@@ -33,7 +34,22 @@ public final class ProcessLayers {
                 code.raft(),
                 DigestingService.around(code.service()),
                 ListingStore.around(code.kvStore()),
-                code.transactions().around(code.shard()));
+                transactions(code).around(code.shard()));
+    }
+
+    /** The transactions of {@code code}, which name their protocol. */
+    public static TxnLayer transactions(Implementations code) {
+        return code.transactions().speaking(code.versionOf(Layer.SHARD));
+    }
+
+    /** The layers that store data in a server of this {@code kind}, lowest first. */
+    static List<Layer> storing(String kind) {
+        return switch (kind) {
+            case RaftOnlyServer.KIND -> List.of(Layer.RAFT);
+            case ConfigLayers.KIND -> CONFIG_SERVER;
+            case ShardLayers.KIND -> List.of(Layer.RAFT, Layer.KV, Layer.SHARD);
+            default -> KV_SERVER;
+        };
     }
 
     /** Combines the implementations for a config server. */

@@ -36,21 +36,17 @@ public final class ReceiverCheck {
         this.calls = calls;
     }
 
+    /** {@code local} is the folder of a local cluster, which counts only if that cluster has these config servers. */
+    public ReceiverCheck(List<Address> configServers, UnaryCalls calls, LocalMembers local) {
+        this(configServers, calls, (long gid) -> local.hasLostDirectories(configServers, gid));
+    }
+
     /**
      * Why {@code change} must not be applied to the {@code latest} configuration.
      *
      * @param patience how long to wait for groups that have run before, and may be starting
-     * @param local the folder of a local cluster, which counts only if that cluster has these config servers
      */
-    public static Optional<Text> findObstacle(
-            List<Address> configServers, Config latest, ConfigCommand change, Duration patience, LocalMembers local) {
-        try (UnaryCalls calls = new GrpcCalls()) {
-            return new ReceiverCheck(configServers, calls, gid -> local.hasLostDirectories(configServers, gid))
-                    .findObstacle(latest, change, patience);
-        }
-    }
-
-    Optional<Text> findObstacle(Config latest, ConfigCommand change, Duration patience) {
+    public Optional<Text> findObstacle(Config latest, ConfigCommand change, Duration patience) {
         long deadlineNanos = calls.nanoTime() + patience.toNanos();
         Map<Long, List<Address>> doubtful = receivers(latest, change);
         while (true) {

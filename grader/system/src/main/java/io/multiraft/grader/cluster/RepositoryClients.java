@@ -1,69 +1,113 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
-import io.multiraft.config.ConfigClient;
+import io.multiraft.client.ClientProvider;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.kv.KvClient;
+import io.multiraft.grader.options.LayerOptions;
+import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.Code;
 import io.multiraft.kv.KvClientFactory;
-import io.multiraft.kv.KvClientOptions;
-import io.multiraft.kv.KvLimits;
-import io.multiraft.node.Address;
-import io.multiraft.node.NodeContext;
-import io.multiraft.shard.ShardClientFactory;
-import io.multiraft.txn.Buckets;
-import io.multiraft.txn.TxnCoordinator;
 import io.multiraft.txn.TxnFactory;
-import io.multiraft.txn.TxnParticipant;
+import io.multiraft.txn.TxnResult;
+import io.multiraft.txn.layer.TxnClient;
+import io.multiraft.txn.layer.TxnLayer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * Gives the client library the code that {@code ./lab kv} would run. The system property {@code lab.impl} takes the
- * place of {@code --impl}. The library finds this class with a {@link java.util.ServiceLoader}.
+ * The code of the clients of {@code ./lab kv} and of the client library. Unless the user has chosen other code, that is
+ * the servers' code. A server may be anybody's, so only code that this repository has compiled before is used.
  */
-public final class RepositoryClients implements KvClientFactory, ShardClientFactory, TxnFactory {
-    private final Map<Layer, Implementations> loaded = new ConcurrentHashMap<>();
+public final class RepositoryClients implements ClientProvider {
+    private final Path home;
+    private final LayerCompiler compiler;
+    private final Function<Layer, Optional<String>> chosen;
 
-    @Override
-    public KvClient create(List<Address> servers, KvClientOptions options) {
-        return codeOf(Layer.KV_CLIENT).kvClient().create(servers, options);
+    /** For the library, in which system properties such as {@code lab.impl} take the place of the options. */
+    public RepositoryClients() {
+        this(
+                Implementations.home(),
+                layer -> Optional.ofNullable(
+                        System.getProperty(layer.systemProperty(), System.getProperty("lab.impl"))));
+    }
+
+    public RepositoryClients(LayerOptions options) {
+        this(
+                LabHome.path(),
+                layer -> Optional.of(layer)
+                        .filter(options::isSpecified)
+                        .map(any ->
+                                options.choiceInCourse(List.of(), notice -> {}).of(layer)));
+    }
+
+    private RepositoryClients(Path home, Function<Layer, Optional<String>> chosen) {
+        this.home = home;
+        this.compiler = new LayerCompiler(home);
+        this.chosen = chosen;
     }
 
     @Override
-    public KvClient create(ConfigClient configClient, KvClientOptions options) {
-        return codeOf(Layer.SHARD_CLIENT).shardClient().create(configClient, options);
+    public KvClientFactory kvClient(Optional<Code> ofServers) {
+        return load(Layer.KV_CLIENT, ofServers).kvClient();
     }
 
     @Override
-    public TxnParticipant participant(KvLimits limits) {
-        return codeOf(Layer.SHARD_CLIENT).factory(TxnFactory.class).participant(limits);
+    public TxnLayer shardClient(Optional<Code> ofServers) {
+        return transactionsOf(load(Layer.SHARD_CLIENT, ofServers));
     }
 
-    @Override
-    public TxnCoordinator coordinator(NodeContext context, Buckets buckets, KvClientOptions options) {
-        return codeOf(Layer.SHARD_CLIENT).factory(TxnFactory.class).coordinator(context, buckets, options);
+    /** The transactions of {@code code}. Unless the user has chosen that code, they change to the servers' protocol. */
+    public TxnLayer transactionsOf(Implementations code) {
+        TxnLayer own = ProcessLayers.transactions(code);
+        return chosen.apply(Layer.SHARD_CLIENT).isPresent() ? own : own.orSpeaking(this::findProtocol);
     }
 
-    private Implementations codeOf(Layer layer) {
-        return loaded.computeIfAbsent(layer, RepositoryClients::load);
+    /** Why a transaction was refused, and what to do. */
+    public static Text explain(TxnResult.Unsupported refusal) {
+        return switch (refusal.reason()) {
+            case TxnClient.NOT_THE_REFERENCE -> Text.of("cluster.txn-needs-reference");
+            case TxnClient.OTHER_CODE -> Text.of("cluster.txn-of-other-code");
+            case TxnClient.MIXED_CODE -> Text.of("cluster.txn-of-mixed-code");
+            default -> Text.of("cluster.txn-unsupported", refusal.reason());
+        };
     }
 
-    private static Implementations load(Layer layer) {
-        String chosen = System.getProperty(layer.systemProperty(), System.getProperty("lab.impl"));
-        LayerCompiler compiler = new LayerCompiler(Implementations.home());
-        ImplementationChoice choice = chosen != null
-                ? ImplementationChoice.all(chosen)
+    private Optional<TxnFactory> findProtocol(String version) {
+        return compiler.findVersion(Layer.SHARD, version)
+                .map(classes -> new Implementations(new CompiledLayers(Map.of(Layer.SHARD, classes))))
+                .map(code -> code.factory(TxnFactory.class));
+    }
+
+    /** Loads the client {@code layer}, for servers that run {@code ofServers}. */
+    public Implementations load(Layer layer, Optional<Code> ofServers) {
+        ImplementationChoice choice =
+                chosen.apply(layer).map(ImplementationChoice::all).orElseGet(() -> byDefault(layer, ofServers));
+        return new Implementations(compiler.compile(choice, List.of(layer)));
+    }
+
+    private ImplementationChoice byDefault(Layer layer, Optional<Code> ofServers) {
+        ImplementationChoice preferred = ofServers
+                .filter(code -> compiler.findVersion(layer, code.getVersion()).isPresent())
+                .filter(code ->
+                        ServerCode.versionIn(code.getRepository(), layer).equals(Optional.of(code.getVersion())))
+                .map(code -> ImplementationChoice.all("mine").with(layer, code.getRepository()))
+                .orElseGet(() -> Course.of(home).withGivenLabs(ImplementationChoice.all("mine")));
+        return preferred.of(layer).equals(ServerCode.REFERENCE)
+                ? preferred
                 : compiler.replaceUnfinishedLayers(
-                        Course.of(Implementations.home()).withGivenLabs(ImplementationChoice.all("mine")),
+                        ImplementationChoice.all(preferred.of(layer)),
                         LabStep::isOptional,
                         List.of(layer),
                         notice -> {});
-        return new Implementations(compiler.compile(choice, List.of(layer)));
     }
 }

@@ -4,18 +4,13 @@ package io.multiraft.grader.cluster;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.ConfigResult;
+import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.text.Text;
-import io.multiraft.host.transport.Channels;
+import io.multiraft.host.transport.RequiredCluster;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.BucketState;
-import io.multiraft.shard.rpc.ShardKvServiceGrpc;
-import io.multiraft.shard.rpc.StatusReply;
-import io.multiraft.shard.rpc.StatusRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -34,18 +28,21 @@ import java.util.stream.Stream;
 
 /** Queries the status of the config servers and of all groups in the latest configuration. */
 public final class ShardedStatusQuery {
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private final List<Address> configServers;
+    private final GrpcCalls calls;
 
-    private ShardedStatusQuery() {}
+    public ShardedStatusQuery(List<Address> configServers, GrpcCalls calls) {
+        this.configServers = configServers;
+        this.calls = calls;
+    }
 
     /**
      * What a group stores of a bucket.
      *
      * @param status serving, pulling or frozen
      * @param version version of the configuration with which the group last gained or lost the bucket
-     * @param records number of keys
-     * @param bytes size of keys and values
+     * @param records number of keys; null if the server does not count them
+     * @param bytes size of keys and values; null if the server does not report it
      * @param atLeast whether both are lower bounds, because the group has too much data to count
      * @param note why a transfer is delayed; null if it is not delayed
      * @param state the server's reply
@@ -55,8 +52,8 @@ public final class ShardedStatusQuery {
             int bucket,
             String status,
             long version,
-            long records,
-            long bytes,
+            Long records,
+            Long bytes,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean atLeast,
             String note,
             @JsonIgnore BucketState state) {
@@ -66,11 +63,15 @@ public final class ShardedStatusQuery {
                     state.getBucket(),
                     state.getStatus().name().toLowerCase(Locale.ROOT),
                     state.getVersion(),
-                    state.getRecords(),
-                    state.getBytes(),
+                    state.hasRecords() ? state.getRecords() : null,
+                    state.hasBytes() ? state.getBytes() : null,
                     state.getAtLeast(),
                     state.getNote().isEmpty() ? null : state.getNote(),
                     state);
+        }
+
+        private boolean isServed() {
+            return status.equals("serving");
         }
     }
 
@@ -83,7 +84,53 @@ public final class ShardedStatusQuery {
      * @param buckets the buckets that the group serves, is pulling, or keeps as frozen copies
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    public record ShardGroupStatus(StatusQuery.GroupStatus servers, Long configVersion, List<BucketInfo> buckets) {}
+    public record ShardGroupStatus(StatusQuery.GroupStatus servers, Long configVersion, List<BucketInfo> buckets) {
+        /** Lines that say how many buckets the group serves, and which ones are being transferred or deleted. */
+        public List<Text> describe(long gid) {
+            if (configVersion == null) {
+                return List.of(Text.of("cluster.no-reply-of-group", gid));
+            }
+            List<BucketInfo> serving =
+                    buckets.stream().filter(BucketInfo::isServed).toList();
+            List<Text> lines = new ArrayList<>();
+            lines.add(Text.of("cluster.group-status", gid, configVersion, serving.size(), contentOf(serving)));
+            buckets.stream()
+                    .filter(bucket -> !bucket.isServed())
+                    .forEach(bucket -> lines.add(Text.of(
+                            "cluster.bucket-status",
+                            bucket.bucket(),
+                            bucket.status().toUpperCase(Locale.ROOT),
+                            bucket.version(),
+                            contentOf(List.of(bucket)),
+                            bucket.note() == null ? "" : ": " + bucket.note())));
+            if (buckets.stream().anyMatch(BucketInfo::atLeast)) {
+                lines.add(Text.of("cluster.counts-are-lower-bounds", gid));
+            }
+            return lines;
+        }
+    }
+
+    /** The number and the size of the keys, as far as the server's code reports them. */
+    private static Text contentOf(List<BucketInfo> buckets) {
+        if (buckets.stream().anyMatch(bucket -> bucket.records() == null)) {
+            return Text.of("cluster.uncounted-keys");
+        }
+        String records = String.format(
+                Locale.ROOT,
+                "%,d",
+                buckets.stream().mapToLong(BucketInfo::records).sum());
+        return buckets.stream().anyMatch(bucket -> bucket.bytes() == null)
+                ? Text.of("cluster.keys", records)
+                : Text.of(
+                        "cluster.keys-and-size",
+                        records,
+                        megabytes(buckets.stream().mapToLong(BucketInfo::bytes).sum()));
+    }
+
+    /** A size as the status shows it. */
+    public static String megabytes(long bytes) {
+        return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+    }
 
     /**
      * The status of the whole cluster.
@@ -132,67 +179,74 @@ public final class ShardedStatusQuery {
                     && groups.values().stream()
                             .allMatch(group -> group.configVersion() != null
                                     && group.configVersion() == config.version()
-                                    && group.buckets().stream()
-                                            .allMatch(bucket -> bucket.status().equals("serving")));
+                                    && group.buckets().stream().allMatch(BucketInfo::isServed));
         }
     }
 
     /** Returns the status as soon as the cluster {@linkplain ClusterStatus#isSettled is settled}, or after {@code limit}. */
-    public static ClusterStatus awaitSettled(List<Address> configServers, Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            ClusterStatus cluster = poll(configServers);
-            if (cluster.isSettled()) {
-                return cluster;
-            }
-            Thread.sleep(POLL_INTERVAL.toMillis());
+    public static ClusterStatus awaitSettled(List<Address> configServers, Duration limit) {
+        try (GrpcCalls calls = new GrpcCalls(RequiredCluster.ANY, limit)) {
+            return new ShardedStatusQuery(configServers, calls).awaitSettled(() -> {});
         }
-        return query(configServers, group -> true);
+    }
+
+    /** Like the other method, within the time limit of the calls. {@code prepare} runs before each round of them. */
+    public ClusterStatus awaitSettled(Runnable prepare) {
+        ClusterStatus last = calls.poll(
+                () -> {
+                    prepare.run();
+                    return poll();
+                },
+                ClusterStatus::isSettled);
+        return last.isHealthy() || calls.isUndecided() ? last : query();
     }
 
     /**
      * Leaves out the buckets of each group that is not healthy. On a slow machine, counting their keys can take so long
      * that the group elects another leader. If that happened at each poll, no follower could finish a snapshot.
      */
-    static ClusterStatus poll(List<Address> configServers) {
-        return query(configServers, StatusQuery.GroupStatus::isHealthy);
+    ClusterStatus poll() {
+        return query(StatusQuery.GroupStatus::isHealthy);
     }
 
-    /** Queries all servers; servers that do not reply within a few seconds count as unreachable. */
-    private static ClusterStatus query(List<Address> configServers, Predicate<StatusQuery.GroupStatus> needsBuckets) {
-        Config config = queryConfig(configServers);
-        Map<Long, ShardGroupStatus> groups = new TreeMap<>();
-        if (config != null) {
-            CurrentMembers members = CurrentMembers.knownTo(configServers);
-            members.in(config)
-                    .groups()
-                    .forEach((gid, servers) -> groups.put(gid, queryGroup(gid, servers, needsBuckets)));
-            StuckTransfers stuck = new StuckTransfers(
-                    Map.copyOf(groups),
-                    version -> Optional.ofNullable(queryConfig(configServers, version))
-                            .map(members::in),
-                    (gid, servers) -> queryGroup(gid, servers, needsBuckets));
-            groups.replaceAll((gid, group) -> new ShardGroupStatus(
-                    group.servers().withProblems(stuck.problemsOf(gid)), group.configVersion(), group.buckets()));
+    /** Queries all servers once. */
+    public ClusterStatus query() {
+        return query(group -> true);
+    }
+
+    private ClusterStatus query(Predicate<StatusQuery.GroupStatus> needsBuckets) {
+        StatusQuery.GroupStatus status = StatusQuery.examine(StatusQuery.allMembers(configServers, calls), calls);
+        if (status.leader() == null) {
+            return new ClusterStatus(status, null, Map.of());
         }
-        StatusQuery.GroupStatus status = StatusQuery.examine(StatusQuery.allMembers(configServers));
-        return new ClusterStatus(
-                config == null ? status : status.withProblems(findBucketsOfFormerGroups(configServers, config)),
-                config,
-                groups);
+        Config config = queryConfig(ConfigCommands.LATEST).orElse(null);
+        if (config == null) {
+            return new ClusterStatus(
+                    status.withProblems(List.of(Text.format("cluster.configuration-is-late"))), null, Map.of());
+        }
+        Map<Long, ShardGroupStatus> groups = new TreeMap<>();
+        CurrentMembers members = CurrentMembers.knownTo(configServers, calls);
+        members.in(config).groups().forEach((gid, servers) -> groups.put(gid, queryGroup(gid, servers, needsBuckets)));
+        StuckTransfers stuck = new StuckTransfers(
+                Map.copyOf(groups),
+                version -> queryConfig(version).map(members::in),
+                (gid, servers) -> queryGroup(gid, servers, needsBuckets));
+        groups.replaceAll((gid, group) -> new ShardGroupStatus(
+                group.servers().withProblems(stuck.problemsOf(gid)), group.configVersion(), group.buckets()));
+        return new ClusterStatus(status.withProblems(findBucketsOfFormerGroups(config)), config, groups);
     }
 
     /** A bucket without an owner stays with its last one. Scripts delete a group's directories when the status is good. */
-    private static List<String> findBucketsOfFormerGroups(List<Address> configServers, Config latest) {
+    private List<String> findBucketsOfFormerGroups(Config latest) {
         Set<Integer> ownerless = IntStream.range(0, latest.buckets().size())
                 .filter(bucket -> latest.buckets().get(bucket) == Config.UNASSIGNED)
                 .boxed()
                 .collect(Collectors.toCollection(TreeSet::new));
         Map<Long, Set<Integer>> byLastOwner = new TreeMap<>();
         for (long version = latest.version() - 1; version > 0 && !ownerless.isEmpty(); version--) {
-            Config earlier = queryConfig(configServers, version);
+            Config earlier = queryConfig(version).orElse(null);
             if (earlier == null) {
-                return List.of(Text.format("cluster.configuration-unknown"));
+                return List.of(Text.format("cluster.configuration-is-late"));
             }
             for (int bucket : List.copyOf(ownerless)) {
                 long gid = earlier.buckets().get(bucket);
@@ -208,32 +262,32 @@ public final class ShardedStatusQuery {
                 .toList();
     }
 
-    /** Like {@link #queryConfig(List)}, with the {@link CurrentMembers} of the groups. */
-    static Config queryConfigWithCurrentMembers(List<Address> configServers) {
-        Config config = queryConfig(configServers);
-        return config == null ? null : CurrentMembers.knownTo(configServers).in(config);
+    /** The latest configuration with the {@link CurrentMembers} of its groups; empty if no config server returns it. */
+    Optional<Config> latestWithCurrentMembers() {
+        return queryConfig(ConfigCommands.LATEST)
+                .map(config -> CurrentMembers.knownTo(configServers, calls).in(config));
     }
 
-    /** The latest configuration; null if the config servers do not reply within a few seconds. */
-    private static Config queryConfig(List<Address> configServers) {
-        return queryConfig(configServers, ConfigCommands.LATEST);
-    }
-
-    private static Config queryConfig(List<Address> configServers, long version) {
-        try (BlockingConfigClient client = BlockingConfigClient.open(configServers, TIMEOUT)) {
-            ConfigResult result = client.execute(ConfigCommands.query(version));
-            return result instanceof ConfigResult.Found found ? found.config() : null;
+    private Optional<Config> queryConfig(long version) {
+        Destination cluster = new Destination(configServers, true, calls.cluster());
+        try (BlockingConfigClient client = BlockingConfigClient.open(cluster, calls.patience())) {
+            return Optional.of(client.query(version));
+        } catch (IncompleteException e) {
+            calls.noteUndecided();
+            return Optional.empty();
         }
     }
 
     /** Queries the servers of one group. */
     public static ShardGroupStatus queryGroup(long gid, List<Address> servers) {
-        return queryGroup(gid, servers, group -> true);
+        try (GrpcCalls calls = new GrpcCalls()) {
+            return new ShardedStatusQuery(List.of(), calls).queryGroup(gid, servers, group -> true);
+        }
     }
 
-    private static ShardGroupStatus queryGroup(
+    private ShardGroupStatus queryGroup(
             long gid, List<Address> servers, Predicate<StatusQuery.GroupStatus> needsBuckets) {
-        StatusQuery.GroupStatus examined = StatusQuery.examine(servers);
+        StatusQuery.GroupStatus examined = StatusQuery.examine(servers, calls);
         Optional<String> wrongAddresses = examined.servers().stream().anyMatch(StatusQuery.ServerStatus::reachable)
                 ? ChangeCheck.findOtherServer(gid, examined.servers())
                 : Optional.of(Text.format("cluster.group-does-not-answer", gid, Addresses.format(servers)));
@@ -250,28 +304,18 @@ public final class ShardedStatusQuery {
                         .findFirst());
         return serverToQuery
                 .filter(server -> needsBuckets.test(status))
-                .flatMap(server -> Channels.open(new Address(server)))
-                .map(channel -> queryBuckets(status, channel))
+                .map(server -> queryBuckets(status, new Address(server)))
                 .orElseGet(() -> new ShardGroupStatus(status, null, List.of()));
     }
 
-    private static ShardGroupStatus queryBuckets(StatusQuery.GroupStatus group, ManagedChannel channel) {
-        try {
-            List<BucketInfo> buckets = new ArrayList<>();
-            StatusReply reply;
-            int from = 0;
-            do {
-                reply = ShardKvServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                        .status(StatusRequest.newBuilder().setFirstBucket(from).build());
-                reply.getBucketsList().stream().map(BucketInfo::of).forEach(buckets::add);
-                from = reply.getNextBucket();
-            } while (from > 0);
-            return new ShardGroupStatus(group, reply.getConfigVersion(), buckets);
-        } catch (StatusRuntimeException e) {
-            return new ShardGroupStatus(group, null, List.of()); // any error counts as "no reply"
-        } finally {
-            channel.shutdownNow();
-        }
+    private ShardGroupStatus queryBuckets(StatusQuery.GroupStatus group, Address server) {
+        return new GroupClient(List.of(server), calls)
+                .bucketsOf(server)
+                .map(reply -> new ShardGroupStatus(
+                        group,
+                        reply.getConfigVersion(),
+                        reply.getBucketsList().stream().map(BucketInfo::of).toList()))
+                .orElseGet(() -> new ShardGroupStatus(
+                        group.withProblems(GroupProblems.ofConnection(server, calls)), null, List.of()));
     }
 }

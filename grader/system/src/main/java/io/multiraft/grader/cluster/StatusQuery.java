@@ -4,37 +4,22 @@ package io.multiraft.grader.cluster;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.google.common.util.concurrent.Futures;
-import com.google.common.util.concurrent.ListenableFuture;
-import io.grpc.ManagedChannel;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.host.rpc.StatusRequest;
 import io.multiraft.host.rpc.StatusServiceGrpc;
-import io.multiraft.host.transport.Channels;
 import io.multiraft.node.Address;
-import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Queries the status of servers. */
 public final class StatusQuery {
-    private static final int TIMEOUT_MILLIS = 5_000;
-
-    /** A server that needs longer to apply the committed entries is reported. */
-    private static final Duration CATCH_UP_TIME = Duration.ofSeconds(3);
-
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-
     private StatusQuery() {}
 
     /**
@@ -170,36 +155,37 @@ public final class StatusQuery {
     }
 
     /** All servers of the group, if {@code given} are only some or former ones and one replies; otherwise {@code given}. */
-    public static List<Address> allMembers(List<Address> given) {
-        List<Address> named = CurrentMembers.of(given);
-        return query(named).servers().stream()
+    public static List<Address> allMembers(List<Address> given, GrpcCalls calls) {
+        List<Address> named = CurrentMembers.of(given, calls);
+        return query(named, calls).servers().stream()
                 .filter(server -> server.reachable() && server.members().size() > named.size())
                 .findFirst()
                 .map(server -> server.members().stream().map(Address::new).toList())
                 .orElse(named);
     }
 
-    /**
-     * Like {@link #query}, but for the {@link CurrentMembers}. Also watches servers that lag, for up to a few seconds,
-     * to see if they catch up.
-     */
-    public static GroupStatus examine(List<Address> servers) {
-        GroupStatus group = query(CurrentMembers.of(servers));
+    /** Like {@link #query}, but for the {@link CurrentMembers}. Also watches servers that lag, to see if they catch up. */
+    public static GroupStatus examine(List<Address> servers, GrpcCalls calls) {
+        GroupStatus group = query(CurrentMembers.of(servers, calls), calls);
+        if (group.leader() == null && GroupProblems.hasMajority(group.servers(), /* hasLeader= */ false)) {
+            calls.noteUndecided(); // an election may be in progress
+        }
         Optional<ServerStatus> leader = group.servers().stream()
                 .filter(server -> server.address().equals(group.leader()))
                 .findFirst();
-        return leader.map(found -> watchLagging(found, group.servers())).orElse(group);
+        return leader.map(found -> watchLagging(found, group.servers(), calls)).orElse(group);
     }
 
-    private static GroupStatus watchLagging(ServerStatus leader, List<ServerStatus> before) {
+    private static GroupStatus watchLagging(ServerStatus leader, List<ServerStatus> before, GrpcCalls calls) {
         List<ServerStatus> now = new ArrayList<>(before);
-        long deadline = System.nanoTime() + CATCH_UP_TIME.toNanos();
-        while (now.stream().anyMatch(server -> GroupProblems.lags(leader, server))
-                && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        BooleanSupplier haveCaughtUp = () -> {
             now.replaceAll(server -> GroupProblems.lags(leader, server)
-                    ? query(List.of(new Address(server.address()))).servers().get(0)
+                    ? ask(new Address(server.address()), calls).join()
                     : server);
+            return now.stream().noneMatch(server -> GroupProblems.lags(leader, server));
+        };
+        if (!calls.repeatUntil(haveCaughtUp, calls.patience())) {
+            calls.noteUndecided();
         }
         return GroupStatus.of(now)
                 .withProblems(IntStream.range(0, now.size())
@@ -210,33 +196,20 @@ public final class StatusQuery {
 
     /** Queries all {@code servers} at once; those that do not reply within a few seconds count as unreachable. */
     public static GroupStatus query(List<Address> servers) {
-        List<Optional<ManagedChannel>> channels =
-                servers.stream().map(Channels::open).toList();
-        List<ListenableFuture<StatusReply>> replies = channels.stream()
-                .map(each -> each.map(StatusQuery::askForStatus)
-                        .orElseGet(() -> Futures.immediateFailedFuture(new UnknownHostException())))
-                .toList();
-        List<ServerStatus> statuses = IntStream.range(0, servers.size())
-                .mapToObj(i -> awaitStatus(servers.get(i), replies.get(i)))
-                .toList();
-        channels.forEach(each -> each.ifPresent(ManagedChannel::shutdownNow));
-        return GroupStatus.of(statuses);
-    }
-
-    static ListenableFuture<StatusReply> askForStatus(ManagedChannel channel) {
-        return StatusServiceGrpc.newFutureStub(channel)
-                .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .status(StatusRequest.getDefaultInstance());
-    }
-
-    private static ServerStatus awaitStatus(Address server, Future<StatusReply> reply) {
-        try {
-            return ServerStatus.of(server, reply.get());
-        } catch (ExecutionException e) {
-            return ServerStatus.unreachable(server, GroupProblems.ofConnection(server, e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return ServerStatus.unreachable(server, List.of());
+        try (GrpcCalls calls = new GrpcCalls()) {
+            return query(servers, calls);
         }
+    }
+
+    static GroupStatus query(List<Address> servers, GrpcCalls calls) {
+        List<CompletableFuture<ServerStatus>> replies =
+                servers.stream().map(server -> ask(server, calls)).toList();
+        return GroupStatus.of(replies.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static CompletableFuture<ServerStatus> ask(Address server, GrpcCalls calls) {
+        return calls.call(server, StatusServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
+                .thenApply(reply -> reply.map(status -> ServerStatus.of(server, status))
+                        .orElseGet(() -> ServerStatus.unreachable(server, GroupProblems.ofConnection(server, calls))));
     }
 }

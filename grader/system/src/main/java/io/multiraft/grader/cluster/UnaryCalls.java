@@ -9,9 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** The network and the clock, as a {@link GroupClient} and a {@link GroupAdmin} need them. */
-interface UnaryCalls extends AutoCloseable {
-    /** A call without a reply ends after this time. */
+public interface UnaryCalls extends AutoCloseable {
+    /** The {@link #patience} until a reply has been late. */
     Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** A call without a reply ends after this time. */
+    default Duration patience() {
+        return TIMEOUT;
+    }
 
     /** Calls {@code method}. Any error counts as "no reply", and gives an empty result. */
     <Q, R> CompletableFuture<Optional<R>> call(Address server, MethodDescriptor<Q, R> method, Q request);

@@ -16,10 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Where the lines of an export go. */
 public sealed interface ExportTarget extends Closeable {
@@ -118,15 +116,10 @@ public sealed interface ExportTarget extends Closeable {
      */
     record AtomicFile(Path file, Path temporary, FileChannel channel) implements ExportTarget {
         private static AtomicFile create(Path file) throws IOException {
-            Path temporary = Path.of(
-                    file + "." + Integer.toHexString(ThreadLocalRandom.current().nextInt()) + ".tmp");
-            FileChannel channel = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            // only its owner can read a temporary file
+            Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), file.getFileName() + ".", ".tmp");
             temporary.toFile().deleteOnExit();
-            if (Files.exists(file)
-                    && Files.getFileStore(file).supportsFileAttributeView(PosixFileAttributeView.class)) {
-                Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(file));
-            }
-            return new AtomicFile(file, temporary, channel);
+            return new AtomicFile(file, temporary, FileChannel.open(temporary, StandardOpenOption.WRITE));
         }
 
         @Override

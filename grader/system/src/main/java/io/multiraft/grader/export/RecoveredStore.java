@@ -5,11 +5,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.rpc.ConfigRecord;
 import io.multiraft.grader.cluster.BucketNumbers;
+import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.listing.KeyLister;
 import io.multiraft.grader.listing.ListingStore;
 import io.multiraft.grader.listing.LostValues;
-import io.multiraft.grader.listing.ScratchState;
 import io.multiraft.grader.listing.UnfinishedTransactions;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.text.Text;
@@ -314,7 +314,7 @@ final class RecoveredStore {
             if (reply.getError() != TransferError.OK) {
                 throw new IncompleteException(Text.format("export.pull-refused", bucket, reply.getError()));
             }
-            State chunk = new ScratchState();
+            State chunk = new MemoryState();
             reply.getChunk().getRecordsList().forEach(record -> chunk.put(record.getKey(), record.getValue()));
             gaps.addAll(gapsOf(bucket, UnfinishedTransactions.ofPages(cursor -> TxnStore.leftoversOf(chunk, cursor))));
             State values = TxnStore.valuesOf(chunk);

@@ -3,7 +3,7 @@ package io.multiraft.grader.export;
 
 import com.google.protobuf.TextFormat;
 import io.multiraft.grader.cluster.CannotRunException;
-import io.multiraft.grader.cluster.CodeAuthors;
+import io.multiraft.grader.cluster.CodeRecord;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.export.RecoveredStore.Condition;
 import io.multiraft.grader.files.TemporaryFolder;
@@ -15,14 +15,12 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.host.server.GroupPosition;
-import io.multiraft.host.storage.CodeRecord;
 import io.multiraft.host.storage.Damage;
 import io.multiraft.host.storage.DataDirectoryException;
 import io.multiraft.host.storage.DirectoryCopy;
 import io.multiraft.host.storage.IdentityRecord;
 import io.multiraft.host.storage.LevelDbStorage;
 import io.multiraft.host.storage.NodeIdentity;
-import io.multiraft.host.storage.OtherCodeException;
 import io.multiraft.host.storage.StorageException;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.node.Address;
@@ -37,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -68,7 +67,7 @@ public final class StoppedServer implements KeySource {
      * @throws CannotRunException if it is in use, belongs to a server without keys, or was written by other code
      */
     public static StoppedServer open(
-            Path directory, Function<List<Layer>, Implementations> code, Consumer<String> notices) {
+            Path directory, BiFunction<CodeRecord, List<Layer>, Implementations> code, Consumer<String> notices) {
         StoppedServer server = new StoppedServer(directory);
         Runtime.getRuntime().addShutdownHook(server.cleanupAtExit);
         try {
@@ -83,7 +82,7 @@ public final class StoppedServer implements KeySource {
         }
     }
 
-    private void recover(Function<List<Layer>, Implementations> code, Consumer<String> notices) {
+    private void recover(BiFunction<CodeRecord, List<Layer>, Implementations> code, Consumer<String> notices) {
         NodeIdentity owner = createCopy();
         boolean isSharded = owner.kind().equals(ShardLayers.KIND);
         if (!isSharded && !owner.kind().equals(KvLayers.KIND)) {
@@ -108,13 +107,9 @@ public final class StoppedServer implements KeySource {
                 : OptionalLong.empty();
         Identity identity = IdentityRecord.readOrCreate(storage.get());
         GroupPosition position = positionOf(identity);
-        Implementations loaded = code.apply(isSharded ? ProcessLayers.SHARD_SERVER : ProcessLayers.KV_SERVER);
-        try {
-            CodeRecord.require(identity, CodeAuthors.of(owner.kind(), loaded));
-        } catch (OtherCodeException e) {
-            throw new CannotRunException(
-                    CodeAuthors.describeMismatch(directory, e.needed()).shown(), e);
-        }
+        Implementations loaded = code.apply(
+                CodeRecord.of(copy, owner, storage.get()),
+                isSharded ? ProcessLayers.SHARD_SERVER : ProcessLayers.KV_SERVER);
         Function<Condition, RecoveredStore> run =
                 condition -> new RecoveredStore(storage.get(), position, gid, loaded, condition, notices);
         store = damages.isEmpty() ? run.apply(Condition.INTACT) : recoverDamaged(run);

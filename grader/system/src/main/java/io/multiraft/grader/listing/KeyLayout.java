@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvStoreFactory;
@@ -66,7 +67,7 @@ record KeyLayout(ByteString prefix, ByteString suffix, Set<ByteString> ownRecord
 
     private static Set<ByteString> recordsAfter(
             Application<KvCommand> store, ByteString key, ByteString value, Operation... operations) {
-        State state = new ScratchState();
+        State state = new MemoryState();
         store.stateReplaced(state);
         for (Operation operation : operations) {
             store.execute(KvCommands.command(operation, key, value), state);

@@ -5,7 +5,6 @@ import com.google.common.base.Stopwatch;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.listing.UnfinishedTransactions;
@@ -14,7 +13,6 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.node.Address;
@@ -24,15 +22,10 @@ import io.multiraft.txn.TxnResult;
 import io.multiraft.txn.layer.NoTransactions;
 import io.multiraft.txn.layer.TxnClient;
 import io.multiraft.txn.layer.TxnCommands;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,12 +52,10 @@ final class Bank implements AutoCloseable {
 
     private final long seed;
     private final List<String> accounts;
-    private final ClientHost<CrashingTxnClient> clients;
-    private final List<Thread> threads = new ArrayList<>();
+    private final LiveClients<CrashingTxnClient> clients;
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final AtomicLong transfers = new AtomicLong();
     private final AtomicLong possiblyCommitted = new AtomicLong();
-    private volatile boolean stopped;
 
     /** Creates the clients, which send nothing yet. */
     Bank(Supplier<TxnClient> newClient, long seed) {
@@ -72,10 +63,8 @@ final class Bank implements AutoCloseable {
         this.accounts = IntStream.range(0, ACCOUNTS)
                 .mapToObj(number -> "bank/" + seed + "/" + number)
                 .toList();
-        List<CrashingTxnClient> all = Stream.generate(() -> new CrashingTxnClient(newClient))
-                .limit(CLIENTS)
-                .toList();
-        this.clients = FileAccess.unchecked(() -> ClientHost.open(new Address(Links.CLIENTS), all));
+        this.clients = new LiveClients<>(
+                "Bank client", new Address(Links.CLIENTS), CLIENTS, () -> new CrashingTxnClient(newClient));
         Stream.of("committed", "condition-failed", "aborted", "unknown", "crashed", "audits")
                 .forEach(kind -> counts.put(kind, 0L));
     }
@@ -107,37 +96,25 @@ final class Bank implements AutoCloseable {
     void start(Consumer<Violation> onViolation) {
         for (int number = 0; number < CLIENTS; number++) {
             int client = number;
-            Thread thread = new Thread(() -> runClient(client, onViolation), "bank client " + client);
-            thread.setDaemon(true);
-            threads.add(thread);
-            thread.start();
+            SimRandom random = SimRandom.of(seed, RANDOM_STREAM, client);
+            clients.repeat(() -> act(client, random), onViolation);
         }
     }
 
-    private void runClient(int client, Consumer<Violation> onViolation) {
-        SimRandom random = SimRandom.of(seed, RANDOM_STREAM, client);
-        try {
-            while (!stopped) {
-                if (random.chancePermille(AUDIT_PERMILLE)) {
-                    audit(client);
-                } else {
-                    int from = random.nextInt(ACCOUNTS);
-                    int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
-                    boolean crashes = transfers.getAndIncrement() % TRANSFERS_PER_CRASH == CLIENTS;
-                    transfer(
-                            client, from, to, crashes ? 1 + random.nextInt(LAST_CRASH_POINT) : CrashingTxnClient.NEVER);
-                }
-                Thread.sleep(random.nextInt(MAX_THINK_MILLIS));
-            }
-        } catch (Violation e) {
-            onViolation.accept(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the run is over
+    private void act(int client, SimRandom random) throws InterruptedException {
+        if (random.chancePermille(AUDIT_PERMILLE)) {
+            audit(client);
+        } else {
+            int from = random.nextInt(ACCOUNTS);
+            int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
+            boolean crashes = transfers.getAndIncrement() % TRANSFERS_PER_CRASH == CLIENTS;
+            transfer(client, from, to, crashes ? 1 + random.nextInt(LAST_CRASH_POINT) : CrashingTxnClient.NEVER);
         }
+        Thread.sleep(random.nextInt(MAX_THINK_MILLIS));
     }
 
     /** Reads two accounts. Then moves a third of the first balance, on condition that neither has changed. */
-    void transfer(int client, int from, int to, int crashAtReply) throws InterruptedException {
+    void transfer(int client, int from, int to, int crashAtReply) {
         Optional<List<BankAccount>> both = read(client, List.of(accounts.get(from), accounts.get(to)));
         if (both.isEmpty()) {
             return;
@@ -166,7 +143,7 @@ final class Bank implements AutoCloseable {
     }
 
     /** Returns whether the accounts could be read. */
-    private boolean audit(int client) throws InterruptedException {
+    private boolean audit(int client) {
         long committedBefore = counts().get("committed");
         Optional<List<BankAccount>> all = read(client, accounts);
         if (all.isPresent()) {
@@ -176,7 +153,7 @@ final class Bank implements AutoCloseable {
         return all.isPresent();
     }
 
-    private Optional<List<BankAccount>> read(int client, List<String> keys) throws InterruptedException {
+    private Optional<List<BankAccount>> read(int client, List<String> keys) {
         Transaction reads = Transaction.EMPTY;
         for (String key : keys) {
             reads = reads.get(key);
@@ -195,31 +172,18 @@ final class Bank implements AutoCloseable {
         return Optional.of(texts.stream().map(BankAccount::parse).toList());
     }
 
-    private TxnResult execute(int client, Transaction transaction) throws InterruptedException {
+    private TxnResult execute(int client, Transaction transaction) {
         return execute(client, transaction, CrashingTxnClient.NEVER).orElseThrow();
     }
 
-    private Optional<TxnResult> execute(int client, Transaction transaction, int crashAtReply)
-            throws InterruptedException {
-        Future<Optional<TxnResult>> result =
-                clients.call(client, (node, onResult) -> node.execute(transaction, crashAtReply, onResult));
-        try {
-            return result.get(LiveRun.TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw KvClients.crashOf("A client of the bank", e);
-        } catch (TimeoutException e) {
-            throw new Violation(
-                    Property.LIVENESS,
-                    "A client of the bank has neither a result nor given up after " + LiveRun.TIMEOUT_SECONDS + " s.");
-        }
+    private Optional<TxnResult> execute(int client, Transaction transaction, int crashAtReply) {
+        return clients.call(
+                client, LiveRun.TIMEOUT_SECONDS, (node, onResult) -> node.execute(transaction, crashAtReply, onResult));
     }
 
     /** Begins no more transfers, and waits for those in progress. */
     void stop() throws InterruptedException {
-        stopped = true;
-        for (Thread thread : threads) {
-            thread.join();
-        }
+        clients.stop();
     }
 
     /**
@@ -274,8 +238,7 @@ final class Bank implements AutoCloseable {
 
     @Override
     public void close() {
-        stopped = true;
-        threads.forEach(Thread::interrupt);
+
         clients.close();
     }
 }

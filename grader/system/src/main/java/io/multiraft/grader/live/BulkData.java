@@ -2,13 +2,10 @@
 package io.multiraft.grader.live;
 
 import com.google.common.hash.Hashing;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvCommands;
@@ -20,16 +17,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Fills the store, and keeps changing the data during the faults. Each key belongs to one client, which waits for every
@@ -58,16 +47,8 @@ final class BulkData implements AutoCloseable {
     private final int keysPerClient;
     private final int[] puts;
     private final int[] appends;
-    private final ClientHost<KvClient> clients;
-    private final ExecutorService threads = Executors.newFixedThreadPool(
-            CLIENTS,
-            new ThreadFactoryBuilder()
-                    .setNameFormat("bulk client %d")
-                    .setDaemon(true)
-                    .build());
+    private final LiveClients<KvClient> clients;
     private final HistoryRecorder recorder;
-    private CompletableFuture<Void> changes = CompletableFuture.completedFuture(null);
-    private volatile boolean isChanging;
 
     BulkData(LiveSystem system, LiveSetup setup, HistoryRecorder recorder) {
         this.seed = setup.seed();
@@ -77,10 +58,8 @@ final class BulkData implements AutoCloseable {
         appends = new int[puts.length];
         KvClientOptions options = new KvClientOptions(
                 Duration.ofSeconds(1), Duration.ofMillis(200), Duration.ofSeconds(LiveRun.TIMEOUT_SECONDS));
-        List<KvClient> all = Stream.generate(() -> system.createClient(options))
-                .limit(CLIENTS)
-                .toList();
-        clients = FileAccess.unchecked(() -> ClientHost.open(new Address("bulk-clients"), all));
+        clients = new LiveClients<>(
+                "Bulk client", new Address("bulk-clients"), CLIENTS, () -> system.createClient(options));
     }
 
     int keyCount() {
@@ -94,21 +73,21 @@ final class BulkData implements AutoCloseable {
 
     /** Begins to read and change random keys. */
     void startChanges() {
-        isChanging = true;
-        changes = inEachClient(client -> {
+        IntStream.range(0, CLIENTS).forEach(client -> {
             SimRandom random = SimRandom.of(seed, RANDOM_STREAM, client);
-            while (isChanging) {
-                int skewed = random.nextInt(1 + random.nextInt(keysPerClient));
-                perform(OPERATIONS.get(random.nextInt(OPERATIONS.size())), skewed * CLIENTS + client);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_THINK_MILLIS)));
-            }
+            clients.repeat(() -> change(client, random), recorder::reportViolation);
         });
+    }
+
+    private void change(int client, SimRandom random) throws InterruptedException {
+        int skewed = random.nextInt(1 + random.nextInt(keysPerClient));
+        perform(OPERATIONS.get(random.nextInt(OPERATIONS.size())), skewed * CLIENTS + client);
+        Thread.sleep(random.nextInt(MAX_THINK_MILLIS));
     }
 
     /** Ends the changes, and reads all keys; throws a {@link Violation} if one has a wrong value. */
     void stopAndVerify() throws InterruptedException {
-        isChanging = false;
-        await(changes);
+        clients.stop();
         forEachKey(key -> perform(Operation.GET, key));
     }
 
@@ -144,7 +123,9 @@ final class BulkData implements AutoCloseable {
 
     private void expect(KvResult expected, Operation operation, int key, ByteString value) {
         String name = "bulk/" + key;
-        KvResult result = execute(key % CLIENTS, KvCommands.command(operation, ByteString.copyFromUtf8(name), value));
+        KvCommand command = KvCommands.command(operation, ByteString.copyFromUtf8(name), value);
+        KvResult result = clients.call(
+                key % CLIENTS, 2 * LiveRun.TIMEOUT_SECONDS, (client, onResult) -> client.execute(command, onResult));
         if (result instanceof KvResult.GaveUp gaveUp) {
             throw new Violation(
                     Property.LIVENESS, "The " + operation + " of " + name + " has no result: " + gaveUp.reason());
@@ -164,56 +145,22 @@ final class BulkData implements AutoCloseable {
         return result.getClass().getSimpleName();
     }
 
-    private KvResult execute(int number, KvCommand command) {
-        try {
-            return clients.<KvResult>call(number, (client, onResult) -> client.execute(command, onResult))
-                    .get();
-        } catch (ExecutionException e) {
-            throw KvClients.crashOf("Bulk client " + number, e);
-        } catch (InterruptedException e) {
-            throw new CancellationException("the run is over");
-        }
-    }
-
     private void forEachKey(IntConsumer action) throws InterruptedException {
-        await(inEachClient(client -> {
-            for (int key = client; key < keyCount() && recorder.violation().isEmpty(); key += CLIENTS) {
-                action.accept(key);
-            }
-        }));
+        IntStream.range(0, CLIENTS)
+                .forEach(client -> clients.start(() -> forEachKeyOf(client, action), recorder::reportViolation));
+        clients.stop();
+        recorder.requireNoViolation();
     }
 
-    private CompletableFuture<Void> inEachClient(IntConsumer work) {
-        return CompletableFuture.allOf(IntStream.range(0, CLIENTS)
-                .mapToObj(client -> CompletableFuture.runAsync(() -> runAndReport(work, client), threads))
-                .toArray(CompletableFuture<?>[]::new));
-    }
-
-    private void runAndReport(IntConsumer work, int client) {
-        try {
-            work.accept(client);
-        } catch (Violation e) {
-            if (!threads.isShutdown()) {
-                recorder.reportViolation(e);
-            }
-        }
-    }
-
-    private void await(CompletableFuture<Void> work) throws InterruptedException {
-        try {
-            work.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
-        if (recorder.violation().isPresent()) {
-            throw recorder.violation().get();
+    private void forEachKeyOf(int client, IntConsumer action) {
+        for (int key = client; key < keyCount() && recorder.violation().isEmpty(); key += CLIENTS) {
+            action.accept(key);
         }
     }
 
     @Override
     public void close() {
-        isChanging = false;
-        threads.shutdownNow();
+
         clients.close();
     }
 }

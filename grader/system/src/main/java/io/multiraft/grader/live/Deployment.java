@@ -5,7 +5,6 @@ import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * All servers of the system under test, in groups, and the network links that connect them to each other and to the
@@ -18,12 +17,14 @@ final class Deployment implements AutoCloseable {
     /**
      * Creates all servers, without starting them.
      *
-     * @param groups names of all servers that each group will ever have, by the name of the group; the iteration order must be the same
-     *     in each run
+     * @param groups names of all servers that each group will ever have, by the name of the group; the config servers come first
      */
     Deployment(Map<String, List<String>> groups, ServerProcessFactory factory) {
         links = new Links(groups.values().stream().flatMap(List::stream).toList());
-        groups.forEach((name, servers) -> this.groups.add(new ProcessGroup(name, servers, links, factory)));
+        List<String> configServers =
+                LiveSystem.firstServers(groups.values().iterator().next());
+        groups.forEach(
+                (name, servers) -> this.groups.add(new ProcessGroup(name, servers, configServers, links, factory)));
     }
 
     /** The network links. */
@@ -58,36 +59,32 @@ final class Deployment implements AutoCloseable {
                 .toList();
     }
 
-    /** Waits for all servers like {@link #awaitReady(List)}. */
-    Optional<String> awaitReady() {
-        return awaitReady(serverNames());
+    private List<ServerProcess> processes() {
+        return groups.stream()
+                .flatMap(group -> group.serverNames().stream().map(group::process))
+                .toList();
     }
 
-    /**
-     * Waits until {@code servers} are ready. Returns the error message if a server has exited instead.
-     *
-     * @throws NotReadyException if a server is still running after {@link LiveRun#TIMEOUT_SECONDS}, but not ready
-     */
-    Optional<String> awaitReady(List<String> servers) {
-        for (ProcessGroup group : groups) {
-            Optional<String> problem = group.awaitReady(
-                    group.serverNames().stream().filter(servers::contains).toList());
-            if (problem.isPresent()) {
-                return problem;
-            }
-        }
-        return Optional.empty();
+    /** Throws a {@link Violation} if a server has exited without having been killed. */
+    void requireNoExit() {
+        processes().forEach(ServerProcess::requireNoExit);
     }
 
-    /** The error message of a server that has exited without having been killed, if there is one. */
-    Optional<String> unexpectedExit() {
-        return groups.stream().flatMap(group -> group.unexpectedExit().stream()).findFirst();
-    }
-
-    /** Heals all links, resumes paused servers and restarts killed ones. */
-    void healAll() {
+    /** Heals all links, resumes or starts the servers that do not run, and waits until all are ready. */
+    void runAll() throws InterruptedException {
         links.healAll();
-        groups.forEach(ProcessGroup::healAll);
+        for (ServerProcess process : processes()) {
+            process.setPaused(false);
+            process.start();
+        }
+        awaitReady();
+    }
+
+    /** Waits for all servers; see {@link ServerProcess#awaitReady}. */
+    void awaitReady() throws InterruptedException {
+        for (ServerProcess process : processes()) {
+            process.awaitReady();
+        }
     }
 
     /** Kills all processes and closes all links. */

@@ -4,6 +4,7 @@ package io.multiraft.grader.live;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.grader.cluster.GroupAdmin;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.List;
@@ -49,33 +50,30 @@ final class GroupChange implements AutoCloseable {
     /**
      * Begins the change.
      *
-     * @return the error message of the new server, if it could not be started
+     * @throws Violation if the new server cannot be started
      * @throws GroupChangeException if the group's Raft cannot change its members
      */
-    Optional<String> begin() {
+    void begin() throws InterruptedException {
         if (fault.kind() == LiveFault.Kind.TRANSFER) {
             eventLog.append("transfer the leadership to server " + target);
             runInBackground(admin -> admin.transfer(Optional.of(addressOf(target))), "server " + target + " leads");
-            return Optional.empty();
+            return;
         }
         try (GroupAdmin admin = openAdmin()) {
             admin.requireChangeableMembers();
         }
         String successor = deployment.startNewServer(group);
-        Optional<String> problem = group.awaitReady(List.of(successor));
-        if (problem.isEmpty()) {
-            boolean losesDisk = fault.seed() % 2 == 0;
-            eventLog.append("replace server " + target + (losesDisk ? ", which is killed and loses its disk," : "")
-                    + " by " + successor);
-            if (losesDisk) {
-                group.retire(target);
-                RunFolder.delete(folder.dataDirectory(target));
-            }
-            runInBackground(
-                    admin -> admin.replace(addressOf(target), addressOf(successor)),
-                    "server " + successor + " has replaced " + target);
+        group.process(successor).awaitReady();
+        boolean losesDisk = fault.seed() % 2 == 0;
+        eventLog.append("replace server " + target + (losesDisk ? ", which is killed and loses its disk," : "") + " by "
+                + successor);
+        if (losesDisk) {
+            group.retire(target);
+            FileAccess.deleteFolder(folder.dataDirectory(target));
         }
-        return problem;
+        runInBackground(
+                admin -> admin.replace(addressOf(target), addressOf(successor)),
+                "server " + successor + " has replaced " + target);
     }
 
     private void runInBackground(Consumer<GroupAdmin> change, String success) {
@@ -100,14 +98,14 @@ final class GroupChange implements AutoCloseable {
     /**
      * Waits for the end of the change, or until {@code stop} is counted down. Then stops a replaced server.
      *
-     * @return the error message of a server that has exited by itself, if there is one
+     * @throws Violation if a server has exited by itself
      * @throws GroupChangeException if the change has failed
      */
-    Optional<String> finish(CountDownLatch stop) throws InterruptedException {
+    void finish(CountDownLatch stop) throws InterruptedException {
         while (!result.isDone()) {
-            Optional<String> exit = deployment.unexpectedExit();
-            if (exit.isPresent() || stop.await(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-                return exit;
+            deployment.requireNoExit();
+            if (stop.await(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+                return;
             }
         }
         try {
@@ -119,7 +117,6 @@ final class GroupChange implements AutoCloseable {
         if (fault.kind() == LiveFault.Kind.REPLACE) {
             group.retire(target);
         }
-        return Optional.empty();
     }
 
     @Override

@@ -125,4 +125,11 @@ final class HistoryRecorder {
     synchronized long longestUnavailabilityStartMicros() {
         return longestGapEndMicros - longestGapMicros;
     }
+
+    /** Throws the first violation that has been reported, if there is one. */
+    void requireNoViolation() {
+        if (violation().isPresent()) {
+            throw violation().get();
+        }
+    }
 }

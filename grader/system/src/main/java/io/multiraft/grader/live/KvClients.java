@@ -2,11 +2,7 @@
 package io.multiraft.grader.live;
 
 import io.multiraft.grader.check.KvHistoryChecker;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.host.server.ClientHost;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvCommands;
@@ -14,18 +10,7 @@ import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.IntStream;
 
 /**
  * Clients that send random commands to a few keys, each in its own thread and one command at a time. The keys change
@@ -54,9 +39,7 @@ final class KvClients implements AutoCloseable {
     private final EventLog eventLog;
     private final long seed;
     private final int keyCount;
-    private final ClientHost<KvClient> clients;
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean stopped;
+    private final LiveClients<KvClient> clients;
 
     /** Creates the clients of {@code system}, which send nothing yet. */
     KvClients(LiveSystem system, long seed, HistoryRecorder recorder, EventLog eventLog) {
@@ -65,88 +48,52 @@ final class KvClients implements AutoCloseable {
         this.seed = seed;
         this.keyCount = system.keyCount();
         KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(COMMAND_TIMEOUT);
-        List<KvClient> all = IntStream.rangeClosed(0, COUNT)
-                .mapToObj(number -> system.createClient(options))
-                .toList();
-        try {
-            clients = ClientHost.open(new Address(Links.CLIENTS), all);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        clients =
+                new LiveClients<>("Client", new Address(Links.CLIENTS), COUNT + 1, () -> system.createClient(options));
     }
 
     /** Starts to send commands. */
     void start() {
         for (int number = 1; number <= COUNT; number++) {
-            ClientLoop loop = new ClientLoop(number);
-            Thread thread = new Thread(loop::run, "client " + number);
-            thread.setDaemon(true);
-            threads.add(thread);
-            thread.start();
+            clients.repeat(new ClientLoop(number), recorder::reportViolation);
         }
     }
 
     /** Sends no more commands, and waits until all clients have a result or have given up. */
     void stop() throws InterruptedException {
-        stopped = true;
-        for (Thread thread : threads) {
-            thread.join();
-        }
+        clients.stop();
     }
 
-    /** Reads a key with the additional client; empty if this client has given up or failed. */
-    Optional<KvResult> read(String key) {
-        return execute(ADDITIONAL_CLIENT, KvCommands.command(Operation.GET, key, ""))
-                .filter(result -> !(result instanceof KvResult.GaveUp));
+    /** Reads a key with the additional client, and returns whether there is a result. */
+    boolean read(String key) {
+        return !(execute(ADDITIONAL_CLIENT, KvCommands.command(Operation.GET, key, "")) instanceof KvResult.GaveUp);
     }
 
-    private Optional<KvResult> execute(int number, KvCommand command) {
+    private KvResult execute(int number, KvCommand command) {
         int operation = recorder.recordCall(number, command);
-        Optional<KvResult> result = send(number, command);
-        result.ifPresent(found -> recorder.recordReturn(operation, found));
+        KvResult result = send(number, command);
+        recorder.recordReturn(operation, result);
         return result;
     }
 
     /** Executes a command with the additional client, and leaves it out of the history. */
     KvResult executeUnrecorded(KvCommand command) {
-        return send(ADDITIONAL_CLIENT, command).orElse(new KvResult.GaveUp("the client has failed"));
+        return send(ADDITIONAL_CLIENT, command);
     }
 
-    private Optional<KvResult> send(int number, KvCommand command) {
-        CompletableFuture<KvResult> pendingResult =
-                clients.call(number, (client, onResult) -> client.execute(command, onResult));
-        try {
-            return Optional.of(pendingResult.get(COMMAND_TIMEOUT.toSeconds() + GRACE_PERIOD_SECONDS, TimeUnit.SECONDS));
-        } catch (ExecutionException e) {
-            recorder.reportViolation(crashOf("Client " + number, e));
-        } catch (TimeoutException e) {
-            recorder.reportViolation(new Violation(
-                    Property.LIVENESS,
-                    "Client " + number + " has to give up a command after " + COMMAND_TIMEOUT.toSeconds()
-                            + " s, but has not returned " + GRACE_PERIOD_SECONDS + " s later."));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return Optional.empty();
-    }
-
-    /** The violation for a client whose code has thrown an exception. */
-    static Violation crashOf(String client, ExecutionException failure) {
-        Throwable cause = Objects.requireNonNullElse(failure.getCause().getCause(), failure.getCause());
-        return new Violation(
-                Property.CRASH,
-                client + " has failed: " + cause + CodeUnderTest.place(List.of(cause.getStackTrace())) + ".");
+    private KvResult send(int number, KvCommand command) {
+        long limitSeconds = COMMAND_TIMEOUT.toSeconds() + GRACE_PERIOD_SECONDS;
+        return clients.call(number, limitSeconds, (client, onResult) -> client.execute(command, onResult));
     }
 
     @Override
     public void close() {
-        stopped = true;
-        threads.forEach(Thread::interrupt);
+
         clients.close();
     }
 
     /** Sends the commands of one client. */
-    private final class ClientLoop {
+    private final class ClientLoop implements LiveClients.Step {
         private final int number;
         private final SimRandom random;
         private final int readPermille;
@@ -159,14 +106,10 @@ final class KvClients implements AutoCloseable {
             this.readPermille = number % 3 == 0 ? 850 : 350;
         }
 
-        void run() {
-            try {
-                while (!stopped && execute(number, nextCommand()).isPresent()) {
-                    Thread.sleep(random.nextInt(MAX_THINK_MILLIS));
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt(); // the run is over
-            }
+        @Override
+        public void run() throws InterruptedException {
+            execute(number, nextCommand());
+            Thread.sleep(random.nextInt(MAX_THINK_MILLIS));
         }
 
         private KvCommand nextCommand() {

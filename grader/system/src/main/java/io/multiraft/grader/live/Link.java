@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
+import io.multiraft.grader.files.FileAccess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -29,21 +29,19 @@ final class Link implements AutoCloseable {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private final String name;
-    private final LinkFaults forwardFaults = new LinkFaults();
-    private final LinkFaults backwardFaults = new LinkFaults();
+    private final LinkFaults forwardFaults;
+    private final LinkFaults backwardFaults;
     private final ServerSocket listener;
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong relayedBytes = new AtomicLong();
     private volatile OptionalInt targetPort = OptionalInt.empty();
 
     /** Opens a port. There is no target yet; {@code name} appears in the names of threads. */
-    Link(String name) {
+    Link(String name, LinkFaults forwardFaults, LinkFaults backwardFaults) {
         this.name = name;
-        try {
-            listener = new ServerSocket(0, BACKLOG, LOOPBACK);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot open a port for a proxy", e);
-        }
+        this.forwardFaults = forwardFaults;
+        this.backwardFaults = backwardFaults;
+        listener = FileAccess.unchecked(() -> new ServerSocket(0, BACKLOG, LOOPBACK));
         startDaemon("accept", this::accept);
     }
 
@@ -55,16 +53,6 @@ final class Link implements AutoCloseable {
     /** Forwards new connections to {@code port} on this machine. */
     void setTargetPort(int port) {
         targetPort = OptionalInt.of(port);
-    }
-
-    /** Faults that affect requests. */
-    LinkFaults forwardFaults() {
-        return forwardFaults;
-    }
-
-    /** Faults that affect replies. */
-    LinkFaults backwardFaults() {
-        return backwardFaults;
     }
 
     /** The bytes that have passed in both directions. */
@@ -110,7 +98,8 @@ final class Link implements AutoCloseable {
         callee.setTcpNoDelay(true);
         Connection connection = new Connection(caller, callee);
         connections.add(connection);
-        connection.start();
+        startDaemon("forward", () -> connection.relay(caller, callee, forwardFaults));
+        startDaemon("backward", () -> connection.relay(callee, caller, backwardFaults));
     }
 
     private final class Connection {
@@ -120,11 +109,6 @@ final class Link implements AutoCloseable {
         Connection(Socket caller, Socket callee) {
             this.caller = caller;
             this.callee = callee;
-        }
-
-        void start() {
-            startDaemon("forward", () -> relay(caller, callee, forwardFaults));
-            startDaemon("backward", () -> relay(callee, caller, backwardFaults));
         }
 
         private void relay(Socket from, Socket to, LinkFaults faults) {

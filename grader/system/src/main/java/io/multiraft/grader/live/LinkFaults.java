@@ -2,22 +2,17 @@
 package io.multiraft.grader.live;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The faults that affect one direction of a link at present. Several faults may overlap; data passes when none of them
  * blocks it. Thread-safe.
  */
 final class LinkFaults {
-    private final Set<Object> blockingFaults = new HashSet<>();
-    private final Map<Object, Long> delayMillisByFault = new HashMap<>();
+    /** The delay of a fault that holds all data back. */
+    static final long UNTIL_HEALED = Long.MAX_VALUE;
 
-    /** Holds all data back until {@code fault} is healed. */
-    synchronized void block(Object fault) {
-        blockingFaults.add(fault);
-    }
+    private final Map<Object, Long> delayMillisByFault = new HashMap<>();
 
     /** Delays all data by at least {@code millis}, until {@code fault} is healed. */
     synchronized void delay(Object fault, long millis) {
@@ -26,14 +21,14 @@ final class LinkFaults {
 
     /** Removes {@code fault}. */
     synchronized void heal(Object fault) {
-        blockingFaults.remove(fault);
+
         delayMillisByFault.remove(fault);
         notifyAll();
     }
 
     /** Removes all faults. */
     synchronized void healAll() {
-        blockingFaults.clear();
+
         delayMillisByFault.clear();
         notifyAll();
     }
@@ -41,14 +36,14 @@ final class LinkFaults {
     /** Waits until the next data may pass. */
     void awaitPassage() throws InterruptedException {
         long millis = delayMillis();
-        if (millis > 0) {
+        if (millis > 0 && millis != UNTIL_HEALED) {
             Thread.sleep(millis);
         }
         awaitUnblocked();
     }
 
     private synchronized void awaitUnblocked() throws InterruptedException {
-        while (!blockingFaults.isEmpty()) {
+        while (delayMillis() == UNTIL_HEALED) {
             wait();
         }
     }

@@ -5,6 +5,7 @@ import io.multiraft.node.Address;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The network of a system: a {@link Link} from each server to each other one, and from the clients to each server. */
 final class Links implements AutoCloseable {
@@ -15,6 +16,9 @@ final class Links implements AutoCloseable {
 
     private final Map<Endpoints, Link> links = new HashMap<>();
 
+    /** The faults of a direction affect the requests of one link and the replies of the opposite one. */
+    private final Map<Endpoints, LinkFaults> faults = new ConcurrentHashMap<>();
+
     /** Opens all links; {@link #setServerPort} connects them to the servers. */
     Links(List<String> servers) {
         for (String to : servers) {
@@ -24,7 +28,7 @@ final class Links implements AutoCloseable {
     }
 
     private void add(String from, String to) {
-        links.put(new Endpoints(from, to), new Link(from + "-" + to));
+        links.put(new Endpoints(from, to), new Link(from + "-" + to, faultsOf(from, to), faultsOf(to, from)));
     }
 
     /** The address to which {@code from} connects in order to reach {@code to}. */
@@ -43,7 +47,7 @@ final class Links implements AutoCloseable {
 
     /** Blocks all data in this direction, both requests and replies, until {@code fault} is healed. */
     void cut(String from, String to, Object fault) {
-        faultsOfDirection(from, to).forEach(faults -> faults.block(fault));
+        delay(from, to, fault, LinkFaults.UNTIL_HEALED);
     }
 
     /**
@@ -51,29 +55,16 @@ final class Links implements AutoCloseable {
      * healed.
      */
     void delay(String from, String to, Object fault, long millis) {
-        faultsOfDirection(from, to).forEach(faults -> faults.delay(fault, millis));
+        faultsOf(from, to).delay(fault, millis);
     }
 
-    /**
-     * The faults that affect data from {@code from} to {@code to}. Requests and replies use different links, so there
-     * are up to two sets of faults.
-     */
-    private List<LinkFaults> faultsOfDirection(String from, String to) {
-        Link ownLink = links.get(new Endpoints(from, to));
-        Link reverseLink = links.get(new Endpoints(to, from));
-        return ownLink == null
-                ? List.of(reverseLink.backwardFaults())
-                : reverseLink == null
-                        ? List.of(ownLink.forwardFaults())
-                        : List.of(ownLink.forwardFaults(), reverseLink.backwardFaults());
+    private LinkFaults faultsOf(String from, String to) {
+        return faults.computeIfAbsent(new Endpoints(from, to), direction -> new LinkFaults());
     }
 
     /** Removes {@code fault} from all links. */
     void heal(Object fault) {
-        links.values().forEach(link -> {
-            link.forwardFaults().heal(fault);
-            link.backwardFaults().heal(fault);
-        });
+        faults.values().forEach(direction -> direction.heal(fault));
     }
 
     /** The bytes that have passed between two disjoint sets of servers. */
@@ -90,10 +81,7 @@ final class Links implements AutoCloseable {
 
     /** Removes all faults. */
     void healAll() {
-        links.values().forEach(link -> {
-            link.forwardFaults().healAll();
-            link.backwardFaults().healAll();
-        });
+        faults.values().forEach(LinkFaults::healAll);
     }
 
     /** Closes all connections between two endpoints; data in flight is lost. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class LiveFaultInjector {
 
     private final PriorityQueue<ScheduledAction> pendingActions =
             new PriorityQueue<>(Comparator.comparingLong(ScheduledAction::atMillis));
-    private final List<String> killedServers = new ArrayList<>();
+    private final Set<String> killedServers = new LinkedHashSet<>();
     private final Set<Kind> unimplemented = EnumSet.noneOf(Kind.class);
     private long episodeStartNanos;
 
@@ -66,50 +67,39 @@ final class LiveFaultInjector {
     /**
      * Injects all faults of the schedule at their times, unless the injection is stopped before.
      *
-     * @return the error message of a server that has exited by itself or could not be restarted, if there is one
+     * @throws Violation if a server has exited by itself or cannot be restarted
      */
-    Optional<String> run(LiveSchedule schedule) throws InterruptedException {
+    void run(LiveSchedule schedule) throws InterruptedException {
         for (LiveSchedule.Episode episode : schedule.episodes()) {
             if (stop.await(episode.gapMillis(), TimeUnit.MILLISECONDS)) {
-                return Optional.empty();
+                return;
             }
-            Optional<String> problem = run(episode);
-            if (problem.isPresent()) {
-                return problem;
+            deployment.requireNoExit();
+            LiveFault first = episode.faults().get(0);
+            if (first.kind().isDirectoryMistake()) {
+                counts.merge(first.kind().label(), 1L, Long::sum);
+                new DirectoryMistake(first, deployment, folder, eventLog).run();
+            } else if (first.kind().isGroupChange()) {
+                runGroupChange(
+                        first, episode.faults().subList(1, episode.faults().size()));
+            } else {
+                runOverlapping(episode.faults());
             }
         }
-        return Optional.empty();
-    }
-
-    private Optional<String> run(LiveSchedule.Episode episode) throws InterruptedException {
-        LiveFault first = episode.faults().get(0);
-        if (first.kind().isDirectoryMistake()) {
-            Optional<String> exit = deployment.unexpectedExit();
-            if (exit.isPresent()) {
-                return exit;
-            }
-            counts.merge(first.kind().label(), 1L, Long::sum);
-            return new DirectoryMistake(first, deployment, folder, eventLog).run();
-        }
-        return first.kind().isGroupChange()
-                ? runGroupChange(
-                        first, episode.faults().subList(1, episode.faults().size()))
-                : runOverlapping(episode.faults());
     }
 
     /** Does nothing if the implementation is known to lack the optional step for the change. */
-    private Optional<String> runGroupChange(LiveFault fault, List<LiveFault> disturbances) throws InterruptedException {
+    private void runGroupChange(LiveFault fault, List<LiveFault> disturbances) throws InterruptedException {
         if (unimplemented.contains(fault.kind())) {
-            return Optional.empty();
+            return;
         }
         ProcessGroup group = deployment.group(fault.group());
         String target = selectTargets(fault, group, group.leader()).get(0);
         try (GroupChange change = new GroupChange(fault, target, deployment, folder, eventLog)) {
-            Optional<String> problem = change.begin();
-            problem = problem.isPresent() ? problem : runOverlapping(disturbances);
-            problem = problem.isPresent() ? problem : change.finish(stop);
+            change.begin();
+            runOverlapping(disturbances);
+            change.finish(stop);
             counts.merge(fault.kind().label(), 1L, Long::sum);
-            return problem;
         } catch (GroupChangeException e) {
             if (e.reason() != GroupChangeException.Reason.NOT_IMPLEMENTED) {
                 throw new Violation(
@@ -120,30 +110,25 @@ final class LiveFaultInjector {
             unimplemented.add(fault.kind());
             eventLog.append("this Raft lacks the optional step " + (fault.kind() == Kind.TRANSFER ? "1F" : "1G")
                     + "; the run has no faults of the kind " + fault.kind().label());
-            return Optional.empty();
         }
     }
 
-    private Optional<String> runOverlapping(List<LiveFault> faults) throws InterruptedException {
+    private void runOverlapping(List<LiveFault> faults) throws InterruptedException {
         faults.forEach(fault -> pendingActions.add(new ScheduledAction(fault.startMillis(), () -> inject(fault))));
         episodeStartNanos = System.nanoTime();
         for (ScheduledAction next = pendingActions.poll(); next != null; next = pendingActions.poll()) {
             if (stop.await(Math.max(0, next.atMillis() - millisSinceEpisodeStart()), TimeUnit.MILLISECONDS)) {
-                return Optional.empty();
+                return;
             }
-            Optional<String> problem = deployment.unexpectedExit();
-            if (problem.isPresent()) {
-                return problem;
-            }
+            deployment.requireNoExit();
             next.action().run();
         }
-        Optional<String> problem = deployment.awaitReady(killedServers);
-        if (problem.isEmpty() && !killedServers.isEmpty()) {
+        deployment.awaitReady();
+        if (!killedServers.isEmpty()) {
             eventLog.append((killedServers.size() == 1 ? "restarted server " : "restarted servers ")
                     + String.join(", ", killedServers));
         }
         killedServers.clear();
-        return problem;
     }
 
     private long millisSinceEpisodeStart() {
@@ -205,9 +190,7 @@ final class LiveFaultInjector {
         targets.forEach(name -> group.process(name).kill());
         long extraMillis = 0;
         for (String name : ProcessGroup.shuffled(targets, fault.seed() + 1)) {
-            if (!killedServers.contains(name)) {
-                killedServers.add(name);
-            }
+            killedServers.add(name);
             scheduleEnd(fault, extraMillis, () -> group.process(name).start());
             extraMillis += fault.seed() % MAX_RESTART_STAGGER_MILLIS;
         }
@@ -215,10 +198,10 @@ final class LiveFaultInjector {
 
     private void pause(LiveFault fault, ProcessGroup group, List<String> targets, String description) {
         eventLog.append("SIGSTOP to " + description);
-        targets.forEach(group::pause);
+        targets.forEach(name -> group.process(name).setPaused(true));
         scheduleEnd(fault, 0, () -> {
             eventLog.append("SIGCONT to " + String.join(", ", targets));
-            targets.forEach(group::resume);
+            targets.forEach(name -> group.process(name).setPaused(false));
         });
     }
 

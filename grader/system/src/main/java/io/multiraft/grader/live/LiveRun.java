@@ -7,10 +7,12 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.history.KvModel;
 import io.multiraft.grader.check.history.TimeFormat;
 import io.multiraft.grader.check.history.Verdict;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Implementations;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -99,7 +101,7 @@ public final class LiveRun {
             }
             stop(clients);
             return closeAndReport(recorder.historyChecker().verdict());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException | CancellationException e) {
             throw new IllegalStateException(
                     "the run was interrupted before its end; its limit is " + limitSeconds + " s, and its files are in "
                             + folder.path(),
@@ -116,8 +118,7 @@ public final class LiveRun {
         if (!ServerProcess.CAN_PAUSE) {
             eventLog.append("pausing a process is not possible on Windows; the run has no such faults");
         }
-        deployment.groups().forEach(ProcessGroup::start);
-        requireNoProblem(deployment.awaitReady());
+        deployment.runAll();
         system.reconfigurer().ifPresent(Reconfigurer::joinAll);
         recoveryCheck.awaitAvailable();
         if (system.bank().isPresent()) {
@@ -142,10 +143,9 @@ public final class LiveRun {
         } else {
             system.reconfigurer().ifPresent(Reconfigurer::start);
         }
-        requireNoProblem(faultInjector.run(schedule));
-        requireNoProblem(deployment.unexpectedExit());
-        deployment.healAll();
-        requireNoProblem(deployment.awaitReady());
+        faultInjector.run(schedule);
+        deployment.requireNoExit();
+        deployment.runAll();
         eventLog.append("all faults are healed: all servers run and all links work");
         stop(clients);
         if (recorder.violation().isEmpty()) {
@@ -190,12 +190,6 @@ public final class LiveRun {
         return leaders.size() == 1 ? "server " + leaders.get(0) + " leads" : String.join(", ", leaders) + " lead";
     }
 
-    static void requireNoProblem(Optional<String> problem) {
-        problem.ifPresent(facts -> {
-            throw new Violation(Property.CRASH, "A server has exited unexpectedly. " + facts);
-        });
-    }
-
     // ---- end of the run --------------------------------------------------------------------------------------------
 
     private LiveReport closeAndReport(Verdict<KvModel.Input, KvModel.Output> verdict) {
@@ -226,7 +220,7 @@ public final class LiveRun {
         LiveReport report = createReport(outcome, failure);
         system.close();
         if (passed) {
-            RunFolder.delete(folder.path());
+            FileAccess.deleteFolder(folder.path());
         } else {
             folder.save(eventLog);
             folder.save(recorder.historyChecker().history(), verdict);

@@ -3,13 +3,11 @@ package io.multiraft.grader.live;
 
 import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
 
-import io.multiraft.config.Config;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.cluster.Destination;
+import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
-import io.multiraft.grader.cluster.ShardedStatusQuery.BucketInfo;
-import io.multiraft.grader.cluster.ShardedStatusQuery.ShardGroupStatus;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientOptions;
@@ -18,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -68,10 +65,10 @@ final class LiveSystem implements AutoCloseable {
             SortedMap<Long, List<Address>> addresses = new TreeMap<>();
             gids().forEach(gid ->
                     addresses.put(gid, deployment.addresses(firstServers(groups.get(Long.toString(gid))))));
-            destination = new Destination.Sharded(configServers);
+            destination = Destination.sharded(configServers);
             reconfigurer = Optional.of(new Reconfigurer(configServers, addresses, setup.seed(), eventLog, recorder));
         } else {
-            destination = new Destination.SingleGroup(deployment.addresses(firstServers(groups.get(KV))));
+            destination = Destination.singleGroup(deployment.addresses(firstServers(groups.get(KV))));
             reconfigurer = Optional.empty();
         }
         bank = isSharded ? createBank(setup) : Optional.empty();
@@ -85,7 +82,8 @@ final class LiveSystem implements AutoCloseable {
             return Optional.empty();
         }
         KvClientOptions options = KvClientOptions.DEFAULT.withDeadline(KvClients.COMMAND_TIMEOUT);
-        return Optional.of(new Bank(() -> destination.createTxnClient(code, options), setup.seed()));
+        return Optional.of(new Bank(
+                () -> destination.createTxnClient(() -> ProcessLayers.transactions(code), options), setup.seed()));
     }
 
     /** Number of groups, including that of the config servers. */
@@ -182,29 +180,13 @@ final class LiveSystem implements AutoCloseable {
         if (cluster.config() == null) {
             return "the config servers do not reply";
         }
-        Config config = cluster.config();
-        List<String> descriptions = new ArrayList<>();
-        cluster.groups().forEach((gid, group) -> descriptions.add(describe(gid, group, config)));
+        List<String> descriptions = new ArrayList<>(
+                List.of("the latest version is " + cluster.config().version()));
+        cluster.groups()
+                .forEach((gid, group) -> group.describe(gid)
+                        .forEach(line -> descriptions.add(line.toString().strip())));
         descriptions.addAll(cluster.problems());
         return String.join("; ", descriptions);
-    }
-
-    private static String describe(long gid, ShardGroupStatus group, Config config) {
-        if (group.configVersion() == null) {
-            return "group " + gid + " does not reply";
-        }
-        List<String> unsettled = group.buckets().stream()
-                .filter(bucket -> !bucket.status().equals("serving"))
-                .map(LiveSystem::describe)
-                .toList();
-        return "group " + gid + " is at version " + group.configVersion() + " of " + config.version()
-                + (unsettled.isEmpty() ? "" : ", " + String.join(", ", unsettled));
-    }
-
-    private static String describe(BucketInfo bucket) {
-        return "bucket " + bucket.bucket() + " has been " + bucket.status().toUpperCase(Locale.ROOT) + " since version "
-                + bucket.version()
-                + (bucket.note() == null ? "" : " (" + bucket.note() + ")");
     }
 
     /** Stops all processes, whatever state they are in. */

@@ -8,6 +8,7 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.cluster.BlockingConfigClient;
+import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.node.Address;
 import java.time.Duration;
@@ -79,7 +80,7 @@ final class Reconfigurer implements AutoCloseable {
         this.eventLog = eventLog;
         this.recorder = recorder;
         random = SimRandom.of(seed, RANDOM_STREAM);
-        configClient = BlockingConfigClient.open(configServers, TIMEOUT);
+        configClient = BlockingConfigClient.open(Destination.sharded(configServers), TIMEOUT);
         for (String kind : List.of("join", "leave", "move", "migrations", "buckets-moved")) {
             counts.put(kind, 0L);
         }

@@ -8,13 +8,13 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.cluster.DataCheck;
 import io.multiraft.grader.cluster.DataComparison;
+import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.cluster.StatusQuery;
-import io.multiraft.kv.KvResult;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -24,7 +24,6 @@ import java.util.stream.Collectors;
  * @param recorder the recorder of the commands of all clients
  */
 record RecoveryChecker(Deployment deployment, KvClients clients, HistoryRecorder recorder) {
-    private static final long POLL_INTERVAL_MILLIS = 100;
 
     private static final String FIRST_KEY = "k0.0";
 
@@ -44,26 +43,26 @@ record RecoveryChecker(Deployment deployment, KvClients clients, HistoryRecorder
     }
 
     private Optional<String> awaitValue(String key) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        Optional<KvResult> result = clients.read(key);
-        while (result.isEmpty()) {
-            recorder.violation().ifPresent(found -> {
-                throw found;
-            });
-            if (System.nanoTime() > deadlineNanos) {
-                throw new Violation(
-                        Property.LIVENESS,
-                        "All servers have been running and all links have been working for " + TIMEOUT_SECONDS
-                                + " s, but no server replies to a read: "
-                                + deployment.groups().stream()
-                                        .map(RecoveryChecker::describe)
-                                        .collect(Collectors.joining("; "))
-                                + ".");
-            }
-            Thread.sleep(POLL_INTERVAL_MILLIS);
-            result = clients.read(key);
-        }
+        require("no server replies to a read", () -> clients.read(key));
         return recorder.historyChecker().lastReadValue();
+    }
+
+    private void require(String problem, BooleanSupplier hasRecovered) throws InterruptedException {
+        try {
+            Polling.until("the recovery", () -> {
+                recorder.requireNoViolation();
+                return hasRecovered.getAsBoolean();
+            });
+        } catch (NotReadyException e) {
+            String servers = deployment.groups().stream()
+                    .flatMap(group -> group.status().stream())
+                    .map(RecoveryChecker::describe)
+                    .collect(Collectors.joining("; "));
+            throw new Violation(
+                    Property.LIVENESS,
+                    "All servers have been running and all links have been working for " + TIMEOUT_SECONDS + " s, but "
+                            + problem + ": " + servers + ".");
+        }
     }
 
     /**
@@ -72,20 +71,7 @@ record RecoveryChecker(Deployment deployment, KvClients clients, HistoryRecorder
      */
     void awaitAllCaughtUp() throws InterruptedException {
         for (ProcessGroup group : deployment.groups()) {
-            awaitAllCaughtUp(group);
-        }
-    }
-
-    private void awaitAllCaughtUp(ProcessGroup group) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        while (!haveCaughtUp(group.status())) {
-            if (System.nanoTime() > deadlineNanos) {
-                throw new Violation(
-                        Property.LIVENESS,
-                        "All servers have been running and all links have been working for " + TIMEOUT_SECONDS
-                                + " s, but a server has not applied all committed entries: " + describe(group) + ".");
-            }
-            Thread.sleep(POLL_INTERVAL_MILLIS);
+            require("a server has not applied all committed entries", () -> haveCaughtUp(group.status()));
         }
     }
 
@@ -93,7 +79,10 @@ record RecoveryChecker(Deployment deployment, KvClients clients, HistoryRecorder
     void compareData(ProcessGroup group, EventLog eventLog) {
         List<String> names = group.serverNames();
         List<Address> addresses = deployment.addresses(names);
-        DataComparison comparison = DataCheck.compare(addresses);
+        DataComparison comparison;
+        try (GrpcCalls calls = new GrpcCalls()) {
+            comparison = new DataCheck(addresses, calls).run();
+        }
         List<String> sets = new ArrayList<>();
         for (List<Address> equal : comparison.serversByData()) {
             sets.add(equal.stream()
@@ -123,10 +112,6 @@ record RecoveryChecker(Deployment deployment, KvClients clients, HistoryRecorder
                 .max()
                 .orElse(0);
         return servers.stream().allMatch(each -> each.lastApplied() >= committed);
-    }
-
-    private static String describe(ProcessGroup group) {
-        return group.status().stream().map(RecoveryChecker::describe).collect(Collectors.joining("; "));
     }
 
     private static String describe(StatusQuery.ServerStatus status) {

@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.multiraft.grader.check.history.ExplainedHistory;
 import io.multiraft.grader.check.history.KvHistoryFormatter;
 import io.multiraft.grader.check.history.KvModel;
 import io.multiraft.grader.check.history.RecordedHistories;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.Verdict;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.timeline.HistoryTimeline;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -28,13 +25,9 @@ record RunFolder(Path path) {
 
     /** Creates a new folder in {@code parent}. */
     static RunFolder createIn(Path parent, String name) {
-        try {
-            Files.createDirectories(parent);
-            String time = TIME.format(LocalDateTime.now(ZoneId.systemDefault()));
-            return new RunFolder(Files.createTempDirectory(parent, name + "-" + time + "-"));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot write in " + parent, e);
-        }
+        String prefix = name + "-" + TIME.format(LocalDateTime.now(ZoneId.systemDefault())) + "-";
+        return new RunFolder(
+                FileAccess.unchecked(() -> Files.createTempDirectory(Files.createDirectories(parent), prefix)));
     }
 
     /** The file for the output of a server. */
@@ -54,7 +47,7 @@ record RunFolder(Path path) {
 
     /** Saves all events so far. */
     void save(EventLog eventLog) {
-        write("events.txt", String.join("\n", eventLog.lines()) + "\n");
+        FileAccess.write(path.resolve("events.txt"), String.join("\n", eventLog.lines()) + "\n");
     }
 
     /**
@@ -63,31 +56,15 @@ record RunFolder(Path path) {
      */
     <S> void save(
             RecordedHistory<S, KvModel.Input, KvModel.Output> history, Verdict<KvModel.Input, KvModel.Output> verdict) {
-        write("history.txt", String.join("\n", KvHistoryFormatter.lines(history.operations())) + "\n");
-        write(
-                "verdicts.tsv",
+        FileAccess.write(
+                path.resolve("history.txt"), String.join("\n", KvHistoryFormatter.lines(history.operations())) + "\n");
+        FileAccess.write(
+                path.resolve("verdicts.tsv"),
                 "file\tmodel\tverdict\tops\tsteps\nhistory.txt\tkv\t" + RecordedHistories.nameOf(verdict) + "\t"
                         + history.operations().size() + "\t" + verdict.steps() + "\n");
         if (verdict instanceof Verdict.NotLinearizable) {
             HistoryTimeline.writePage(
                     path.resolve("history.html"), path.getFileName().toString(), ExplainedHistory.of(history, verdict));
-        }
-    }
-
-    private void write(String file, String text) {
-        try {
-            Files.writeString(path.resolve(file), text);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot write in " + path, e);
-        }
-    }
-
-    /** Deletes the folder of a run or a data directory, and everything in it. */
-    static void delete(Path folder) {
-        try {
-            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete " + folder, e);
         }
     }
 }

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.live;
 
-import static io.multiraft.grader.live.LiveRun.TIMEOUT_SECONDS;
-
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -70,55 +69,40 @@ final class ServerProcess {
         if (isClosed || isAlive()) {
             return;
         }
-        try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            incarnation = Optional.of(new Incarnation(process));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot start server " + name, e);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        incarnation = Optional.of(new Incarnation(FileAccess.unchecked(builder::start)));
+    }
+
+    /** Like {@link #becomesReady}, but throws a {@link Violation} if the process has exited. */
+    void awaitReady() throws InterruptedException {
+        if (!becomesReady()) {
+            throw incarnation.orElseThrow().unexpectedExit();
         }
     }
 
     /**
-     * Waits until the server is ready.
+     * Waits until the server is ready or has exited, and returns whether it is ready.
      *
-     * @return name, exit code and error message if the process has exited instead; empty if the server is ready
-     * @throws NotReadyException if neither has happened after {@link LiveRun#TIMEOUT_SECONDS}, or if the thread is interrupted
+     * @throws NotReadyException if neither has happened after {@link LiveRun#TIMEOUT_SECONDS}
      */
-    Optional<String> awaitReady() {
-        Incarnation current = incarnation.orElseThrow();
-        try {
-            return current.ready.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    ? Optional.empty()
-                    : Optional.of(current.describeExit());
-        } catch (TimeoutException e) {
-            throw new NotReadyException(
-                    "Server " + name + " has been running for " + TIMEOUT_SECONDS + " s, but is not ready.");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new NotReadyException("The run was interrupted before server " + name + " was ready.");
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
-        }
+    boolean becomesReady() throws InterruptedException {
+        CompletableFuture<Boolean> ready = incarnation.orElseThrow().ready;
+        Polling.until("the start of server " + name, ready::isDone);
+        return ready.join();
     }
 
     /**
      * Waits until the server exits because its data directory is refused.
      *
-     * @return name, exit code and error message if it has exited for another reason
+     * @throws Violation if it exits for another reason
      * @throws NotReadyException if it is still running after {@link LiveRun#TIMEOUT_SECONDS}
      */
-    Optional<String> awaitRefusal() {
+    void awaitRefusal() throws InterruptedException {
         Incarnation current = incarnation.orElseThrow();
-        Process process = current.process
-                .onExit()
-                .completeOnTimeout(current.process, TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .join();
-        if (process.isAlive()) {
-            throw new NotReadyException("Server " + name + " has been running with a wrong data directory for "
-                    + TIMEOUT_SECONDS + " s, but was not refused.");
+        Polling.until("the refusal of the wrong data directory of server " + name, () -> !current.process.isAlive());
+        if (current.process.exitValue() != ExitCode.CANNOT_START) {
+            throw current.unexpectedExit();
         }
-        return process.exitValue() == ExitCode.CANNOT_START ? Optional.empty() : Optional.of(current.describeExit());
     }
 
     /** Whether the process exists; a process that was paused with SIGSTOP counts as alive. */
@@ -128,11 +112,11 @@ final class ServerProcess {
                 .isPresent();
     }
 
-    /** Name, exit code and error message, if the process has exited without having been killed. */
-    synchronized Optional<String> unexpectedExit() {
-        return incarnation
-                .filter(current -> !current.killed && !current.process.isAlive())
-                .map(Incarnation::describeExit);
+    /** Throws a {@link Violation} if the process has exited without having been killed. */
+    synchronized void requireNoExit() {
+        if (!isAlive() && incarnation.isPresent() && !incarnation.get().killed) {
+            throw incarnation.get().unexpectedExit();
+        }
     }
 
     /** Kills the process with SIGKILL and waits until it has exited. Does nothing if it is not running. */
@@ -146,31 +130,19 @@ final class ServerProcess {
         kill();
     }
 
-    /** Pauses the process with SIGSTOP. */
-    void pause() {
-        signal("STOP");
+    /** Pauses the process with SIGSTOP, or continues it with SIGCONT. */
+    synchronized void setPaused(boolean paused) {
+        if (isAlive() && paused != isPaused()) {
+            Incarnation current = incarnation.orElseThrow();
+            ProcessBuilder signal =
+                    new ProcessBuilder("kill", paused ? "-STOP" : "-CONT", Long.toString(current.process.pid()));
+            FileAccess.unchecked(signal.inheritIO()::start).onExit().join();
+            current.paused = paused;
+        }
     }
 
-    /** Continues the process with SIGCONT. */
-    void resume() {
-        signal("CONT");
-    }
-
-    private synchronized void signal(String signal) {
-        if (!isAlive()) {
-            return;
-        }
-        try {
-            long pid = incarnation.orElseThrow().process.pid();
-            new ProcessBuilder("kill", "-" + signal, Long.toString(pid))
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot send SIG" + signal, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    synchronized boolean isPaused() {
+        return incarnation.filter(current -> current.paused).isPresent();
     }
 
     /** The process between one start and its exit. */
@@ -179,6 +151,7 @@ final class ServerProcess {
         private final Thread reader;
         private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
         private volatile boolean killed;
+        private boolean paused;
         private volatile String errorMessage = "no error message";
 
         Incarnation(Process process) {
@@ -214,32 +187,17 @@ final class ServerProcess {
             }
         }
 
-        String describeExit() {
-            awaitOutput();
-            return "Server " + name + ", exit code " + awaitExitCode() + ": " + errorMessage;
-        }
-
-        private void awaitOutput() {
-            try {
-                reader.join(OUTPUT_TIMEOUT_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+        Violation unexpectedExit() {
+            Uninterruptibles.joinUninterruptibly(reader, OUTPUT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            return new Violation(
+                    Property.CRASH,
+                    "A server has exited unexpectedly. Server " + name + ", exit code "
+                            + process.onExit().join().exitValue() + ": " + errorMessage);
         }
 
         void kill() {
             killed = true;
-            process.destroyForcibly();
-            awaitExitCode();
-        }
-
-        int awaitExitCode() {
-            try {
-                return process.waitFor();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return -1;
-            }
+            process.destroyForcibly().onExit().join();
         }
     }
 }

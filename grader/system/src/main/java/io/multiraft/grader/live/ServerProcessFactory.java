@@ -21,15 +21,8 @@ import java.util.stream.Stream;
  */
 record ServerProcessFactory(
         LiveSetup setup, LiveSchedule schedule, RunFolder folder, Map<String, List<String>> groups) {
-    /** Creates the process of one of the first servers of a group, without starting it. */
-    ServerProcess create(String name, ProcessGroup group, Links links) {
-        List<String> configServers = groups.containsKey(LiveSystem.CONFIG)
-                ? LiveSystem.firstServers(groups.get(LiveSystem.CONFIG))
-                : List.of();
-        return create(name, group, configServers, links);
-    }
 
-    /** Creates the process of any server. One that is not among the present servers of {@code group} joins them. */
+    /** Creates a process, without starting it. A server that is not among the present servers of {@code group} joins them. */
     ServerProcess create(String name, ProcessGroup group, List<String> configServers, Links links) {
         List<Layer> layers = switch (group.name()) {
             case LiveSystem.KV -> ProcessLayers.KV_SERVER;

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -139,7 +138,7 @@ final class TransferKills {
             counts.merge("kill-in-" + kind, 1L, Long::sum);
             deployment.links().heal(this);
             group.process(server).start();
-            LiveRun.requireNoProblem(deployment.awaitReady());
+            deployment.awaitReady();
         }
     }
 
@@ -159,16 +158,10 @@ final class TransferKills {
     }
 
     private void await(String event, long pollMillis, BooleanSupplier hasHappened) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveRun.TIMEOUT_SECONDS);
-        while (!hasHappened.getAsBoolean()) {
-            LiveRun.requireNoProblem(deployment.unexpectedExit());
-            if (recovery.recorder().violation().isPresent()) {
-                throw recovery.recorder().violation().get();
-            } else if (System.nanoTime() - deadlineNanos > 0) {
-                throw new NotReadyException(
-                        "The run has waited for " + event + " for " + LiveRun.TIMEOUT_SECONDS + " s.");
-            }
-            Thread.sleep(pollMillis);
-        }
+        Polling.until(event, pollMillis, () -> {
+            deployment.requireNoExit();
+            recovery.recorder().requireNoViolation();
+            return hasHappened.getAsBoolean();
+        });
     }
 }

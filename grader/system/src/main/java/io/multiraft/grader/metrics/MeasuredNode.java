@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.metrics;
 
-import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.host.ForwardingServices;
 import io.multiraft.host.HostListener;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /** Wraps the node and the listener of a server. It looks only at messages, so it works with every implementation. */
@@ -132,16 +131,15 @@ final class MeasuredNode implements Node, HostListener {
         listener.connectFailed(server, peer, cause);
     }
 
-    private final class MeasuredServices implements Services {
-        private final Services services;
+    @Override
+    public void waits(Address server, String advice) {
+        listener.waits(server, advice);
+    }
+
+    private final class MeasuredServices extends ForwardingServices {
 
         MeasuredServices(Services services) {
-            this.services = services;
-        }
-
-        @Override
-        public <Q, R> void handle(MethodDescriptor<Q, R> rpc, Function<Q, R> handler) {
-            handleAsync(rpc, (request, reply) -> reply.send(handler.apply(request)));
+            super(services);
         }
 
         @Override
@@ -161,11 +159,6 @@ final class MeasuredNode implements Node, HostListener {
                     heldReplies.add(new HeldReply(Kind.of(request, answer), startNanos));
                 });
             };
-        }
-
-        @Override
-        public void handleTask(String task, BiConsumer<ByteString, Reply<ByteString>> handler) {
-            services.handleTask(task, handler);
         }
     }
 }

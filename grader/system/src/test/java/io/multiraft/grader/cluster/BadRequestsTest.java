@@ -41,6 +41,7 @@ import io.multiraft.shard.rpc.DeleteRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.storage.Keys;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -259,7 +260,10 @@ class BadRequestsTest {
                 .flatMap(group -> group.addresses.stream())
                 .toList();
 
-        assertThat(ExpectedServers.CONFIG_SERVERS.require("--config", all)).isEqualTo(all);
+        try (ChosenCluster cluster = ChosenCluster.at(Destination.sharded(all), "--config", Duration.ofMinutes(2))) {
+            assertThat(cluster.identify(all, /* acceptsAnyKind= */ false, 120).getName())
+                    .isEqualTo("config");
+        }
     }
 
     /** Runs after the others, because random commands change the configuration. */

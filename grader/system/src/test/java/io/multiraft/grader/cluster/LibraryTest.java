@@ -79,7 +79,7 @@ class LibraryTest {
     }
 
     private void change(ConfigCommand command) {
-        try (BlockingConfigClient admin = BlockingConfigClient.open(config.addresses, LONG)) {
+        try (BlockingConfigClient admin = BlockingConfigClient.open(Destination.sharded(config.addresses), LONG)) {
             assertThat(admin.execute(command)).isInstanceOf(ConfigResult.Changed.class);
         }
     }

@@ -9,7 +9,6 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.ConfigResult;
 import io.multiraft.host.rpc.Frame;
 import io.multiraft.host.rpc.Greeting;
 import io.multiraft.host.rpc.HostServiceGrpc;
@@ -36,6 +35,8 @@ class LostCopyTest {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final long VERSION = 3;
 
+    private final GrpcCalls calls = new GrpcCalls();
+
     @TempDir
     Path data;
 
@@ -52,7 +53,7 @@ class LostCopyTest {
         one = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(1, position, config.addresses));
         two = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(2, position, config.addresses));
         ReferenceGroup.start(List.of(config, one, two));
-        admin = BlockingConfigClient.open(config.addresses, LONG);
+        admin = BlockingConfigClient.open(Destination.sharded(config.addresses), LONG);
         toOne = new RawClient(one.addresses.get(0));
         admin.execute(ConfigCommands.join(Map.of(1L, one.addresses)));
         var join = ConfigCommands.join(Map.of(2L, two.addresses)).toBuilder();
@@ -78,15 +79,18 @@ class LostCopyTest {
     }
 
     private String directoryOfTwo() {
-        try (GroupClient client = new GroupClient(two.addresses)) {
-            return client.survey().group().orElseThrow().getDirectories(0);
-        }
+        return new GroupClient(two.addresses, calls)
+                .survey()
+                .group()
+                .orElseThrow()
+                .getDirectories(0);
     }
 
     @AfterEach
     void stop() {
         toOne.close();
         admin.close();
+        calls.close();
         List.of(config, one, two).forEach(ReferenceGroup::close);
     }
 
@@ -95,12 +99,7 @@ class LostCopyTest {
         BlockingClientCall<Frame, Frame> stream = openStream();
         assertThat(delete(stream, 9).getItemsCount()).isOne();
 
-        LostGroup.forget(
-                2,
-                config.addresses,
-                version -> ((ConfigResult.Found) admin.execute(ConfigCommands.query(version))).config(),
-                true,
-                warning -> {});
+        new LostGroup(2, config.addresses, calls).forget(admin::query, /* acceptsLoss= */ true, warning -> {});
 
         assertThatExceptionOfType(StatusException.class)
                 .isThrownBy(() -> delete(stream, 3))
@@ -127,16 +126,17 @@ class LostCopyTest {
         assertThat(awaitProblems("cannot get"))
                 .singleElement(STRING)
                 .contains("group 2 cannot get bucket 3, because group 1 has no frozen copy for version 3", "backup");
-        assertThat(ShardedStatusQuery.poll(config.addresses).isHealthy()).isFalse();
+        assertThat(new ShardedStatusQuery(config.addresses, calls).poll().isHealthy())
+                .isFalse();
     }
 
     private List<String> awaitProblems(String words) {
         return ReferenceGroup.await(
-                () -> ShardedStatusQuery.poll(config.addresses).problems(),
+                () -> new ShardedStatusQuery(config.addresses, calls).poll().problems(),
                 problems -> problems.toString().contains(words));
     }
 
-    private void requireSettled() throws InterruptedException {
+    private void requireSettled() {
         assertThat(ShardedStatusQuery.awaitSettled(config.addresses, LONG).isSettled())
                 .isTrue();
     }

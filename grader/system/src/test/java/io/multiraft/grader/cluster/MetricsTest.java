@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MetricsTest {
     private static final StringWriter OUTPUT = new StringWriter();
     private static final ForegroundServers SERVERS =
-            new ForegroundServers(new PrintWriter(OUTPUT), new PrintWriter(OUTPUT), false);
+            new ForegroundServers(new PrintWriter(OUTPUT), new PrintWriter(OUTPUT), false, UnaryOperator.identity());
     private static Address config;
     private static Address shard;
     private static URI url;
@@ -61,7 +62,8 @@ class MetricsTest {
                 folder.resolve("s"),
                 Routes.DIRECT);
         assertThat(SERVERS.start()).isTrue();
-        try (BlockingConfigClient admin = BlockingConfigClient.open(List.of(config), Duration.ofMinutes(5));
+        try (BlockingConfigClient admin =
+                        BlockingConfigClient.open(Destination.sharded(List.of(config)), Duration.ofMinutes(5));
                 RawClient client = new RawClient(shard)) {
             admin.execute(ConfigCommands.join(Map.of(1L, List.of(shard))));
             ReferenceGroup.await(

@@ -22,7 +22,7 @@ class ShardedStatusQueryTest {
                 ReferenceGroup group =
                         new ReferenceGroup(data, 3, position -> ReferenceGroup.shard(1, position, config.addresses))) {
             ReferenceGroup.start(List.of(config, group));
-            try (BlockingConfigClient admin = BlockingConfigClient.open(config.addresses, LONG)) {
+            try (BlockingConfigClient admin = BlockingConfigClient.open(Destination.sharded(config.addresses), LONG)) {
                 admin.execute(ConfigCommands.join(Map.of(1L, group.addresses)));
             }
             assertThat(ShardedStatusQuery.awaitSettled(config.addresses, LONG).isSettled())
@@ -30,12 +30,12 @@ class ShardedStatusQueryTest {
 
             group.servers.get(2).halt();
 
-            assertThat(ShardedStatusQuery.poll(config.addresses)
-                            .groups()
-                            .get(1L)
-                            .buckets())
-                    .isEmpty();
-            var last = ShardedStatusQuery.awaitSettled(config.addresses, Duration.ofMillis(1));
+            try (GrpcCalls calls = new GrpcCalls()) {
+                var polled =
+                        calls.poll(new ShardedStatusQuery(config.addresses, calls)::poll, any -> !calls.isUndecided());
+                assertThat(polled.groups().get(1L).buckets()).isEmpty();
+            }
+            var last = ShardedStatusQuery.awaitSettled(config.addresses, Duration.ofSeconds(10));
             assertThat(last.isSettled()).isFalse();
             assertThat(last.groups().get(1L).buckets()).hasSize(10);
         }

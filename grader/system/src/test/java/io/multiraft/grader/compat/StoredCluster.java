@@ -98,8 +98,8 @@ final class StoredCluster {
     }
 
     TxnResult transact(Transaction transaction) throws IOException {
-        TxnClient client = new Destination.Sharded(List.of(CONFIG_SERVER))
-                .createTxnClient(CODE, KvClientOptions.DEFAULT.withDeadline(Duration.ofMinutes(2)));
+        TxnClient client = Destination.sharded(List.of(CONFIG_SERVER))
+                .createTxnClient(CODE::transactions, KvClientOptions.DEFAULT.withDeadline(Duration.ofMinutes(2)));
         Node routed = (context, services) -> client.start(new RoutingContext(context), services);
         try (ClientHost<Node> host = ClientHost.open(new Address("client"), List.of(routed))) {
             return host.<TxnResult>call(0, (node, onResult) -> client.execute(transaction, onResult))

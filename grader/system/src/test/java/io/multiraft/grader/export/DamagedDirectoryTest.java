@@ -99,7 +99,7 @@ class DamagedDirectoryTest {
     /** Returns the keys that are missing. All others must be right. */
     private Set<String> rescue() {
         assertThatThrownBy(this::open).hasMessageContaining("is corrupt");
-        try (StoppedServer server = StoppedServer.open(folder, layers -> Follower.CODE, lines::add)) {
+        try (StoppedServer server = StoppedServer.open(folder, (record, layers) -> Follower.CODE, lines::add)) {
             List<String> gaps = server.list(new TreeSet<>(), Follower.listerInto(exported));
             assertThat(gaps).last().asString().startsWith(folder + " is damaged");
             lines.addAll(gaps);

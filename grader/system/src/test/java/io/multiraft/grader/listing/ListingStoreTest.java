@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.listing.rpc.KeyAndValue;
 import io.multiraft.grader.listing.rpc.Page;
 import io.multiraft.grader.listing.rpc.PageRequest;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 class ListingStoreTest {
     private static final ByteString TAG = Keys.ofText("#");
 
-    private final State state = new ScratchState();
+    private final State state = new MemoryState();
     private final Map<ByteString, ByteString> expected = new HashMap<>();
 
     /** Renames its records, tags its values, keeps tombstones, and has a record of its own. */

@@ -109,7 +109,8 @@ class RealTransactionsTest {
                 position -> ProcessLayers.shardServer(CODE)
                         .define(1, position, configServers.addresses, ShardOptions.DEFAULT));
         ReferenceGroup.start(List.of(configServers, group));
-        try (BlockingConfigClient admin = BlockingConfigClient.open(configServers.addresses, TIMEOUT)) {
+        try (BlockingConfigClient admin =
+                BlockingConfigClient.open(Destination.sharded(configServers.addresses), TIMEOUT)) {
             admin.execute(ConfigCommands.join(new TreeMap<>(Map.of(1L, group.addresses))));
         }
         store = KeyValueStore.connect(configServers.addresses.get(0).text(), TIMEOUT);
@@ -129,11 +130,13 @@ class RealTransactionsTest {
     }
 
     private static Destination cluster() {
-        return new Destination.Sharded(configServers.addresses);
+        return Destination.sharded(configServers.addresses);
     }
 
     private static Bank newBank(long seed) {
-        return new Bank(() -> cluster().createTxnClient(CODE, KvClientOptions.DEFAULT.withDeadline(TIMEOUT)), seed);
+        return new Bank(
+                () -> cluster().createTxnClient(CODE::transactions, KvClientOptions.DEFAULT.withDeadline(TIMEOUT)),
+                seed);
     }
 
     private static void check(Bank bank, Duration limit) throws InterruptedException {

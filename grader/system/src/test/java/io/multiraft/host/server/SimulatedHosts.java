@@ -145,7 +145,8 @@ public final class SimulatedHosts {
             this.definition = definition;
             this.disk = disk;
             this.onRefusal = onRefusal;
-            membership = Membership.open(definition.memberOptions(), disk, Path.of("data"), warning -> {});
+            membership =
+                    Membership.open(definition.memberOptions(), disk, Path.of("data"), warning -> {}, advice -> {});
         }
 
         @Override

@@ -4,7 +4,7 @@ package io.multiraft.grader.lab2.spec;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.lab2.harness.MemoryState;
+import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.Execution;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.text.Text;

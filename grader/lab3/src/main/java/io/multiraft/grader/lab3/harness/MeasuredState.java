@@ -4,7 +4,7 @@ package io.multiraft.grader.lab3.harness;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.lab2.harness.MemoryState;
+import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.lab2.harness.MeteredStorage;
 import io.multiraft.grader.text.Text;
 import io.multiraft.storage.MemoryStorage;

@@ -6,7 +6,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.lab2.harness.ClientNode;
 import io.multiraft.grader.lab2.harness.KvHarness;
-import io.multiraft.grader.lab2.harness.MemoryState;
+import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.lab2.harness.StoreWrapper;
 import io.multiraft.grader.lab4.spec.TxnStep.Fate;
 import io.multiraft.grader.load.Implementations;

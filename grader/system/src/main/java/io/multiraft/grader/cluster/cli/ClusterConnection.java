@@ -4,15 +4,12 @@ package io.multiraft.grader.cluster.cli;
 import com.google.protobuf.ByteString;
 import io.multiraft.client.KeyValueStore;
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.ConfigResult;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.BlockingKvClient;
 import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.export.CheckedImport;
 import io.multiraft.grader.export.KeySource;
-import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.listing.KeyLister;
-import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -64,17 +61,13 @@ record ClusterConnection(Destination target, KeyValueStore store, int timeoutSec
 
     @Override
     public int bucketCount() {
-        if (!(target instanceof Destination.Sharded sharded)) {
+        if (!target.isSharded()) {
             return 1;
         }
-        try (BlockingConfigClient client = BlockingConfigClient.open(sharded, Duration.ofSeconds(timeoutSeconds))) {
-            ConfigResult result =
-                    withNotice(List.of(), () -> client.execute(ConfigCommands.query(ConfigCommands.LATEST)));
-            if (result instanceof ConfigResult.Found found) {
-                return found.config().buckets().size();
-            }
-            throw new IncompleteException(Text.format(
-                    "cluster.query-failed", result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result));
+        try (BlockingConfigClient client = BlockingConfigClient.open(target, Duration.ofSeconds(timeoutSeconds))) {
+            return withNotice(List.of(), () -> client.query(ConfigCommands.LATEST))
+                    .buckets()
+                    .size();
         }
     }
 

@@ -2,13 +2,12 @@
 package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.ChosenCluster;
 import io.multiraft.grader.cluster.DataCheck;
 import io.multiraft.grader.cluster.DataComparison;
-import io.multiraft.grader.cluster.Destination;
-import io.multiraft.grader.cluster.FolderServers;
+import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
-import io.multiraft.grader.cluster.ShardedStatusQuery.BucketInfo;
-import io.multiraft.grader.cluster.ShardedStatusQuery.ShardGroupStatus;
+import io.multiraft.grader.cluster.ShardedStatusQuery.ClusterStatus;
 import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.ExitCode;
@@ -20,9 +19,9 @@ import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Option;
 /** Shows the status of all servers of a cluster. */
 @Command(name = "status")
 public final class ClusterStatusCommand extends Subcommand {
-    private static final int POLL_INTERVAL_MILLIS = 200;
+    private static final int DEFAULT_TIMEOUT_SECONDS = 30;
 
     @Mixin
     private DestinationOptions destinationOptions;
@@ -41,6 +40,9 @@ public final class ClusterStatusCommand extends Subcommand {
     @Option(names = "--wait", paramLabel = "SECONDS")
     private int waitSeconds;
 
+    @Option(names = "--timeout", paramLabel = "SECONDS")
+    private Integer timeoutSeconds;
+
     @Option(names = "--check-data")
     private boolean checksData;
 
@@ -48,48 +50,76 @@ public final class ClusterStatusCommand extends Subcommand {
     private final List<String> agreements = new ArrayList<>();
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         if (waitSeconds < 0) {
             throw new IllegalArgumentException(Text.format("cluster.negative-wait"));
+        } else if (waitSeconds > 0 && timeoutSeconds != null) {
+            throw new IllegalArgumentException(Text.format("cluster.wait-and-timeout"));
         }
-        Destination target = destinationOptions.clusterOrGroup();
-        if (waitSeconds > 0) {
-            requireNoOtherCluster(); // and again afterwards, because another one may start meanwhile
+        int seconds =
+                waitSeconds > 0 ? waitSeconds : Objects.requireNonNullElse(timeoutSeconds, DEFAULT_TIMEOUT_SECONDS);
+        try (ChosenCluster cluster = destinationOptions.choose(seconds)) {
+            if (json) {
+                Language.ENGLISH.select(); // the problems are values of the JSON
+            }
+            return (cluster.listed().isSharded() ? showCluster(cluster) : showGroup(cluster))
+                    ? ExitCode.OK
+                    : ExitCode.FAILURE;
         }
-        if (json) {
-            Language.ENGLISH.select(); // the problems are values of the JSON
-        }
-        boolean isSuccessful;
-        if (target instanceof Destination.Sharded sharded) {
-            ShardedStatusQuery.ClusterStatus found = ShardedStatusQuery.awaitSettled(
-                            sharded.configServers(), Duration.ofSeconds(waitSeconds))
-                    .withEachGroup(this::withDataCheck);
-            requireNoOtherCluster();
-            show(found);
-            isSuccessful = waitSeconds > 0 ? found.isSettled() : found.isHealthy();
-        } else {
-            List<Address> servers = ((Destination.SingleGroup) target).servers();
-            StatusQuery.GroupStatus found = withDataCheck(awaitHealthy(servers));
-            requireNoOtherCluster();
-            show(found);
-            isSuccessful = found.isHealthy();
-        }
-        return isSuccessful ? ExitCode.OK : ExitCode.FAILURE;
     }
 
-    private void requireNoOtherCluster() {
-        destinationOptions.localFolder().map(FolderServers::new).ifPresent(FolderServers::requireNoOtherCluster);
+    private boolean showCluster(ChosenCluster cluster) {
+        ShardedStatusQuery query = new ShardedStatusQuery(cluster.listed().servers(), cluster.calls());
+        ClusterStatus found = waitSeconds > 0
+                ? query.awaitSettled(() -> identify(cluster))
+                : poll(cluster, query::query, ClusterStatus::isHealthy);
+        ClusterStatus checked = found.withEachGroup(group -> withDataCheck(group, cluster));
+        show(checked);
+        return waitSeconds > 0 ? checked.isSettled() : checked.isHealthy();
+    }
+
+    private boolean showGroup(ChosenCluster cluster) {
+        StatusQuery.GroupStatus checked = withDataCheck(
+                poll(
+                        cluster,
+                        () -> StatusQuery.examine(cluster.listed().servers(), cluster.calls()),
+                        StatusQuery.GroupStatus::isHealthy),
+                cluster);
+        show(checked);
+        return checked.isHealthy();
+    }
+
+    /** Without {@code --wait}, a problem is reported at once, unless a slow machine could be its only reason. */
+    private <T> T poll(ChosenCluster cluster, Supplier<T> query, Predicate<T> isHealthy) {
+        Supplier<T> round = () -> {
+            identify(cluster);
+            return query.get();
+        };
+        return cluster.calls()
+                .poll(
+                        round,
+                        found -> isHealthy.test(found)
+                                || (waitSeconds == 0 && !cluster.calls().isUndecided()));
+    }
+
+    /** The option {@code --servers} may name a group of any kind. */
+    private static void identify(ChosenCluster cluster) {
+        cluster.tryToIdentify(cluster.listed().servers(), !cluster.listed().isSharded());
     }
 
     /** With {@code --check-data}, adds the problems that a comparison of the servers' data finds. */
-    private StatusQuery.GroupStatus withDataCheck(StatusQuery.GroupStatus group) {
+    private StatusQuery.GroupStatus withDataCheck(StatusQuery.GroupStatus group, ChosenCluster cluster) {
         if (!checksData) {
             return group;
         }
         List<Address> named = group.servers().stream()
                 .map(server -> new Address(server.address()))
                 .toList();
-        DataComparison comparison = DataCheck.compare(StatusQuery.allMembers(named));
+        DataComparison comparison;
+        // reading all data takes as long as it takes
+        try (GrpcCalls calls = new GrpcCalls(cluster.destination().requiredCluster(), Duration.ofDays(1))) {
+            comparison = new DataCheck(StatusQuery.allMembers(named, calls), calls).run();
+        }
         if (comparison.problems().isEmpty()) {
             String servers = Addresses.format(comparison.members());
             agreements.add(
@@ -99,17 +129,6 @@ public final class ClusterStatusCommand extends Subcommand {
         }
         return group.withProblems(
                 comparison.problems().stream().map(Text::shown).toList());
-    }
-
-    /** Returns the status as soon as the group is healthy, or when the time of {@code --wait} is over. */
-    private StatusQuery.GroupStatus awaitHealthy(List<Address> servers) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
-        StatusQuery.GroupStatus result = StatusQuery.examine(servers);
-        while (!result.isHealthy() && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MILLIS));
-            result = StatusQuery.examine(servers);
-        }
-        return result;
     }
 
     private void show(StatusQuery.GroupStatus group) {
@@ -122,7 +141,7 @@ public final class ClusterStatusCommand extends Subcommand {
         }
     }
 
-    private void show(ShardedStatusQuery.ClusterStatus cluster) {
+    private void show(ClusterStatus cluster) {
         if (json) {
             printLine(Json.toIndentedText(cluster));
             return;
@@ -135,7 +154,7 @@ public final class ClusterStatusCommand extends Subcommand {
             printLine(Text.format("cluster.configuration-unknown"));
         } else {
             printLine(ConfigTable.format(cluster.config()));
-            cluster.groups().forEach((gid, group) -> print(gid, group));
+            cluster.groups().forEach((gid, group) -> group.describe(gid).forEach(line -> printLine(line.shown())));
         }
         printProblems(cluster.problems());
     }
@@ -160,8 +179,8 @@ public final class ClusterStatusCommand extends Subcommand {
                         each.commitIndex(),
                         each.lastApplied(),
                         each.firstIndex() + ".." + each.lastIndex(),
-                        megabytes(each.diskBytes()),
-                        megabytes(each.memoryBytes()),
+                        ShardedStatusQuery.megabytes(each.diskBytes()),
+                        ShardedStatusQuery.megabytes(each.memoryBytes()),
                         each.processId());
             } else {
                 line("?", each.address(), Text.format("cluster.no-reply"), "", "", "", "", "", "", "");
@@ -173,46 +192,8 @@ public final class ClusterStatusCommand extends Subcommand {
                         : Text.format("cluster.leader", group.leader()));
     }
 
-    /** Prints how many buckets a group serves, and which ones are being transferred or deleted. */
-    private void print(long gid, ShardGroupStatus group) {
-        if (group.configVersion() == null) {
-            printLine(Text.format("cluster.no-reply-of-group", gid));
-            return;
-        }
-        List<BucketInfo> serving = group.buckets().stream()
-                .filter(bucket -> bucket.status().equals("serving"))
-                .toList();
-        printLine(Text.format(
-                "cluster.group-status",
-                gid,
-                group.configVersion(),
-                serving.size(),
-                String.format(
-                        Locale.ROOT,
-                        "%,d",
-                        serving.stream().mapToLong(BucketInfo::records).sum()),
-                megabytes(serving.stream().mapToLong(BucketInfo::bytes).sum())));
-        group.buckets().stream()
-                .filter(bucket -> !bucket.status().equals("serving"))
-                .forEach(bucket -> printLine(Text.format(
-                        "cluster.bucket-status",
-                        bucket.bucket(),
-                        bucket.status().toUpperCase(Locale.ROOT),
-                        bucket.version(),
-                        String.format(Locale.ROOT, "%,d", bucket.records()),
-                        megabytes(bucket.bytes()),
-                        bucket.note() == null ? "" : ": " + bucket.note())));
-        if (group.buckets().stream().anyMatch(BucketInfo::atLeast)) {
-            printLine(Text.format("cluster.counts-are-lower-bounds", gid));
-        }
-    }
-
     private void line(Object... cells) {
         printLine(Columns.row(List.of(-12, -22, -10, 8, 10, 10, -22, 10, 10, 8), cells)
                 .stripTrailing());
-    }
-
-    private static String megabytes(long bytes) {
-        return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
     }
 }

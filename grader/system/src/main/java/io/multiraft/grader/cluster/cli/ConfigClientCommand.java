@@ -7,12 +7,10 @@ import io.multiraft.config.ConfigJson;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.Join;
 import io.multiraft.grader.cluster.Addresses;
-import io.multiraft.grader.cluster.ChangeCheck;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
@@ -41,10 +39,6 @@ public final class ConfigClientCommand {
             }
             if (servers.isEmpty()) {
                 throw new IllegalArgumentException(Text.format("cluster.group-without-servers", gid));
-            }
-            Optional<String> mistake = ChangeCheck.findWrongAddress(gid, servers, runner.currentMembers());
-            if (mistake.isPresent()) {
-                return runner.refuse(mistake.get());
             }
             join.addGroups(ConfigEncoding.encodeGroup(gid, servers));
         }

@@ -2,26 +2,28 @@
 package io.multiraft.grader.cluster.cli;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Comparators;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
+import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
-import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.config.rpc.Join;
 import io.multiraft.grader.cluster.BlockedBuckets;
 import io.multiraft.grader.cluster.BlockingConfigClient;
-import io.multiraft.grader.cluster.CannotRunException;
 import io.multiraft.grader.cluster.ChangeCheck;
+import io.multiraft.grader.cluster.ChosenCluster;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.CurrentMembers;
 import io.multiraft.grader.cluster.Destination;
-import io.multiraft.grader.cluster.ExpectedServers;
 import io.multiraft.grader.cluster.GroupChangeException;
+import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.cluster.LocalMembers;
 import io.multiraft.grader.cluster.LostGroup;
 import io.multiraft.grader.cluster.ReceiverCheck;
-import io.multiraft.grader.cluster.StatusQuery;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -29,9 +31,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToIntBiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -42,7 +45,7 @@ final class ConfigCommandRunner extends CommandOutput {
     static final String CONFIG_SERVERS_VARIABLE = "LAB_CONFIG_SERVERS";
 
     /** How long a change waits for a group that may be starting. A group of one server needs four seconds for that. */
-    private static final int START_SECONDS = 10;
+    private static final Duration START_TIME = Duration.ofSeconds(10);
 
     @Option(names = "--servers", paramLabel = "HOST:PORT,…", descriptionKey = "servers-of-config")
     private String servers;
@@ -53,139 +56,133 @@ final class ConfigCommandRunner extends CommandOutput {
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
     private int timeout;
 
-    private final Supplier<Destination.Sharded> cluster = Suppliers.memoize(this::findCluster);
+    private final Supplier<ChosenCluster> cluster = Suppliers.memoize(this::findCluster);
+    private BlockingConfigClient client;
 
     /**
      * Executes a command that changes the configuration, prints the new version, and warns of groups that do not answer.
      * Returns the exit code.
      */
     int change(ConfigCommand command) {
-        return withClient((client, configServers) -> {
-            ConfigResult latest = await(client, configServers, ConfigCommands.query(ConfigCommands.LATEST));
-            Optional<Text> obstacle = findObstacle(configServers, latest, command);
+        return withClient(() -> {
+            Config latest = query(ConfigCommands.LATEST);
+            Optional<Text> obstacle = findWrongAddress(command.getJoin())
+                    .or(() -> new ReceiverCheck(configServers(), calls(), new LocalMembers(localFolder()))
+                            .findObstacle(
+                                    latest,
+                                    command,
+                                    Comparators.min(
+                                            START_TIME, calls().timeLeft().dividedBy(2))));
             if (obstacle.isPresent()) {
-                return refuse(obstacle.get().shown());
+                return printError(Text.format("cluster.change-refused-early", obstacle.get()));
             }
-            ConfigResult result = await(client, configServers, command);
+            ConfigResult result = await(command);
             int exitCode = print(result, command, config -> "");
             if (result instanceof ConfigResult.Changed changed) {
-                warnOfSilentGroups(client, changed.version(), CurrentMembers.knownTo(configServers));
-                warnOfBlockedBuckets(client, configServers, changed.version());
+                warnOfGroups(changed.version());
             }
             return exitCode;
         });
     }
 
-    private Optional<Text> findObstacle(List<Address> configServers, ConfigResult latest, ConfigCommand change) {
-        if (latest instanceof ConfigResult.Found found) {
-            Duration patience = Duration.ofSeconds(Math.min(timeout, START_SECONDS));
-            return ReceiverCheck.findObstacle(
-                    configServers, found.config(), change, patience, new LocalMembers(localFolder()));
-        }
-        return latest instanceof ConfigResult.GaveUp gaveUp
-                ? Optional.of(Text.verbatim(gaveUp.reason()))
-                : Optional.empty();
+    private Optional<Text> findWrongAddress(Join join) {
+        return join.getGroupsList().stream()
+                .flatMap(group -> ChangeCheck.findWrongAddress(
+                        group.getGid(),
+                        ConfigEncoding.decodeAddresses(group),
+                        CurrentMembers.knownTo(configServers(), calls()),
+                        calls())
+                        .stream())
+                .findFirst()
+                .map(Text::verbatim);
     }
 
     /** Lets empty servers take the place of the lost group {@code gid}. Returns the exit code. */
     int forget(long gid, boolean acceptsLoss) {
-        return withClient((client, configServers) -> {
-            try {
-                query(client, configServers, ConfigCommands.LATEST); // waits for config servers that are starting
-                Text result = LostGroup.forget(
-                        gid,
-                        configServers,
-                        version -> query(client, configServers, version),
-                        acceptsLoss,
-                        warning -> printNotice(Text.format("usage.warning", warning)));
-                return print(result.shown());
-            } catch (GroupChangeException | CannotRunException e) {
-                return printError(e.getMessage());
-            }
+        return withClient(() -> {
+            query(ConfigCommands.LATEST); // waits for config servers that are starting
+            return print(new LostGroup(gid, configServers(), calls())
+                    .forget(this::query, acceptsLoss, this::warn)
+                    .shown());
         });
     }
 
-    private Config query(BlockingConfigClient client, List<Address> configServers, long version) {
-        ConfigResult result = await(client, configServers, ConfigCommands.query(version));
-        if (result instanceof ConfigResult.Found found) {
-            return found.config();
-        }
-        throw new CannotRunException(Text.format(
-                "cluster.query-failed", result instanceof ConfigResult.GaveUp gaveUp ? gaveUp.reason() : result));
+    private Config query(long version) {
+        return BlockingConfigClient.configIn(await(ConfigCommands.query(version)));
     }
 
     /** Executes a query and prints its result; {@code format} formats a configuration. Returns the exit code. */
     int execute(ConfigCommand command, Function<Config, String> format) {
-        return withClient((client, configServers) -> print(await(client, configServers, command), command, format));
+        return withClient(() -> print(await(command), command, format));
     }
 
-    private int withClient(ToIntBiFunction<BlockingConfigClient, List<Address>> action) {
-        try (BlockingConfigClient client = BlockingConfigClient.open(cluster.get(), Duration.ofSeconds(timeout))) {
-            return action.applyAsInt(client, cluster.get().configServers());
+    private int withClient(IntSupplier action) {
+        try (ChosenCluster chosen = cluster.get()) {
+            DestinationOptions.identify(chosen, timeout, this::printNotice);
+            try (BlockingConfigClient opened = BlockingConfigClient.open(chosen.destination(), calls().timeLeft())) {
+                client = opened;
+                return action.getAsInt();
+            }
+        } catch (GroupChangeException e) {
+            return printError(e.getMessage());
         }
     }
 
-    private ConfigResult await(BlockingConfigClient client, List<Address> configServers, ConfigCommand command) {
+    private List<Address> configServers() {
+        return cluster.get().listed().servers();
+    }
+
+    private GrpcCalls calls() {
+        return cluster.get().calls();
+    }
+
+    private ConfigResult await(ConfigCommand command) {
+        ConfigResult late = new ConfigResult.GaveUp(Text.format("cluster.no-config-result", timeout));
         return WaitingNotice.execute(
-                () -> client.execute(command),
+                () -> client.start(command)
+                        .completeOnTimeout(late, calls().timeLeft().toNanos(), TimeUnit.NANOSECONDS)
+                        .join(),
                 timeout,
-                () -> StatusQuery.query(StatusQuery.allMembers(configServers))
-                        .describeMissingLeader(Text.of("cluster.config-servers")),
-                this::printError);
+                () -> cluster.get().listed().findMissing(List.of()),
+                this::printNotice);
     }
 
-    private void warnOfSilentGroups(BlockingConfigClient client, long version, CurrentMembers members) {
-        if (client.execute(ConfigCommands.query(version - 1)) instanceof ConfigResult.Found before
-                && client.execute(ConfigCommands.query(version)) instanceof ConfigResult.Found after) {
-            ChangeCheck.warnings(members.in(before.config()), members.in(after.config()))
-                    .forEach(line -> printError(Text.format("usage.warning", line)));
-        }
-    }
-
-    private void warnOfBlockedBuckets(BlockingConfigClient client, List<Address> configServers, long version) {
+    private void warnOfGroups(long version) {
         try {
-            BlockedBuckets.warnings(configServers, earlier -> query(client, configServers, earlier), version)
-                    .forEach(warning -> printNotice(Text.format("usage.warning", warning)));
-        } catch (CannotRunException e) {
-            printNotice(Text.format("usage.warning", e.getMessage())); // the change itself has succeeded
+            CurrentMembers members = CurrentMembers.knownTo(configServers(), calls());
+            ChangeCheck.warnings(members.in(query(version - 1)), members.in(query(version)), calls())
+                    .forEach(this::warn);
+            new BlockedBuckets(configServers(), calls())
+                    .warnings(this::query, version)
+                    .forEach(this::warn);
+        } catch (IncompleteException e) {
+            warn(e.getMessage()); // the change itself has succeeded
         }
     }
 
-    /** What the config servers know about groups whose members have changed. */
-    CurrentMembers currentMembers() {
-        return CurrentMembers.knownTo(cluster.get().configServers());
-    }
-
-    /** Reports a change that was not sent. Returns the exit code. */
-    int refuse(String reason) {
-        return printError(Text.format("cluster.change-refused-early", reason));
+    private void warn(Object warning) {
+        printNotice(Text.format("usage.warning", warning));
     }
 
     private Path localFolder() {
         return data == null ? ClusterFile.defaultFolder(LabHome.path()) : data;
     }
 
-    private Destination.Sharded findCluster() {
-        if (timeout < 1) {
-            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
-        } else if (servers != null && data != null) {
+    private ChosenCluster findCluster() {
+        Duration limit = DestinationOptions.requirePositive(timeout);
+        if (servers != null && data != null) {
             throw new IllegalArgumentException(Text.format("cluster.folder-and-addresses", "--servers"));
-        } else if (servers != null) {
-            return new Destination.Sharded(
-                    ExpectedServers.CONFIG_SERVERS.require("--servers", Addresses.parse("--servers", servers)));
-        } else if (data == null && DestinationOptions.isSet(CONFIG_SERVERS_VARIABLE)) {
-            return new Destination.Sharded(DestinationOptions.configServersIn(CONFIG_SERVERS_VARIABLE));
-        }
-        Path folder = localFolder();
-        List<Address> localServers = ClusterFile.readIfPresent(folder)
-                .map(cluster -> cluster.configServers(folder))
-                .orElse(List.of());
-        if (localServers.isEmpty()) {
+        } else if (servers != null || (data == null && DestinationOptions.isSet(CONFIG_SERVERS_VARIABLE))) {
+            String source = servers != null ? "--servers" : CONFIG_SERVERS_VARIABLE;
+            return ChosenCluster.at(
+                    Destination.sharded(DestinationOptions.addressesIn(source, servers)), source, limit);
+        } else if (ClusterFile.readIfPresent(localFolder())
+                .filter(ClusterFile::isSharded)
+                .isEmpty()) {
             throw new IllegalArgumentException(
-                    Text.format("cluster.no-config-servers", folder, CONFIG_SERVERS_VARIABLE));
+                    Text.format("cluster.no-config-servers", localFolder(), CONFIG_SERVERS_VARIABLE));
         }
-        return (Destination.Sharded) DestinationOptions.awaitServersOf(
-                folder, new Destination.Sharded(localServers), timeout, this::printNotice);
+        return ChosenCluster.in(localFolder(), limit);
     }
 
     private int print(ConfigResult result, ConfigCommand command, Function<Config, String> format) {

@@ -3,13 +3,13 @@ package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.client.KeyValueStore;
 import io.multiraft.grader.cluster.BlockingKvClient;
-import io.multiraft.grader.cluster.CodeAuthors;
+import io.multiraft.grader.cluster.ChosenCluster;
 import io.multiraft.grader.cluster.Destination;
-import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.cluster.RepositoryClients;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.options.LayerOptions;
-import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.Code;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.txn.layer.TxnClient;
 import java.nio.file.Path;
@@ -47,18 +47,23 @@ final class ConnectionOptions extends CommandOutput {
 
     private ClusterConnection open(
             LayerOptions layers, KvClientOptions options, int sessions, boolean withTransactions) {
-        if (timeoutSeconds < 1) {
-            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
+        Optional<Code> ofServers;
+        Destination target;
+        Duration timeout;
+        try (ChosenCluster cluster = destinationOptions.choose(timeoutSeconds)) {
+            ofServers = DestinationOptions.identify(cluster, timeoutSeconds, this::printNotice);
+            target = cluster.destination();
+            // an export or an import has any number of requests, each of which has the whole timeout
+            timeout = options.equals(ClusterConnection.BULK_OPTIONS)
+                    ? Duration.ofSeconds(timeoutSeconds)
+                    : cluster.calls().timeLeft();
         }
-        Duration timeout = Duration.ofSeconds(timeoutSeconds);
-        Destination target = destinationOptions.destination(timeoutSeconds, this::printNotice);
-        Implementations code = layers.loadRunnable(LabStep::isOptional, target.layers(), notice -> {});
-        if (withTransactions && target instanceof Destination.Sharded sharded) {
-            CodeAuthors.requireSameTransactions(sharded, code);
-        }
+        RepositoryClients clients = new RepositoryClients(layers);
+        Implementations code = clients.load(target.layers().get(0), ofServers);
         KvClientOptions limited = options.withDeadline(timeout);
-        Optional<Supplier<TxnClient>> txnClients =
-                withTransactions ? Optional.of(() -> target.createTxnClient(code, limited)) : Optional.empty();
+        Optional<Supplier<TxnClient>> txnClients = withTransactions
+                ? Optional.of(() -> target.createTxnClient(() -> clients.transactionsOf(code), limited))
+                : Optional.empty();
         BlockingKvClient client = BlockingKvClient.open(() -> KeyValueStore.open(
                 () -> target.createClient(code, limited), txnClients, sessions, timeout, target.requiredCluster()));
         return new ClusterConnection(target, client.store(), timeoutSeconds, this::printNotice);

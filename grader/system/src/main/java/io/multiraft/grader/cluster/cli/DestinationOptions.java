@@ -2,20 +2,20 @@
 package io.multiraft.grader.cluster.cli;
 
 import com.google.common.base.Strings;
+import io.multiraft.client.ClientProvider;
 import io.multiraft.grader.cluster.Addresses;
+import io.multiraft.grader.cluster.ChosenCluster;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.Destination;
-import io.multiraft.grader.cluster.ExpectedServers;
-import io.multiraft.grader.cluster.FolderServers;
 import io.multiraft.grader.export.StoppedServer;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.Code;
 import io.multiraft.node.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
@@ -37,32 +37,18 @@ public final class DestinationOptions {
         return servers != null || configServers != null || data != null;
     }
 
-    /**
-     * The chosen cluster, for commands on keys.
-     *
-     * @param timeoutSeconds how long to wait for the servers of a folder; see {@link FolderServers#await}
-     */
-    public Destination destination(int timeoutSeconds, Consumer<String> notices) {
-        Destination chosen = clusterOrGroup();
-        if (localFolder().isPresent()) {
-            return awaitServersOf(folder(), chosen, timeoutSeconds, notices);
-        } else if (chosen instanceof Destination.SingleGroup single) {
-            ExpectedServers.SINGLE_GROUP.require(servers == null ? SERVERS_VARIABLE : "--servers", single.servers());
-        }
-        return chosen;
-    }
-
-    /** Calls {@link FolderServers#await}, and tells the user if that takes long. {@code listed} has the folder's addresses. */
-    static Destination awaitServersOf(Path folder, Destination listed, int timeoutSeconds, Consumer<String> notices) {
-        return WaitingNotice.execute(
-                () -> new FolderServers(folder).await(Duration.ofSeconds(timeoutSeconds)),
+    /** Waits until the chosen servers reply, and tells the user if that takes long. Returns the code that they run. */
+    public static Optional<Code> identify(ChosenCluster cluster, int timeoutSeconds, Consumer<String> notices) {
+        return ClientProvider.codeOfServers(WaitingNotice.execute(
+                () -> cluster.identify(cluster.listed().servers(), /* acceptsAnyKind= */ false, timeoutSeconds),
                 timeoutSeconds,
-                () -> listed.findMissing(List.of()),
-                notices);
+                () -> cluster.listed().findMissing(List.of()),
+                notices));
     }
 
-    /** The chosen addresses. {@code --servers} may name a group of any kind, and nobody has asked a folder's servers yet. */
-    Destination clusterOrGroup() {
+    /** The chosen cluster, for a command with this timeout. */
+    public ChosenCluster choose(int timeoutSeconds) {
+        Duration timeout = requirePositive(timeoutSeconds);
         if (servers != null && configServers != null) {
             throw new IllegalArgumentException(Text.format("cluster.two-destinations"));
         } else if (data != null && (servers != null || configServers != null)) {
@@ -71,20 +57,21 @@ public final class DestinationOptions {
         } else if (!isSpecified() && isSet(SERVERS_VARIABLE) && isSet(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE)) {
             throw new IllegalArgumentException(Text.format(
                     "cluster.two-variables", SERVERS_VARIABLE, ConfigCommandRunner.CONFIG_SERVERS_VARIABLE));
-        } else if (servers != null) {
-            return new Destination.SingleGroup(Addresses.parse("--servers", servers));
-        } else if (configServers != null) {
-            return new Destination.Sharded(
-                    ExpectedServers.CONFIG_SERVERS.require("--config", Addresses.parse("--config", configServers)));
-        } else if (data == null && isSet(SERVERS_VARIABLE)) {
-            return new Destination.SingleGroup(addressesIn(SERVERS_VARIABLE));
-        } else if (data == null && isSet(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE)) {
-            return new Destination.Sharded(configServersIn(ConfigCommandRunner.CONFIG_SERVERS_VARIABLE));
+        } else if (localFolder().isPresent()) {
+            return ChosenCluster.in(folder(), timeout);
+        } else if (servers != null || (configServers == null && isSet(SERVERS_VARIABLE))) {
+            String source = servers != null ? "--servers" : SERVERS_VARIABLE;
+            return ChosenCluster.at(Destination.singleGroup(addressesIn(source, servers)), source, timeout);
         }
-        Path folder = folder();
-        return ClusterFile.readIfPresent(folder)
-                .map(cluster -> cluster.destination(folder, Set.of()))
-                .orElseThrow(() -> new IllegalArgumentException(Text.format("cluster.no-cluster", folder)));
+        String source = configServers != null ? "--config" : ConfigCommandRunner.CONFIG_SERVERS_VARIABLE;
+        return ChosenCluster.at(Destination.sharded(addressesIn(source, configServers)), source, timeout);
+    }
+
+    static Duration requirePositive(int timeoutSeconds) {
+        if (timeoutSeconds < 1) {
+            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
+        }
+        return Duration.ofSeconds(timeoutSeconds);
     }
 
     /** The folder of the chosen cluster, if that is one of {@code ./lab cluster up}. */
@@ -108,11 +95,8 @@ public final class DestinationOptions {
         return !Strings.nullToEmpty(System.getenv(variable)).isBlank();
     }
 
-    static List<Address> configServersIn(String variable) {
-        return ExpectedServers.CONFIG_SERVERS.require(variable, addressesIn(variable));
-    }
-
-    private static List<Address> addressesIn(String variable) {
-        return Addresses.parse(variable, System.getenv(variable));
+    /** The addresses in the {@code value} of an option or, if that is null, in the variable {@code source}. */
+    static List<Address> addressesIn(String source, String value) {
+        return Addresses.parse(source, value == null ? System.getenv(source) : value);
     }
 }

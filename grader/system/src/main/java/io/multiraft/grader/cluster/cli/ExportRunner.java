@@ -3,7 +3,7 @@ package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.grader.cluster.BucketNumbers;
 import io.multiraft.grader.cluster.CannotRunException;
-import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.cluster.ServerCode;
 import io.multiraft.grader.export.ExportTarget;
 import io.multiraft.grader.export.JsonLine;
 import io.multiraft.grader.export.KeySource;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -71,7 +72,7 @@ final class ExportRunner extends CommandOutput {
     }
 
     private int exportTo(ExportTarget target) throws IOException {
-        ProgressNotice progress = new ProgressNotice(keys -> printNotice(Text.format("export.exporting", keys)));
+        LongConsumer progress = WaitingNotice.progress(keys -> printNotice(Text.format("export.exporting", keys)));
         boolean isComplete = list(true, page -> {
             FileAccess.runUnchecked(() -> target.write(linesOf(page, JsonLine::format)));
             count += page.size();
@@ -106,7 +107,9 @@ final class ExportRunner extends CommandOutput {
         return directory.isPresent()
                 ? StoppedServer.open(
                         directory.get(),
-                        needed -> layers.loadRunnable(LabStep::isOptional, needed, this::printNotice),
+                        (record, needed) -> new ServerCode(
+                                        directory.get(), List.of(record), needed, layers, this::printNotice)
+                                .implementations(),
                         this::printNotice)
                 : connection.open(layers, ClusterConnection.BULK_OPTIONS, 1);
     }

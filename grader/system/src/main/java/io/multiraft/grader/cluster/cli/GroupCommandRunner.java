@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
-import io.multiraft.config.ConfigLayers;
+import com.google.common.base.Suppliers;
 import io.multiraft.grader.cluster.Addresses;
-import io.multiraft.grader.cluster.FolderServers;
+import io.multiraft.grader.cluster.ChosenCluster;
 import io.multiraft.grader.cluster.GroupAdmin;
 import io.multiraft.grader.cluster.GroupChangeException;
 import io.multiraft.grader.cluster.GroupFinder;
+import io.multiraft.grader.cluster.GrpcCalls;
 import io.multiraft.grader.cluster.LocalMembers;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.options.CommandOutput;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,6 +32,8 @@ final class GroupCommandRunner extends CommandOutput {
 
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = WaitingNotice.DEFAULT_TIMEOUT)
     private int timeoutSeconds;
+
+    private final Supplier<ChosenCluster> cluster = Suppliers.memoize(() -> destinationOptions.choose(timeoutSeconds));
 
     /** Makes {@code target}, or any other voter, the leader. Returns the exit code, as the other commands do. */
     int transfer(Optional<Address> target) {
@@ -107,13 +110,18 @@ final class GroupCommandRunner extends CommandOutput {
     }
 
     private int run(Optional<Address> member, Consumer<GroupAdmin> action) {
-        if (timeoutSeconds < 1) {
-            throw new IllegalArgumentException(Text.format("usage.not-positive", "--timeout"));
-        }
+        List<Address> servers = finder().find(Optional.ofNullable(group), member);
+        WaitingNotice.execute(
+                () -> cluster.get().identify(servers, /* acceptsAnyKind= */ true, timeoutSeconds),
+                timeoutSeconds,
+                () -> Optional.of(Text.format("group.reply", Addresses.format(servers))),
+                this::printNotice);
+        GrpcCalls calls = cluster.get().calls();
         try (GroupAdmin admin = new GroupAdmin(
-                findGroup(member),
-                Duration.ofSeconds(timeoutSeconds),
-                missing -> printNotice(Text.format("cluster.waiting", timeoutSeconds, missing)))) {
+                servers,
+                calls.timeLeft(),
+                missing -> printNotice(Text.format("cluster.waiting", timeoutSeconds, missing)),
+                calls)) {
             action.accept(admin);
             return ExitCode.OK;
         } catch (GroupChangeException e) {
@@ -122,31 +130,11 @@ final class GroupCommandRunner extends CommandOutput {
         }
     }
 
-    /** The group of a folder must have replied, because a {@link GroupAdmin} follows the first group that it meets. */
-    private List<Address> findGroup(Optional<Address> member) {
-        GroupFinder finder = finder();
-        Optional<FolderServers> folder = destinationOptions.localFolder().map(FolderServers::new);
-        folder.ifPresent(FolderServers::requireNoOtherCluster);
-        List<Address> servers = finder.find(Optional.ofNullable(group), member);
-        if (folder.isPresent()) {
-            // a group that is not in the folder was named by the config servers
-            String name = local().orElseThrow().groupOf(servers.get(0)).orElse(ConfigLayers.KIND);
-            WaitingNotice.execute(
-                    () -> folder.get().awaitGroup(name, Duration.ofSeconds(timeoutSeconds)),
-                    timeoutSeconds,
-                    () -> Optional.of(Text.format(
-                            "group.reply",
-                            Addresses.format(local().orElseThrow().servers(name)))),
-                    this::printNotice);
-        }
-        return servers;
-    }
-
     private GroupFinder finder() {
-        return new GroupFinder(destinationOptions.clusterOrGroup(), local());
+        return new GroupFinder(cluster.get().listed(), local(), cluster.get().calls());
     }
 
     private Optional<LocalMembers> local() {
-        return destinationOptions.localFolder().map(LocalMembers::new);
+        return cluster.get().local();
     }
 }

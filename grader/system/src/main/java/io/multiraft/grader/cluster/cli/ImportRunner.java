@@ -37,7 +37,7 @@ final class ImportRunner extends CommandOutput {
             puts.read(
                     file.toString(),
                     content,
-                    new ProgressNotice(keys -> printNotice(Text.format("export.checking", keys))));
+                    WaitingNotice.progress(keys -> printNotice(Text.format("export.checking", keys))));
             write(puts);
             printLine(Text.format("export.imported", puts.size()));
             return ExitCode.OK;
@@ -57,11 +57,12 @@ final class ImportRunner extends CommandOutput {
             if (!overwrites) {
                 puts.requireNoOtherValues(
                         cluster,
-                        new ProgressNotice(keys -> printNotice(Text.format("export.comparing", keys, puts.size()))));
+                        WaitingNotice.progress(
+                                keys -> printNotice(Text.format("export.comparing", keys, puts.size()))));
             }
             puts.writeTo(
                     cluster,
-                    new ProgressNotice(keys -> printNotice(Text.format("export.importing", keys, puts.size()))));
+                    WaitingNotice.progress(keys -> printNotice(Text.format("export.importing", keys, puts.size()))));
         }
     }
 

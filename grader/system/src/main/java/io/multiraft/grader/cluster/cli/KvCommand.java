@@ -2,12 +2,11 @@
 package io.multiraft.grader.cluster.cli;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.harness.TxnWords;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.Operation;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -83,10 +82,6 @@ public final class KvCommand {
     }
 
     private static ByteString standardInput() {
-        try {
-            return ByteString.copyFrom(System.in.readNBytes(MAX_BYTES + 1));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return ByteString.copyFrom(FileAccess.unchecked(() -> System.in.readNBytes(MAX_BYTES + 1)));
     }
 }

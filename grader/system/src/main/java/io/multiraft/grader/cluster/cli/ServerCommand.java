@@ -4,14 +4,13 @@ package io.multiraft.grader.cluster.cli;
 import io.multiraft.config.Config;
 import io.multiraft.grader.cluster.Addresses;
 import io.multiraft.grader.cluster.ProcessLayers;
-import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.options.AllLayerOptions;
 import io.multiraft.grader.options.StoreLayerOptions;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.node.Address;
+import io.multiraft.service.ServiceOptions;
 import io.multiraft.shard.ShardOptions;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -24,9 +23,11 @@ public final class ServerCommand {
     @Command(name = "kv", mixinStandardHelpOptions = true, sortOptions = false)
     int kv(@Mixin ServerRunner server, @Mixin AllLayerOptions layers) {
         GroupPosition position = server.position();
-        Implementations code = layers.loadRunnable(LabStep::isOptional, ProcessLayers.KV_SERVER, server::printNotice);
-        return server.runWithPeersOnly(
-                ProcessLayers.kvServer(code).define(position, server.serviceOptions(), KvLimits.DEFAULT), code);
+        ServiceOptions options = server.serviceOptions();
+        return server.run(
+                layers,
+                ProcessLayers.KV_SERVER,
+                code -> ProcessLayers.kvServer(code).define(position, options, KvLimits.DEFAULT));
     }
 
     @Command(name = "config", mixinStandardHelpOptions = true, sortOptions = false)
@@ -39,10 +40,11 @@ public final class ServerCommand {
             throw new IllegalArgumentException(
                     Text.format("usage.out-of-range", "--buckets", 1, Config.MAX_BUCKETS, buckets));
         }
-        Implementations code =
-                layers.loadRunnable(LabStep::isOptional, ProcessLayers.CONFIG_SERVER, server::printNotice);
-        return server.runWithPeersOnly(
-                ProcessLayers.configServer(code).define(position, server.serviceOptions(), buckets), code);
+        ServiceOptions options = server.serviceOptions();
+        return server.run(
+                layers,
+                ProcessLayers.CONFIG_SERVER,
+                code -> ProcessLayers.configServer(code).define(position, options, buckets));
     }
 
     @Command(name = "shard", mixinStandardHelpOptions = true, sortOptions = false)
@@ -56,9 +58,11 @@ public final class ServerCommand {
         }
         GroupPosition position = server.position();
         List<Address> configServers = Addresses.parseWithoutLookup("--config", config);
-        Implementations code =
-                layers.loadRunnable(LabStep::isOptional, ProcessLayers.SHARD_SERVER, server::printNotice);
+
         ShardOptions options = server.timeouts().shard().withService(server.serviceOptions());
-        return server.run(ProcessLayers.shardServer(code).define(gid, position, configServers, options), code);
+        return server.run(
+                layers,
+                ProcessLayers.SHARD_SERVER,
+                code -> ProcessLayers.shardServer(code).define(gid, position, configServers, options));
     }
 }

@@ -2,12 +2,14 @@
 package io.multiraft.grader.cluster.cli;
 
 import io.multiraft.grader.cluster.Addresses;
-import io.multiraft.grader.cluster.CodeAuthors;
 import io.multiraft.grader.cluster.ForegroundServers;
+import io.multiraft.grader.cluster.ServerCode;
 import io.multiraft.grader.cluster.ServerTimeouts;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.options.CommandOutput;
+import io.multiraft.grader.options.LayerOptions;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.server.GroupPosition;
 import io.multiraft.host.server.ServerDefinition;
@@ -19,6 +21,8 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -114,31 +118,21 @@ final class ServerRunner extends CommandOutput {
         return diskKilobytesPerSecond == null ? 0 : 1_000L * diskKilobytesPerSecond;
     }
 
-    /** Like {@link #run}, for a server that connects only to its peers: warns of other routes. */
-    int runWithPeersOnly(ServerDefinition definition, Implementations code) {
-        for (Address peer : Addresses.parseRoutes(routes).keySet()) {
-            if (!peers().contains(peer)) {
-                printNotice(Text.format("cluster.route-without-peer", peer));
-            }
-        }
-        return run(definition, code);
-    }
-
-    /** Runs a server that was defined with {@code code} until it stops, and returns the exit code. */
-    int run(ServerDefinition definition, Implementations code) {
+    /** Runs a server with the code of {@code layers} until it stops, and returns the exit code. */
+    int run(LayerOptions options, List<Layer> layers, Function<Implementations, ServerDefinition> server) {
         ForegroundServers.limitHttpConnections();
         engine.apply();
         Routes parsedRoutes = new Routes(Optional.ofNullable(listen).map(Address::new), Addresses.parseRoutes(routes));
-        ForegroundServers foreground = new ForegroundServers(out(), err(), trace);
+        ServerDefinition definition = ServerCode.forDirectories(data, List.of(data), layers, options, this::printNotice)
+                .define(data, server);
+        parsedRoutes.overrides().keySet().stream() // only a shard server connects to others than its peers
+                .filter(peer -> definition.configLink().isEmpty() && !peers().contains(peer))
+                .forEach(peer -> printNotice(Text.format("cluster.route-without-peer", peer)));
+        ForegroundServers foreground = new ForegroundServers(out(), err(), trace, UnaryOperator.identity());
         if (metricsPort != null) {
             foreground.serveMetrics(parsedRoutes.listen().orElse(definition.address()), metricsPort);
         }
-        foreground.open(
-                CodeAuthors.recordedIn(definition, code)
-                        .withFirstStart(firstStart)
-                        .withDiskRate(diskBytesPerSecond()),
-                data,
-                parsedRoutes);
+        foreground.open(definition.withFirstStart(firstStart).withDiskRate(diskBytesPerSecond()), data, parsedRoutes);
         definition.peers().stream()
                 .filter(peer -> !Addresses.hasKnownHost(parsedRoutes.overrides().getOrDefault(peer, peer)))
                 .sorted()

@@ -2,6 +2,7 @@
 package io.multiraft.grader.cluster.cli;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.cluster.RepositoryClients;
 import io.multiraft.grader.export.JsonLine;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.listing.IncompleteException;
@@ -64,7 +65,7 @@ final class TxnRunner extends CommandOutput {
         }
         return result instanceof TxnResult.TooManyOperations tooMany
                 ? Text.of("cluster.txn-too-long", tooMany.limit())
-                : Text.of("cluster.txn-unsupported", ((TxnResult.Unsupported) result).reason());
+                : RepositoryClients.explain((TxnResult.Unsupported) result);
     }
 
     private int printReads(List<TxnOperation> operations, Iterator<Optional<ByteString>> values) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster.cli;
 
+import com.google.common.util.concurrent.RateLimiter;
 import io.multiraft.grader.text.Text;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -19,6 +21,17 @@ final class WaitingNotice {
     private static final int DELAY_SECONDS = 3;
 
     private WaitingNotice() {}
+
+    /** Passes a growing number on to {@code print} every two seconds. */
+    static LongConsumer progress(LongConsumer print) {
+        RateLimiter lines = RateLimiter.create(0.5);
+        lines.acquire();
+        return count -> {
+            if (lines.tryAcquire()) {
+                print.accept(count);
+            }
+        };
+    }
 
     /**
      * Returns the result of {@code command}. If it takes longer than a few seconds, prints one line.

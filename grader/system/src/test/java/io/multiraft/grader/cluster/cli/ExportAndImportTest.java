@@ -10,6 +10,7 @@ import io.multiraft.client.KeyValueStore;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.cluster.BlockingConfigClient;
 import io.multiraft.grader.cluster.CannotRunException;
+import io.multiraft.grader.cluster.Destination;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.cluster.ProcessLayers;
 import io.multiraft.grader.cluster.ShardedStatusQuery;
@@ -134,9 +135,9 @@ class ExportAndImportTest {
         assertThat(kv(2, "export", out, "--data", directory)).contains("is in use");
         servers.get(first).halt();
         assertThat(kv(1, "export", out, "--servers", first, "--timeout", 1)).contains("the export has failed");
-        assertThat(kv(1, "import", in, "--servers", first, "--timeout", 1)).contains("Nothing was imported");
+        assertThat(kv(1, "import", in, "--servers", first, "--timeout", 1)).contains("nothing was changed");
         assertThat(kv(1, "import", in, "--overwrite", "--servers", first, "--timeout", 1))
-                .contains("after 0 of 2500");
+                .contains("nothing was changed");
         assertExport(out);
         assertThat(FileAccess.list(folder)).containsExactly(in, directory, out);
 
@@ -161,7 +162,7 @@ class ExportAndImportTest {
             }
         }
         List<String> listed = new ArrayList<>();
-        try (BlockingConfigClient admin = BlockingConfigClient.open(config, TIMEOUT);
+        try (BlockingConfigClient admin = BlockingConfigClient.open(Destination.sharded(config), TIMEOUT);
                 KeyValueStore store = KeyValueStore.connect(first, TIMEOUT)) {
             admin.execute(ConfigCommands.join(groups));
             admin.execute(ConfigCommands.move(0, 1));

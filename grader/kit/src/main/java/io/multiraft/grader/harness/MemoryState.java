@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.lab2.harness;
+package io.multiraft.grader.harness;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.text.Text;
 import io.multiraft.service.State;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
+import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.Storage;
 import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
@@ -16,6 +17,11 @@ public class MemoryState implements State {
     private static final String KEYSPACE = "data";
 
     private final Storage storage;
+
+    /** An empty state in memory. */
+    public MemoryState() {
+        this(new MemoryStorage(MemoryStorage.Image.EMPTY));
+    }
 
     /** A state that keeps its records in {@code storage}. */
     public MemoryState(Storage storage) {
@@ -57,11 +63,11 @@ public class MemoryState implements State {
 
     @Override
     public void mergeSession(long scope, StoredRecord session) {
-        throw new IllegalStateException(Text.english("kv.merged-sessions"));
+        throw new IllegalStateException(Text.english("result.merged-sessions"));
     }
 
     @Override
     public void dropSessions(long scope) {
-        throw new IllegalStateException(Text.english("kv.dropped-sessions"));
+        throw new IllegalStateException(Text.english("result.dropped-sessions"));
     }
 }
