@@ -33,7 +33,7 @@ class EarlierFilesTest {
     Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"ebe42e8", "80ccaa6e"})
+    @ValueSource(strings = {"ebe42e8", "45dd279d"})
     @Tag("ci")
     void theSavedFailuresOfTheFirstAndTheLatestReleaseAreReplayed(String release) throws IOException {
         savedFailuresAreReplayed(release);
@@ -125,7 +125,8 @@ class EarlierFilesTest {
                 "59b75270",
                 "21ccc952",
                 "a3c0665c",
-                "80ccaa6e"
+                "80ccaa6e",
+                "45dd279d"
             })
     void progressIsKept(String release) throws IOException {
         ProgressFile progress = new ProgressFile(Releases.unpack(release, "saved", folder));
