@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.lab2.harness.ChangeRecorder;
 import io.multiraft.grader.harness.MemoryState;
+import io.multiraft.grader.lab2.harness.ChangeRecorder;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimNode;
