@@ -124,7 +124,8 @@ public final class FieldText {
 
     /**
      * Describes a storage key. Most keys consist of strings and eight-byte numbers, as {@link Keys} encodes them. For
-     * example, the string {@code log/} followed by the number 5 is shown as {@code log/5}.
+     * example, the string {@code log/} followed by the number 5 is shown as {@code log/5}. A string with digits
+     * is in quotes, so that it cannot be taken for such a key.
      */
     public static String ofKey(ByteString key) {
         return ofKey(key, Language.ENGLISH);
@@ -148,7 +149,8 @@ public final class FieldText {
             }
             afterNumber = isNumber;
         }
-        return key.isEmpty() ? "\"\"" : text.toString();
+        boolean looksLikeNumber = isPrintable(key) && text.chars().anyMatch(Character::isDigit);
+        return key.isEmpty() || looksLikeNumber ? "\"" + text + "\"" : text.toString();
     }
 
     /** Like {@link #of(Message)}, but abbreviates only values with hundreds of bytes or elements. */

@@ -41,6 +41,7 @@ class FieldTextTest {
         assertThat(FieldText.ofKey(Keys.ofText("votedFor"))).isEqualTo("votedFor");
         assertThat(FieldText.ofKey(Keys.ofText("log/").concat(Keys.ofLong(5)))).isEqualTo("log/5");
         assertThat(FieldText.ofKey(Keys.ofLong(0).concat(Keys.ofLong(3)))).isEqualTo("0/3");
+        assertThat(FieldText.ofKey(Keys.ofText("log/5"))).isEqualTo("\"log/5\"");
         assertThat(FieldText.ofKey(Keys.ofLong(-1))).isEqualTo("8 bytes");
     }
 

@@ -137,7 +137,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         // creates the factory at each boot, because a test may have changed entriesPerCompaction
         simulation.addNode(
                 NODE,
-                report -> RaftHarness.nodeFactory(factory, config, entriesPerCompaction)
+                report -> RaftHarness.nodeFactory(
+                                ScriptStory.reportingRoles(factory, report), config, entriesPerCompaction)
                         .create(report));
     }
 
@@ -495,6 +496,24 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     /** Number of snapshots that the node has opened and not yet closed. */
     public long openSnapshots() {
         return openSnapshots;
+    }
+
+    /** The rules for a result that depends on the node's log, and that one of the {@code usual} rules demands. */
+    public String[] rulesAboutLog(String... usual) {
+        return monitor.logHistory(NODE).rules(usual);
+    }
+
+    /** The rules for a reply to a request of {@code term}. A node with a higher term has started a needless election. */
+    public static String[] rulesOfReply(long replyTerm, long term, String usual) {
+        if (replyTerm == term) {
+            return new String[] {usual};
+        }
+        return replyTerm < term ? new String[] {"1A.6", "1A.7"} : new String[] {"1A.11", usual};
+    }
+
+    /** The highest commit index that the latest leader has sent. */
+    public long announcedIndex() {
+        return monitor.announcedIndex();
     }
 
     /** The highest term in which the node was leader. */

@@ -10,8 +10,12 @@ import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
+import io.multiraft.raft.RaftFactory;
+import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.ArrayList;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Lists what has happened to a server with scripted peers, for the report of a failure. */
@@ -33,6 +38,9 @@ final class ScriptStory implements Observer {
 
     private static final List<String> WITH_ENTRIES =
             List.of("raft.story.campaigns", "raft.story.sends", "raft.story.accepts", "raft.story.rejects");
+
+    /** The detail of a report that the server has become a follower. */
+    private static final String FOLLOWS = "follows";
 
     private final Simulation simulation;
     private final List<Text> sentences = new ArrayList<>();
@@ -49,6 +57,20 @@ final class ScriptStory implements Observer {
 
     ScriptStory(Simulation simulation) {
         this.simulation = simulation;
+    }
+
+    /** Makes a server report when it becomes a follower. Its messages show the other roles. */
+    static RaftFactory reportingRoles(RaftFactory factory, Consumer<NodeEffect> report) {
+        return (config, machine, listener) -> {
+            Role[] last = {Role.FOLLOWER};
+            return factory.create(config, machine, (term, role) -> {
+                if (role == Role.FOLLOWER && last[0] != Role.FOLLOWER) {
+                    report.accept(new NodeEffect.Report(UNTRACED_REPORT, term, FOLLOWS));
+                }
+                last[0] = role;
+                listener.onRoleChange(term, role);
+            });
+        };
     }
 
     /** A view that changes as the run goes on. */
@@ -112,7 +134,9 @@ final class ScriptStory implements Observer {
     @Override
     public void onEffect(SimNode node, NodeEffect effect) {
         if (effect instanceof NodeEffect.Report report) {
-            if (report.kind().equals("compacted")) {
+            if (FOLLOWS.equals(report.detail())) {
+                add(Text.of("raft.story.follows", node.address(), report.number()));
+            } else if (report.kind().equals("compacted")) {
                 add(Text.of("raft.story.compacts", node.address(), report.number()));
             } else if (report.kind().equals("installed")) {
                 Address sender = snapshotSenders.get(node.address());
@@ -150,6 +174,8 @@ final class ScriptStory implements Observer {
                 unanswered.put(message.to(), sends);
                 add(sends);
             }
+        } else if (message.methodName().equals("InstallSnapshot")) {
+            add(Text.of("raft.story.sends-chunk", message.from(), message.to(), describeChunk(message)));
         }
     }
 
@@ -170,6 +196,7 @@ final class ScriptStory implements Observer {
         return switch (reply.methodName()) {
             case "RequestVote" -> Optional.of(describeVote(reply));
             case "AppendEntries" -> Optional.of(describeAppend(reply));
+            case "InstallSnapshot" -> Optional.of(describeChunkReply(reply));
             default -> Optional.empty();
         };
     }
@@ -193,6 +220,17 @@ final class ScriptStory implements Observer {
                 entry(request.getPrevLogIndex(), request.getPrevLogTerm()),
                 reply.to(),
                 request.getTerm());
+    }
+
+    private static Text describeChunkReply(Message reply) {
+        InstallSnapshotReply content = reply.parse(InstallSnapshotReply.parser());
+        String answer = content.getDone() ? "done" : "next_offset " + content.getNextOffset();
+        return Text.of("raft.story.answers-chunk", reply.from(), answer, describeChunk(reply.request()));
+    }
+
+    private static Text describeChunk(Message request) {
+        InstallSnapshotRequest chunk = request.parse(InstallSnapshotRequest.parser());
+        return Text.of("raft.story.chunk", chunk.getOffset(), chunk.getLastIncludedIndex());
     }
 
     private static Text describeEntries(AppendEntriesRequest request) {

@@ -24,6 +24,10 @@ final class DescribedEvents {
 
         /** The event that it describes; null if that is unknown so far, or if no node has noticed it. */
         Integer event;
+
+        int place() {
+            return event == null ? Math.max(0, position - 1) : event;
+        }
     }
 
     private final Simulation simulation;
@@ -66,7 +70,7 @@ final class DescribedEvents {
             if (sentence.event == null) {
                 sentence.event = firstEventOfStep(sentence.position).orElse(null);
             }
-            Event event = events.get(sentence.event == null ? Math.max(0, sentence.position - 1) : sentence.event);
+            Event event = events.get(sentence.place());
             event.sentences.add(sentence.text.limitedTo(MAX_SENTENCE_LENGTH).toString());
         }
     }
@@ -91,7 +95,14 @@ final class DescribedEvents {
     /** The last event about each {@linkplain Finding#subjects subject}, which the list in the report keeps, too. */
     List<Integer> lastAboutEachSubject(Finding finding) {
         return finding.subjects().stream()
-                .flatMap(isAboutIt -> lastThat(isAboutIt).map(sentence -> sentence.event).stream())
+                .flatMap(isAboutIt -> lastInDiagram(isAboutIt).map(sentence -> sentence.event).stream())
                 .toList();
+    }
+
+    /** A message is described when it is sent, so its event may come after that of a later sentence. */
+    private Optional<Sentence> lastInDiagram(Predicate<Text> condition) {
+        return sentences.stream()
+                .filter(sentence -> condition.test(sentence.text))
+                .reduce((earlier, later) -> earlier.place() > later.place() ? earlier : later);
     }
 }

@@ -15,7 +15,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A simulated node, with its disk, clock and mailbox. */
 public final class SimNode {
@@ -76,6 +78,11 @@ public final class SimNode {
      */
     private final List<Image> relaxedImages = new ArrayList<>();
 
+    /** What the last crash has left on the disk, and what it would have left with all relaxed writes. */
+    private Image imageAfterCrash = Image.EMPTY;
+
+    private Image relaxedImageAtCrash = Image.EMPTY;
+
     /** What the disk will contain when the current sync completes; null if no sync is in progress. */
     private Image syncingImage;
 
@@ -133,6 +140,30 @@ public final class SimNode {
     /** What is certain to survive if the node crashes now. */
     public Image durableImage() {
         return durableImage;
+    }
+
+    /** The keyspaces with relaxed writes that are not on the disk yet. */
+    public List<String> keyspacesNotOnDisk() {
+        return differingKeyspaces(relaxedImage(), durableImage);
+    }
+
+    /** The keyspaces in which the last crash has lost relaxed writes. */
+    public List<String> keyspacesLostInLastCrash() {
+        return differingKeyspaces(relaxedImageAtCrash, imageAfterCrash);
+    }
+
+    private Image relaxedImage() {
+        return relaxedImages.isEmpty() ? durableImage : relaxedImages.get(relaxedImages.size() - 1);
+    }
+
+    private static List<String> differingKeyspaces(Image one, Image other) {
+        Map<String, ?> first = one.toMap();
+        Map<String, ?> second = other.toMap();
+        return Stream.concat(first.keySet().stream(), second.keySet().stream())
+                .distinct()
+                .filter(keyspace -> !Objects.equals(first.get(keyspace), second.get(keyspace)))
+                .sorted()
+                .toList();
     }
 
     /** What the node reads from its storage now, including writes that are not durable yet. */
@@ -202,7 +233,9 @@ public final class SimNode {
     void powerOff(int survivingWritesPermille) {
         up = false;
         paused = false;
-        setDurableImage(survivingImage(survivingWritesPermille));
+        imageAfterCrash = survivingImage(survivingWritesPermille);
+        relaxedImageAtCrash = isSyncInProgressKept(survivingWritesPermille) ? imageAfterCrash : relaxedImage();
+        setDurableImage(imageAfterCrash);
         mailbox.clear();
         pendingRequests.clear();
         pendingTasks.clear();

@@ -40,6 +40,7 @@ final class AcknowledgementOracle extends RaftOracle {
     /** The latest vote of a server. */
     record GrantedVote(long term, String candidate, long event) {}
 
+    private final ObservedGroup group;
     private final LogMatchingOracle leaderLogs;
     private final Map<Address, AcknowledgedLog> logs = new HashMap<>();
     private final Map<Address, GrantedVote> votes = new HashMap<>();
@@ -51,7 +52,8 @@ final class AcknowledgementOracle extends RaftOracle {
     private int confirmationCount;
 
     /** Creates an oracle; {@code leaderLogs} knows the entries that leaders have sent. */
-    AcknowledgementOracle(LogMatchingOracle leaderLogs) {
+    AcknowledgementOracle(ObservedGroup group, LogMatchingOracle leaderLogs) {
+        this.group = group;
         this.leaderLogs = leaderLogs;
     }
 
@@ -103,22 +105,30 @@ final class AcknowledgementOracle extends RaftOracle {
                         && request.getLastLogIndex() >= acknowledged.index());
         // A log that is long enough but not up-to-date has conflicting entries. Unless the follower has crashed, the
         // cause is that it did not remove them.
-        boolean conflicting = request.getLastLogIndex() >= acknowledged.index()
-                && !crashedSinceAcknowledgement.contains(message.from());
+        boolean isLongEnough = request.getLastLogIndex() >= acknowledged.index();
+        boolean conflicting = isLongEnough && !crashedSinceAcknowledgement.contains(message.from());
         Violation.require(
                 isUpToDate,
                 conflicting ? Property.LOG_MATCHING : Property.DURABILITY,
                 () -> Text.sentences(
                         Text.of(
-                                "raft.candidate-lacks-entry",
-                                message.from(),
-                                request.getTerm(),
-                                entry(request.getLastLogIndex(), request.getLastLogTerm()),
-                                acknowledged.term(),
-                                acknowledged.leader(),
-                                entry(acknowledged.index(), acknowledged.entryTerm()),
-                                acknowledged.reply().sentEvent()),
+                                        "raft.candidate-lacks-entry",
+                                        message.from(),
+                                        request.getTerm(),
+                                        entry(request.getLastLogIndex(), request.getLastLogTerm()),
+                                        acknowledged.term(),
+                                        acknowledged.leader(),
+                                        entry(acknowledged.index(), acknowledged.entryTerm()),
+                                        acknowledged.reply().sentEvent())
+                                .breaking(rulesOfLastEntry(message.from(), isLongEnough)),
                         restartOf(message.from())));
+    }
+
+    private String[] rulesOfLastEntry(Address candidate, boolean isLongEnough) {
+        LogHistory history = group.logHistory(candidate);
+        return crashedSinceAcknowledgement.contains(candidate)
+                ? history.rules(isLongEnough ? "1C.4" : "1C.3")
+                : history.rules("1B.3", "1B.1");
     }
 
     /** Empty unless {@code server} has restarted since its acknowledgement. */
@@ -163,23 +173,24 @@ final class AcknowledgementOracle extends RaftOracle {
         long term = request.getTerm();
         long prevTerm = request.getPrevLogTerm();
         Address follower = message.from();
-        Text wrongRequest =
-                Text.of("raft.wrong-prev-term", request.getLeader(), term, index, prevTerm, entryTerm, follower);
+        Text wrongRequest = Text.of(
+                        "raft.wrong-prev-term", request.getLeader(), term, index, prevTerm, entryTerm, follower)
+                .breaking(group.logHistory(message.to()).rules("1B.leader-sends", "1B.12"));
         Violation.require(
                 entryTerm == prevTerm,
                 Property.LOG_MATCHING,
                 () -> Text.sentences(wrongRequest, compactionOf(message.to(), index)));
         Message reply = acknowledged.reply();
         Text facts = Text.of(
-                "raft.rejects-confirmed-entry",
-                follower,
-                index,
-                entryTerm,
-                acknowledged.index(),
-                term,
-                reply.methodName(),
-                reply.sentEvent());
-
+                        "raft.rejects-confirmed-entry",
+                        follower,
+                        index,
+                        entryTerm,
+                        acknowledged.index(),
+                        term,
+                        reply.methodName(),
+                        reply.sentEvent())
+                .breaking(group.logHistory(follower).rules("1B.3", "1B.4"));
         throw new Violation(
                 Property.DURABILITY, Text.sentences(facts, restartOf(follower), compactionOf(follower, index)));
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -42,6 +43,9 @@ final class ApplyOracle extends RaftOracle {
 
     /** By index: restored states that cannot be verified yet, because no server was seen to apply that index. */
     private final ListMultimap<Long, RestoredState> unverifiedStates = ArrayListMultimap.create();
+
+    /** For each server that has applied nothing since its restart or its snapshot: the rule that says where it continues. */
+    private final Map<Address, String> ruleOfNextIndex = new HashMap<>();
 
     private final Simulation simulation;
     private int snapshotsInstalled;
@@ -81,6 +85,7 @@ final class ApplyOracle extends RaftOracle {
                     Property.STATE_MACHINE_SAFETY,
                     () -> Text.of("raft.state-ahead-after-restart", node, before, number));
             appliedIndex.put(node.address(), number);
+            ruleOfNextIndex.put(node.address(), node.incarnation() > 1 ? "1C.5" : "1B.7");
             checkRestoredState(node.address(), false, number, detail);
         } else if (kind.equals("installed")) {
             snapshotsInstalled++;
@@ -93,6 +98,7 @@ final class ApplyOracle extends RaftOracle {
                     Property.STATE_MACHINE_SAFETY,
                     () -> Text.of("raft.wrong-state-installed", node, number));
             appliedIndex.put(node.address(), number);
+            ruleOfNextIndex.put(node.address(), "1D.7");
             checkRestoredState(node.address(), true, number, detail);
         }
     }
@@ -136,7 +142,9 @@ final class ApplyOracle extends RaftOracle {
     @Override
     void onApplied(SimNode node, long index, ByteString command) {
         long expected = appliedIndex(node.address()) + 1;
-        Supplier<Text> appliedOutOfOrder = () -> Text.of("raft.applied-out-of-order", node, index, expected);
+        String rule = Objects.requireNonNullElse(ruleOfNextIndex.remove(node.address()), "1B.7");
+        Supplier<Text> appliedOutOfOrder = () ->
+                Text.of("raft.applied-out-of-order", node, index, expected).breaking(rule);
         Violation.require(index == expected, Property.APPLY_ORDER, appliedOutOfOrder);
         appliedIndex.put(node.address(), index);
         AppliedCommand before =

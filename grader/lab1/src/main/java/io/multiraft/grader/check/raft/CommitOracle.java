@@ -343,6 +343,11 @@ final class CommitOracle extends RaftOracle {
         return followers.of(node);
     }
 
+    /** What a follower may treat as committed. */
+    private String[] rulesOfFollower(Address node) {
+        return new String[] {"1B.6", simulation.node(node).incarnation() > 1 ? "1C.6" : "1B.7"};
+    }
+
     private void checkApplied(Address node, long index) {
         Follower follower = follower(node);
         Long term = group.leaderMembers().latestTermOfSoleVoter(node).orElse(lastLedTerm.get(node));
@@ -359,8 +364,9 @@ final class CommitOracle extends RaftOracle {
                 Property.STATE_MACHINE_SAFETY,
                 () -> follower.leaderCommit < index
                         ? Text.of("raft.applied-beyond-leader-commit", node, index, follower.leaderCommit)
-                        : Text.of(
-                                "raft.applied-beyond-match", node, index, follower.leaderTerm, follower.matchedIndex));
+                                .breaking(rulesOfFollower(node))
+                        : Text.of("raft.applied-beyond-match", node, index, follower.leaderTerm, follower.matchedIndex)
+                                .breaking(rulesOfFollower(node)));
         if (index > committedIndex()) {
             recordCommits(node, term == null ? 0 : term, index);
         }

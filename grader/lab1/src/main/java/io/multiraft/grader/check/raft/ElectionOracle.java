@@ -33,6 +33,11 @@ final class ElectionOracle extends RaftOracle {
     }
 
     @Override
+    void onSent(Message message, RequestVoteRequest request) {
+        votes.computeIfAbsent(new Candidacy(message.from(), request.getTerm()), key -> new TreeSet<>());
+    }
+
+    @Override
     void onDelivered(Message message, RequestVoteRequest request, RequestVoteReply reply) {
         if (reply.getVoteGranted() && reply.getTerm() == request.getTerm()) {
             votes.computeIfAbsent(new Candidacy(message.to(), request.getTerm()), key -> new TreeSet<>())
@@ -47,7 +52,8 @@ final class ElectionOracle extends RaftOracle {
         if (other != null && leader.equals(other.from())) {
             return;
         }
-        Supplier<Text> twoLeaders = () -> Text.of("raft.two-leaders", leader, term, other.from(), other.sentEvent());
+        Supplier<Text> twoLeaders = () -> Text.of("raft.two-leaders", leader, term, other.from(), other.sentEvent())
+                .breaking(rulesOfLeadership(leader, term));
         Violation.require(other == null, Property.ELECTION_SAFETY, twoLeaders);
         Set<Address> voters = new TreeSet<>(votes.getOrDefault(new Candidacy(leader, term), Set.of()));
         voters.add(leader);
@@ -62,9 +68,22 @@ final class ElectionOracle extends RaftOracle {
                             "raft-optional.elected-by-others", leader, term, Text.list(voters), Text.list(entitled)));
         } else if (voters.size() < group.majority()) {
             Text facts = Text.of(
-                    "raft.leader-without-majority", leader, term, Text.list(voters), group.size(), group.majority());
+                            "raft.leader-without-majority",
+                            leader,
+                            term,
+                            Text.list(voters),
+                            group.size(),
+                            group.majority())
+                    .breaking(rulesOfLeadership(leader, term));
             throw new Violation(Property.ELECTION_SAFETY, Text.sentences(facts, earlierVotes(leader, term, voters)));
         }
+    }
+
+    /** A server that has not asked for votes in {@code term} has adopted that term without stepping down. */
+    private String[] rulesOfLeadership(Address leader, long term) {
+        return votes.containsKey(new Candidacy(leader, term))
+                ? new String[] {"1A.4", "1A.5"}
+                : new String[] {"1A.6", "1A.13"};
     }
 
     /**

@@ -35,6 +35,12 @@ final class FollowerLogOracle extends RaftOracle {
      */
     private final Set<ClaimedEntry> claimedEntries = new HashSet<>();
 
+    private final ObservedGroup group;
+
+    FollowerLogOracle(ObservedGroup group) {
+        this.group = group;
+    }
+
     @Override
     void onCrash(SimNode node) {
         // the server may have stored entries without a reply to the leader
@@ -95,9 +101,10 @@ final class FollowerLogOracle extends RaftOracle {
     }
 
     private Text conflict(Address server, long index, long term) {
+        LogHistory history = group.logHistory(server);
         return claimedEntries.contains(new ClaimedEntry(server, index, term))
-                ? Text.of("raft.accepts-despite-vote-request", term)
-                : Text.of("raft.accepts-mismatch", term);
+                ? Text.of("raft.accepts-despite-vote-request", term).breaking(history.rules("1B.2", "1B.1"))
+                : Text.of("raft.accepts-mismatch", term).breaking(history.rules("1B.2", "1B.3"));
     }
 
     /**

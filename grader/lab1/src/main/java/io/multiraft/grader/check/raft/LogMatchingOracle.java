@@ -88,7 +88,9 @@ final class LogMatchingOracle extends RaftOracle {
         Violation.require(
                 prevTerm <= request.getTerm() && (index == 0) == (prevTerm == 0),
                 Property.LOG_MATCHING,
-                () -> Text.sentences(accepted(message, request), Text.of("raft.impossible-entry")));
+                () -> Text.sentences(
+                        accepted(message, request),
+                        Text.of("raft.impossible-entry").breaking(rulesOfRequest(message.to(), "1B.2"))));
         recordLeaderEntry(message.to(), logOf(request.getTerm()), request.getTerm(), index, prevTerm);
         if (request.getEntriesCount() > 0) {
             checkSameEntry(message.request(), index + 1, prevTerm, request.getEntries(0));
@@ -109,20 +111,27 @@ final class LogMatchingOracle extends RaftOracle {
         return leaderLogs.computeIfAbsent(leaderTerm, term -> new KnownTerms());
     }
 
-    private static void checkTermOrder(Address leader, long leaderTerm, long index, long prevTerm, long term) {
+    /** What a leader sends must be in its log, unless it breaks the {@code other} rule. */
+    private String[] rulesOfRequest(Address leader, String other) {
+        return group.logHistory(leader).rules("1B.leader-sends", other);
+    }
+
+    private void checkTermOrder(Address leader, long leaderTerm, long index, long prevTerm, long term) {
         Supplier<Text> facts = () -> term < prevTerm
                 ? Text.of("raft.terms-decrease-in-log", leader, leaderTerm, entry(index, term), prevTerm)
+                        .breaking(rulesOfRequest(leader, "1B.3"))
                 : Text.of("raft.entry-of-future-term", leader, leaderTerm, entry(index, term));
         Violation.require(term >= prevTerm && term <= leaderTerm, Property.LOG_MATCHING, facts);
     }
 
-    private static void recordLeaderEntry(Address leader, KnownTerms log, long leaderTerm, long index, long term) {
+    private void recordLeaderEntry(Address leader, KnownTerms log, long leaderTerm, long index, long term) {
         if (index == 0) {
             return;
         }
         long knownTerm = log.at(index).orElse(term);
         log.put(index, knownTerm);
-        Supplier<Text> facts = () -> Text.of("raft.leader-changes-entry", leader, leaderTerm, knownTerm, term, index);
+        Supplier<Text> facts = () -> Text.of("raft.leader-changes-entry", leader, leaderTerm, knownTerm, term, index)
+                .breaking(rulesOfRequest(leader, "1B.12"));
         Violation.require(knownTerm == term, Property.LOG_MATCHING, facts);
     }
 

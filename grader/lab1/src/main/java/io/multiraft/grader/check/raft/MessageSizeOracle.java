@@ -15,7 +15,13 @@ final class MessageSizeOracle extends RaftOracle {
     void onSentAsLeader(Message message, long term) {
         int limit = RaftOptions.MAX_MESSAGE_BYTES;
         Supplier<Text> facts = () -> Text.of(
-                "raft.message-too-large", message, message.sizeBytes(), limit, message.from(), message.methodName());
+                        "raft.message-too-large",
+                        message,
+                        message.sizeBytes(),
+                        limit,
+                        message.from(),
+                        message.methodName())
+                .breaking(message.methodName().equals("InstallSnapshot") ? "1D.13" : "1B.16");
         Efficiency.require(message.sizeBytes() <= limit, Property.SIZE_BUDGET, facts);
     }
 }

@@ -26,6 +26,7 @@ final class ObservedGroup extends RaftOracle {
     private final Map<Long, Address> leaders = new HashMap<>();
 
     private final Map<Long, Address> firstCandidates = new HashMap<>();
+    private final PerServer<LogHistory> logHistories = new PerServer<>(LogHistory::new);
     private long leaderTerm;
 
     /** The highest leaderCommit that the leader of {@link #leaderTerm} has sent. */
@@ -53,6 +54,10 @@ final class ObservedGroup extends RaftOracle {
 
     int majority() {
         return size / 2 + 1;
+    }
+
+    LogHistory logHistory(Address server) {
+        return logHistories.of(server);
     }
 
     LeaderMembers leaderMembers() {
@@ -112,6 +117,16 @@ final class ObservedGroup extends RaftOracle {
     @Override
     void onCrash(SimNode node) {
         crashedServers.add(node.address());
+        logHistories.of(node.address()).restarted(/* hadRemovedEntries= */ false);
+    }
+
+    @Override
+    void onReport(SimNode node, String kind, long number, Object detail) {
+        if (kind.equals("compacted")) {
+            logHistories.of(node.address()).compacted();
+        } else if (kind.equals("installed")) {
+            logHistories.of(node.address()).installedSnapshot();
+        }
     }
 
     @Override

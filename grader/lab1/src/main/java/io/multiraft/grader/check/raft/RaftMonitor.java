@@ -42,7 +42,7 @@ public final class RaftMonitor implements Observer {
     private final List<RaftOracle> oracles;
     private final ElectionOracle elections;
     private final MessageSizeOracle sizes = new MessageSizeOracle();
-    private final FollowerLogOracle followerLogs = new FollowerLogOracle();
+    private final FollowerLogOracle followerLogs;
     private final RaftTriggerEvents triggers;
     private final boolean checkDurability;
     private final RecoveryOracle recovery;
@@ -57,7 +57,8 @@ public final class RaftMonitor implements Observer {
         this.simulation = simulation;
         group = new ObservedGroup(members);
         logs = new LogMatchingOracle(group);
-        acknowledgements = new AcknowledgementOracle(logs);
+        followerLogs = new FollowerLogOracle(group);
+        acknowledgements = new AcknowledgementOracle(group, logs);
         commits = new CommitOracle(simulation, group, logs);
         applies = new ApplyOracle(simulation);
         recovery = new RecoveryOracle(acknowledgements, group);
@@ -157,6 +158,11 @@ public final class RaftMonitor implements Observer {
     /** The server that was the first to apply the command at {@code index}. */
     Address firstServerAt(long index) {
         return applies.firstServerAt(index);
+    }
+
+    /** What {@code server} has done to its log so far. */
+    public LogHistory logHistory(Address server) {
+        return group.logHistory(server);
     }
 
     /** Number of snapshots that servers have installed. */

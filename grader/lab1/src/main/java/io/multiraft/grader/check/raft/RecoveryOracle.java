@@ -102,9 +102,9 @@ final class RecoveryOracle extends RaftOracle {
         Optional<Address> rival = otherMembers(node)
                 .filter(member -> !member.text().equals(vote.candidate()))
                 .findFirst();
-        rival.ifPresent(other -> Violation.require(
+        rival.ifPresent(other -> requireSaved(
+                node,
                 !requestVote(node, other, vote.term()).getVoteGranted(),
-                Property.DURABILITY,
                 () -> Text.of("raft.vote-not-saved", node, vote.candidate(), vote.term(), other, vote.event())));
         checkTerm(
                 node,
@@ -126,10 +126,21 @@ final class RecoveryOracle extends RaftOracle {
     private void checkLog(SimNode node, AcknowledgedLog log) {
         long event = log.reply().sentEvent();
         Supplier<Text> facts =
-                () -> Text.of("raft.entries-not-saved", node, log.leader(), entry(log.index(), log.entryTerm()), event);
-        Violation.require(
-                couldHaveRecovered(node, log) || hasAppliedBeyond(node, log.index()), Property.DURABILITY, facts);
+                () -> Text.of("raft.entries-not-saved", node, log.leader(), entry(log.index(), log.entryTerm()), event)
+                        .breaking(rulesOfStoredLog(node));
+        requireSaved(node, couldHaveRecovered(node, log) || hasAppliedBeyond(node, log.index()), facts);
         checkTerm(node, log.term(), reply -> Text.of("raft.term-not-saved", node, log.term(), reply, event));
+    }
+
+    private String[] rulesOfStoredLog(SimNode node) {
+        return group.logHistory(node.address()).rules("1C.3", "1C.4");
+    }
+
+    private static void requireSaved(SimNode node, boolean isSaved, Supplier<Text> facts) {
+        Violation.require(
+                isSaved,
+                Property.DURABILITY,
+                () -> Text.sentences(facts.get().asSentence(), RelaxedWrites.missingOnDiskOf(node)));
     }
 
     private boolean couldHaveRecovered(SimNode node, AcknowledgedLog log) {
@@ -180,7 +191,7 @@ final class RecoveryOracle extends RaftOracle {
     private void checkTerm(SimNode node, long term, UnaryOperator<Text> facts) {
         otherMembers(node).findFirst().filter(any -> term > 1).ifPresent(candidate -> {
             RequestVoteReply reply = requestVote(node, candidate, term - 1);
-            Violation.require(reply.getTerm() >= term, Property.DURABILITY, () -> facts.apply(termAfterRestart(reply)));
+            requireSaved(node, reply.getTerm() >= term, () -> facts.apply(termAfterRestart(reply)));
         });
     }
 
@@ -225,7 +236,7 @@ final class RecoveryOracle extends RaftOracle {
             throw new Violation(
                     Property.DURABILITY,
                     Text.sentences(
-                            Text.of("raft.copy-throws", node, e),
+                            Text.of("raft.copy-throws", node, e).breaking(rulesOfStoredLog(node)),
                             Text.of("raft.request-to-copy", rpc.getBareMethodName(), sender, FieldText.of(request))));
         }
     }

@@ -107,7 +107,8 @@ final class TermOracle extends RaftOracle {
                 () -> Text.of("raft.term-not-adopted", message.from(), message.methodName(), requestTerm, replyTerm);
         Violation.require(replyTerm >= requestTerm, Property.MONOTONICITY, termNotAdopted);
         Supplier<Text> acceptsOlderTerm =
-                () -> Text.of("raft.accepts-older-term", message.from(), replyTerm, message.methodName(), requestTerm);
+                () -> Text.of("raft.accepts-older-term", message.from(), replyTerm, message.methodName(), requestTerm)
+                        .breaking(message.methodName().equals("InstallSnapshot") ? "1D.3" : "1A.8");
         Violation.require(!accepted || replyTerm == requestTerm, Property.PROTOCOL, acceptsOlderTerm);
     }
 
@@ -124,6 +125,7 @@ final class TermOracle extends RaftOracle {
                     Property.MONOTONICITY,
                     last.senderIncarnation() == message.senderIncarnation()
                             ? Text.of("raft.term-decreased", action, before, last.sentEvent())
+                                    .breaking("1A.8", message.isReply() ? "1A.7" : "1A.13")
                             : Text.of("raft.term-lost", action, before, last.sentEvent()));
         }
         server.lastMessage = message;

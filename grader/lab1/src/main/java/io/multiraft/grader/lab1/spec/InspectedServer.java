@@ -73,6 +73,7 @@ final class InspectedServer implements Node {
     private Raft raft;
     private CommandListMachine machine;
     private final List<Proposed> proposals = new ArrayList<>();
+    private final List<Text> callbackEvents = new ArrayList<>();
     private final List<RoleCall> roleCalls = new ArrayList<>();
     private final Deque<Runnable> reads = new ArrayDeque<>();
     private long mayBeCompactedUpTo;
@@ -173,6 +174,7 @@ final class InspectedServer implements Node {
     private void onRoleChange(long term, Role role) {
         roleCalls.add(new RoleCall(term, role, raft.status()));
         if (proposesInCallbacks && role == Role.LEADER) {
+            callbackEvents.add(Text.of("raft-spec.proposes-in-listener"));
             propose(FIRST_COMMAND.concat(ByteString.copyFromUtf8(" of term " + term)));
         }
     }
@@ -188,6 +190,13 @@ final class InspectedServer implements Node {
     List<Proposed> takeProposals() {
         List<Proposed> taken = List.copyOf(proposals);
         proposals.clear();
+        return taken;
+    }
+
+    /** What the service has done while Raft called it, since the previous call of this method. */
+    List<Text> takeCallbackEvents() {
+        List<Text> taken = List.copyOf(callbackEvents);
+        callbackEvents.clear();
         return taken;
     }
 
@@ -263,6 +272,7 @@ final class InspectedServer implements Node {
             if (proposesInCallbacks
                     && command.startsWith(FIRST_COMMAND)
                     && raft.status().role() == Role.LEADER) {
+                callbackEvents.add(Text.of("raft-spec.proposes-in-apply", index));
                 propose(ByteString.copyFromUtf8("second command, proposed during index " + index));
             }
             report.accept(new NodeEffect.Applied(index, command));

@@ -4,6 +4,8 @@ package io.multiraft.grader.lab1.spec;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.raft.LogHistory;
+import io.multiraft.grader.check.raft.RelaxedWrites;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
@@ -40,6 +42,12 @@ public final class JudgedServer {
     /** True from a crash until the server has started again and was checked. */
     private boolean isRestarting;
 
+    /** The rule that decides the role and the term after the message that the server is handling, if there is one. */
+    private Optional<String> ruleOfMessage = Optional.empty();
+
+    private final LogHistory logHistory = new LogHistory();
+    private boolean hasRemovedEntries;
+
     /**
      * Judges the first member of {@code config}.
      *
@@ -58,7 +66,35 @@ public final class JudgedServer {
     }
 
     void become(ServerState next) {
+        hasRemovedEntries |= !next.log().startsWith(state.log());
         state = next;
+    }
+
+    /** The server is about to handle a message, after which {@code rule} decides its role and its term. */
+    void handlesMessageOf(String rule) {
+        ruleOfMessage = Optional.of(rule);
+    }
+
+    /** The status after the latest event has been checked. */
+    void hasHandledEvent() {
+        ruleOfMessage = Optional.empty();
+    }
+
+    Optional<String> ruleOfMessage() {
+        return ruleOfMessage;
+    }
+
+    boolean isHandlingChunk() {
+        return ruleOfMessage.equals(Optional.of("1D.3"));
+    }
+
+    LogHistory logHistory() {
+        return logHistory;
+    }
+
+    /** Adds to {@code facts} about a restart which writes the crash has lost. */
+    Text withLostWrites(Text facts) {
+        return Text.sentences(facts.asSentence(), RelaxedWrites.lostBy(simulation.node(RaftModelTest.SERVER)));
     }
 
     InspectedServer server() {
@@ -85,8 +121,15 @@ public final class JudgedServer {
         return isRestarting;
     }
 
-    void setRestarting(boolean restarting) {
-        isRestarting = restarting;
+    void crashes() {
+        isRestarting = true;
+        if (log().lastIndex() > 0) {
+            logHistory.restarted(hasRemovedEntries);
+        }
+    }
+
+    void hasRestarted() {
+        isRestarting = false;
     }
 
     /** Index of the last entry that the server has removed from the beginning of its log; 0 if there is none. */
@@ -152,8 +195,17 @@ public final class JudgedServer {
         require(holds, Property.PROTOCOL, facts);
     }
 
-    static void checkReplyTerm(Message request, long actual, long expected) {
-        Supplier<Text> facts = () -> Text.of("raft-spec.wrong-reply-term", expected, request.methodName(), actual);
-        require(actual == expected, actual < expected ? Property.MONOTONICITY : Property.PROTOCOL, facts);
+    /** If the server is in the right term, only its reply is wrong. */
+    void checkReplyTerm(Message request, long actual, long expected) {
+        require(actual == expected, actual < expected ? Property.MONOTONICITY : Property.PROTOCOL, () -> {
+            long term = server().status().orElseThrow().term();
+            return Text.of("raft-spec.wrong-reply-term", expected, request.methodName(), actual)
+                    .breaking(term >= expected ? "1A.7" : ruleOfTerm());
+        });
+    }
+
+    /** The rule by which the server must have reached its term. */
+    String ruleOfTerm() {
+        return ruleOfMessage.filter(rule -> !rule.equals("1A.10")).orElse("1A.6");
     }
 }

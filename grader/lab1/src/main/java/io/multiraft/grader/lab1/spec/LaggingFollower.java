@@ -36,16 +36,14 @@ record LaggingFollower(
         if (n1.role() != Role.LEADER) {
             return;
         }
-        test.record(Text.of("raft-spec.follower-misses-commands", peer.name(), COMMANDS));
+        test.record(Text.of("raft-spec.follower-misses-commands", peer.name()));
         List<ScriptedRaftPeer> others =
                 peers.stream().filter(other -> other != peer).toList();
-        for (int i = 0; i < COMMANDS; i++) {
-            test.submit(InspectedServer.PROPOSE, test.newCommand(RaftStep.CommandSize.SHORT));
-            test.run(MILLI / 10);
-        }
-        test.run(MILLI);
+        test.proposeMany(COMMANDS);
         long lastIndex = n1.log().lastIndex();
         repeatUntil(() -> n1.server().appliedCommands().size() >= lastIndex, () -> reply(others));
+        test.recordResult(
+                Text.of("raft-spec.compacts", n1.server().appliedCommands().size()));
         repeatUntil(() -> n1.compactedIndex() > peer.log().lastIndex(), () -> {
             test.submit(InspectedServer.COMPACT, ByteString.EMPTY);
             reply(others);

@@ -43,6 +43,11 @@ public record LogModel(List<LogEntry> entries) {
         return index == 0 || (index > 0 && index <= lastIndex() && term(index) == term);
     }
 
+    /** Whether this log has all entries of {@code other}. */
+    boolean startsWith(LogModel other) {
+        return matches(other.lastIndex(), other.lastTerm());
+    }
+
     /** The first {@code count} entries. */
     LogModel prefix(long count) {
         return count == lastIndex() ? this : new LogModel(List.copyOf(entries.subList(0, (int) count)));
@@ -73,8 +78,10 @@ public record LogModel(List<LogEntry> entries) {
                 : Text.of("raft-spec.ends-with", lastIndex(), lastTerm());
     }
 
-    /** The entries from {@code first} to {@code last} as text: "entry 3" or "entries 3 to 5". */
-    static Text describeEntries(long first, long last) {
-        return first == last ? Text.of("raft-spec.entry", first) : Text.of("raft-spec.entries", first, last);
+    /** The entries from {@code first} to {@code last} as text: "entry 3@2" or "entries 3@2 to 5@4". */
+    Text describeEntries(long first, long last) {
+        return first == last
+                ? Text.of("raft-spec.entry", first, term(first))
+                : Text.of("raft-spec.entries", first, term(first), last, term(last));
     }
 }

@@ -55,6 +55,7 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     public final TransferRules transfer;
     private final MembershipRules membership;
     private final ReadRules reads;
+    private final RoleEvents roleEvents = new RoleEvents(this);
     private ScriptedPeers peers;
     private ScriptedReplies replies;
     private ScriptedRequests requests;
@@ -87,7 +88,9 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
 
     @Override
     protected Folding folding() {
-        return Folding.NONE.withResults("raft-optional.grants").withIntroductions("raft-optional.group-begins");
+        return Folding.NONE
+                .withResults("raft-optional.grants", RoleEvents.NEW_ROLE)
+                .withIntroductions("raft-optional.group-begins");
     }
 
     @Override
@@ -157,6 +160,7 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
         } else if (next instanceof ScriptStep.Restart) {
             record(Text.of("raft-optional.restarts"));
             simulation.powerOff(simulation.node(SELF), 0);
+            roleEvents.onCrash();
             simulation.powerOn(simulation.node(SELF));
             attach();
         } else {
@@ -196,6 +200,7 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     boolean run(long micros, BooleanSupplier isDone) {
         return simulation.runUntil(n1.now() + micros, () -> {
             RaftStatus status = n1.status();
+            roleEvents.observe(status);
             n1.addNoOpsUpTo(status.lastIndex());
             committedIndex = Math.max(committedIndex, Math.max(status.commitIndex(), monitor.committedIndex()));
             peers.handleRequests();

@@ -99,7 +99,7 @@ public final class RaftCases {
                 List.of(),
                 List.of(PROPOSE),
                 List.of(new RepeatRequest(/* back= */ 0)),
-                List.of(losingCandidate(PEER, /* termOffset= */ 0)));
+                List.of(RequestVoteAndLose.withSameLog(PEER, /* termOffset= */ 0)));
         return switch (profile) {
             case ELECTION, PERSISTENCE -> List.of();
             case REPLICATION -> aLeaderFinishesItsWorkUnderTraffic(List.of(FILL_LOG), List.of(PROPOSE), traffic);
@@ -182,7 +182,7 @@ public final class RaftCases {
 
     /** The reply to a chunk, in the term of the chunk or in a higher one, finds a leader, a follower or a candidate. */
     private static List<Case> aReplyToAChunkArrivesInEachRole() {
-        RaftStep deposition = losingCandidate(OTHER_PEER, /* termOffset= */ 1);
+        RaftStep deposition = RequestVoteAndLose.withSameLog(OTHER_PEER, /* termOffset= */ 1);
         RaftStep higherTerm = new RaftStep.ReplyInHigherTerm(REPLY);
         List<List<RaftStep>> endings = List.of(
                 List.of(higherTerm),
@@ -247,10 +247,5 @@ public final class RaftCases {
             }
         }
         return cases;
-    }
-
-    /** A peer whose log ends like that of the server asks for a vote, but does not win the election. */
-    private static RaftStep losingCandidate(Pick peer, int termOffset) {
-        return new RequestVoteAndLose(peer, termOffset, /* lastTermOffset= */ 0, /* lastIndexOffset= */ 0);
     }
 }

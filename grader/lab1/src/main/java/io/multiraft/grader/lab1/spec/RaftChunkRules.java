@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
-import static io.multiraft.grader.lab1.spec.JudgedServer.checkReplyTerm;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 
 import io.multiraft.grader.lab1.spec.JudgedServer.ReplyCheck;
@@ -84,23 +83,24 @@ final class RaftChunkRules {
     }
 
     ReplyCheck receiveChunk(Message message, InstallSnapshotRequest chunk) {
+        electionRules.adoptTerm(chunk.getTerm());
+        n1.handlesMessageOf("1D.3");
         if (chunk.getTerm() < n1.term()) {
             long term = n1.term();
             return new ReplyCheck(false, reply -> {
                 InstallSnapshotReply actual = reply.parse(InstallSnapshotReply.parser());
-                checkReplyTerm(message, actual.getTerm(), term);
+                n1.checkReplyTerm(message, actual.getTerm(), term);
                 require(!actual.getDone(), () -> Text.of("raft-spec.accepts-older-chunk", term, chunk.getTerm()));
             });
         }
-        electionRules.adoptTerm(chunk.getTerm());
         n1.become(RaftSpecification.followLeader(n1.state(), chunk.getTerm(), chunk.getLeader()));
-        electionRules.resetElectionTimer();
+        electionRules.resetElectionTimer("1D.3");
         long index = chunk.getLastIncludedIndex();
         newestIndex = newestTerm == chunk.getTerm() ? Math.max(newestIndex, index) : index;
         newestTerm = chunk.getTerm();
         return new ReplyCheck(true, reply -> {
             InstallSnapshotReply actual = reply.parse(InstallSnapshotReply.parser());
-            checkReplyTerm(message, actual.getTerm(), chunk.getTerm());
+            n1.checkReplyTerm(message, actual.getTerm(), chunk.getTerm());
             checkReply(chunk, actual);
         });
     }
@@ -119,23 +119,35 @@ final class RaftChunkRules {
         if (reply.getDone()) {
             require(
                     hasEntries || arrived >= transfer.size,
-                    () -> Text.of("raft-spec.done-without-snapshot", index, arrived));
+                    () -> Text.of("raft-spec.done-without-snapshot", index, arrived)
+                            .breaking(rulesOf(chunk)));
             install(chunk, hasEntries);
         } else {
             long asked = reply.getNextOffset();
-            require(asked >= 0 && asked <= arrived, () -> Text.of("raft-spec.skips-records", arrived, asked));
+            require(
+                    asked >= 0 && asked <= arrived,
+                    () -> Text.of("raft-spec.skips-records", arrived, asked).breaking(rulesOf(chunk)));
             require(
                     !mustStore || (!chunk.getDone() && asked >= end),
                     () -> Text.of(
-                            "raft-spec.chunk-not-stored",
-                            chunk.getOffset(),
-                            chunk.getDone() ? "done" : "next_offset " + end,
-                            describe(reply)));
+                                    "raft-spec.chunk-not-stored",
+                                    chunk.getOffset(),
+                                    chunk.getDone() ? "done" : "next_offset " + end,
+                                    describe(reply))
+                            .breaking(rulesOf(chunk)));
         }
         commitRules.hearFromLeader(index, hasEntries || reply.getDone() ? index : 0);
         nextOffset = reply.getDone() ? 0 : reply.getNextOffset();
         transfer.nextOffset = nextOffset;
         previous = chunk;
+    }
+
+    /** The rules that decide the reply to {@code chunk}. */
+    private String[] rulesOf(InstallSnapshotRequest chunk) {
+        if (chunk.getLastIncludedIndex() <= n1.commitIndex()) {
+            return new String[] {"1D.4"};
+        }
+        return new String[] {"1D.5", transfers.size() > 1 || previous == null ? "1D.6" : "1D.4"};
     }
 
     /** Whether this is the chunk that the server needs, and nothing has happened for which it may have changed its mind. */
@@ -155,6 +167,7 @@ final class RaftChunkRules {
         if (!hasEntries) {
             n1.become(RaftSpecification.installSnapshot(n1.state(), chunk, committedLog.prefix(index)));
         }
+        n1.logHistory().installedSnapshot();
         commitRules.onSnapshotInstalled();
     }
 }

@@ -101,16 +101,33 @@ final class RaftCommitRules {
         }
         provenIndex = Math.max(provenIndex, n1.commitIndex());
         Supplier<Text> commitDecreased =
-                () -> Text.of("raft-spec.commit-decreased", reportedCommitIndex, status.commitIndex());
+                () -> Text.of("raft-spec.commit-decreased", reportedCommitIndex, status.commitIndex())
+                        .breaking(ruleOfChunkOr("1D.4", leads ? "1B.9" : "1B.6"));
         require(status.commitIndex() >= reportedCommitIndex, Property.MONOTONICITY, commitDecreased);
         require(
                 status.commitIndex() <= provenIndex,
                 leads ? Property.LEADER_COMPLETENESS : Property.STATE_MACHINE_SAFETY,
                 () -> leads
                         ? Text.of("raft-spec.leader-commits-too-much", provenIndex, status.commitIndex())
-                        : Text.of("raft-spec.follower-commits-too-much", provenIndex, status.commitIndex()));
+                                .breaking(rulesOfCommit(status.commitIndex()))
+                        : Text.of("raft-spec.follower-commits-too-much", provenIndex, status.commitIndex())
+                                .breaking(n1.isRestarting() ? "1C.6" : "1B.6"));
         reportedCommitIndex = status.commitIndex();
         n1.become(n1.state().withCommitIndex(Math.max(n1.commitIndex(), reportedCommitIndex)));
+    }
+
+    /** Why the leader may not commit {@code index}: a majority does not have it, or its term is too old. */
+    private String[] rulesOfCommit(long index) {
+        long followers = leaderRules.matchIndices().stream()
+                .filter(match -> match >= index)
+                .count();
+        return index <= n1.log().lastIndex() && 1 + followers >= n1.majority()
+                ? new String[] {"1B.10"}
+                : new String[] {"1B.9", "1B.11"};
+    }
+
+    private String ruleOfChunkOr(String ofChunk, String usual) {
+        return n1.isHandlingChunk() ? ofChunk : usual;
     }
 
     void checkApplied(RaftStatus status) {
@@ -122,21 +139,32 @@ final class RaftCommitRules {
             long index = checkedCommands + 1;
             boolean isSame = applied.get((int) checkedCommands)
                     .equals(n1.log().get(index).getCommand());
-            require(isSame, Property.STATE_MACHINE_SAFETY, () -> Text.of("raft-spec.applied-wrong-command", index));
+            require(
+                    isSame,
+                    Property.STATE_MACHINE_SAFETY,
+                    () -> Text.of("raft-spec.applied-wrong-command", index)
+                            .breaking(n1.logHistory().rules("1B.7", "1B.4")));
         }
         Supplier<Text> wrongLastApplied =
-                () -> Text.of("raft-spec.wrong-last-applied", applied.size(), status.lastApplied());
+                () -> Text.of("raft-spec.wrong-last-applied", applied.size(), status.lastApplied())
+                        .breaking(n1.isRestarting() ? "1C.5" : ruleOfChunkOr("1D.7", "1B.7"));
         require(status.lastApplied() == applied.size(), wrongLastApplied);
-        checkApplyDelay(applied.size());
+        checkApplyDelay(applied.size(), status.commitIndex());
     }
 
-    private void checkApplyDelay(long applied) {
+    private void checkApplyDelay(long applied, long commitIndex) {
         if (applied >= dueIndex) {
             dueIndex = n1.commitIndex();
             dueSince = n1.nowMicros();
         }
-        Supplier<Text> facts =
-                () -> Text.of("raft-spec.applies-late", dueIndex, applyDelay / MILLI, applied, n1.role());
-        require(applied >= dueIndex || n1.nowMicros() - dueSince <= applyDelay, facts);
+        long waited = n1.nowMicros() - dueSince;
+        require(applied >= dueIndex || waited <= applyDelay, () -> {
+            Text facts =
+                    Text.of("raft-spec.applies-late", dueIndex, waited / MILLI, applyDelay / MILLI, applied, n1.role());
+            if (commitIndex >= dueIndex) {
+                return facts.breaking("1B.7");
+            }
+            return n1.role() == Role.LEADER ? facts.breaking("1B.9", "1B.11") : facts.breaking("1B.6");
+        });
     }
 }

@@ -3,7 +3,6 @@ package io.multiraft.grader.lab1.spec;
 
 import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.lab1.spec.JudgedServer.TOLERANCE;
-import static io.multiraft.grader.lab1.spec.JudgedServer.checkReplyTerm;
 import static io.multiraft.grader.lab1.spec.JudgedServer.describeLeader;
 import static io.multiraft.grader.lab1.spec.JudgedServer.name;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
@@ -12,6 +11,7 @@ import com.google.common.base.Suppliers;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab1.spec.InspectedServer.RoleCall;
 import io.multiraft.grader.lab1.spec.JudgedServer.ReplyCheck;
+import io.multiraft.grader.lab1.spec.RaftSpecification.Transition;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftStatus;
@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The rules for terms, roles, votes and the election timer (step 1A). */
 final class RaftElectionRules {
@@ -50,6 +51,12 @@ final class RaftElectionRules {
     /** When the server last had to reset its election timer. */
     private long mustResetAt;
 
+    /** The rule that has demanded that reset. */
+    private String ruleOfReset;
+
+    /** When the server has last got a message. */
+    private long receivedAt = -1;
+
     /** When the server was last allowed to reset its election timer. */
     private long mayResetAt;
 
@@ -58,6 +65,7 @@ final class RaftElectionRules {
 
     private long electionStartedAt;
     private long termAtBoot;
+    private boolean hadVotedAtBoot;
 
     /** When the server had received the votes of a majority. */
     private long electedAt = Long.MAX_VALUE;
@@ -73,8 +81,9 @@ final class RaftElectionRules {
     }
 
     void onBoot() {
-        resetElectionTimer();
+        resetElectionTimer("1A.1");
         termAtBoot = n1.term();
+        hadVotedAtBoot = n1.state().votedFor().isPresent();
     }
 
     void onCrash() {
@@ -83,8 +92,13 @@ final class RaftElectionRules {
         electedAt = Long.MAX_VALUE;
     }
 
-    void resetElectionTimer() {
+    void onMessage() {
+        receivedAt = n1.nowMicros();
+    }
+
+    void resetElectionTimer(String rule) {
         mustResetAt = n1.nowMicros();
+        ruleOfReset = rule;
         allowTimerReset();
     }
 
@@ -99,8 +113,9 @@ final class RaftElectionRules {
 
     void adoptTerm(long term) {
         if (term > n1.term()) {
+            n1.handlesMessageOf("1A.6");
             if (n1.role() == Role.LEADER) {
-                resetElectionTimer();
+                resetElectionTimer("1A.13");
             }
             allowTimerReset();
             commitRules.stepDown();
@@ -125,7 +140,8 @@ final class RaftElectionRules {
         if (n1.role() != Role.LEADER && status.term() == n1.term() + 1 && status.role() != Role.FOLLOWER) {
             long waited = (n1.nowMicros() - mustResetAt) / MILLI;
             Supplier<Text> tooEarly =
-                    () -> Text.of("raft-spec.election-too-early", status.term(), waited, electionTimeoutMin / MILLI);
+                    () -> Text.of("raft-spec.election-too-early", status.term(), waited, electionTimeoutMin / MILLI)
+                            .breaking(Stream.of(ruleOfReset, "1A.1").distinct().toArray(String[]::new));
             require(mayHaveTimedOut(), tooEarly);
             n1.become(RaftSpecification.startElection(n1.state(), status.term(), "n1"));
             termsAsCandidate.add(status.term());
@@ -133,7 +149,7 @@ final class RaftElectionRules {
             refusals.clear();
             countVote("n1");
             electionStartedAt = n1.nowMicros();
-            resetElectionTimer();
+            resetElectionTimer("1A.1");
         }
         if (n1.role() == Role.CANDIDATE && status.role() == Role.LEADER && status.term() == n1.term()) {
             Supplier<Text> leaderWithoutMajority = () ->
@@ -151,7 +167,7 @@ final class RaftElectionRules {
                 && leaderRules.hasLostMajorityAt(n1.nowMicros())) {
             commitRules.stepDown();
             n1.become(n1.state().as(Role.FOLLOWER, status.leader().map(Object::toString)));
-            resetElectionTimer();
+            resetElectionTimer("1A.13");
         }
     }
 
@@ -181,14 +197,23 @@ final class RaftElectionRules {
                 status.term() == n1.term(),
                 n1.isRestarting() ? Property.DURABILITY : Property.PROTOCOL,
                 () -> n1.isRestarting()
-                        ? Text.of("raft-spec.term-lost", n1.term(), status.term())
-                        : Text.of("raft-spec.wrong-term", n1.term(), status.term()));
-        Supplier<Text> wrongRole =
-                () -> Text.of("raft-spec.wrong-role", name(n1.role()), n1.term(), name(status.role()), n1.role());
-        require(status.role() == n1.role(), wrongRole);
+                        ? n1.withLostWrites(Text.of("raft-spec.term-lost", n1.term(), status.term()))
+                        : Text.of("raft-spec.wrong-term", n1.term(), status.term())
+                                .breaking(status.term() > n1.term() ? "1A.2" : n1.ruleOfTerm()));
+        require(status.role() == n1.role(), () -> describeWrongRole(status.role()));
         require(
                 n1.role() != Role.CANDIDATE || votes.size() < n1.majority() || n1.nowMicros() < electedAt + TOLERANCE,
                 () -> Text.of("raft-spec.majority-ignored", votes.size(), groupSize, n1.term()));
+    }
+
+    private Text describeWrongRole(Role actual) {
+        Text facts = Text.of("raft-spec.wrong-role", name(n1.role()), n1.term(), name(actual), n1.role());
+        if (n1.isRestarting()) {
+            return facts.breaking("1C.2");
+        } else if (n1.role() == Role.LEADER) {
+            return Text.sentences(facts.breaking("1A.13").asSentence(), leaderRules.describeMajority());
+        }
+        return facts.breaking(n1.ruleOfMessage().orElse(actual == Role.CANDIDATE ? "1A.2" : "1A.4"));
     }
 
     private void checkRoleListener(RaftStatus status) {
@@ -232,9 +257,18 @@ final class RaftElectionRules {
         }
         if (n1.role() != Role.LEADER) {
             long waited = (now - mayResetAt) / MILLI;
-            Supplier<Text> facts = () -> Text.of("raft-spec.election-overdue", waited, electionTimeoutMax / MILLI);
+            Supplier<Text> facts = () -> Text.of("raft-spec.election-overdue", waited, electionTimeoutMax / MILLI)
+                    .breaking(ruleOfElection(), receivedAt > mayResetAt ? "1A.11" : "1A.1");
             require(now <= mayResetAt + electionTimeoutMax + tick, Property.LIVENESS, facts);
         }
+    }
+
+    /** The rule by which the server must start its next election. */
+    private String ruleOfElection() {
+        if (n1.role() == Role.CANDIDATE) {
+            return "1A.3";
+        }
+        return ruleOfReset.equals("1A.13") ? "1A.13" : "1A.2";
     }
 
     // ==== Votes ======================================================================================================
@@ -268,31 +302,36 @@ final class RaftElectionRules {
             require(
                     !actual.getVoteGranted(),
                     Property.MONOTONICITY,
-                    () -> Text.of("raft-spec.wrong-term", request.getTerm(), term));
-            checkReplyTerm(message, actual.getTerm(), term);
+                    () -> Text.of("raft-spec.wrong-term", request.getTerm(), term)
+                            .breaking("1A.6"));
+            n1.checkReplyTerm(message, actual.getTerm(), term);
         });
     }
 
     private ReplyCheck expectVote(Message message, RequestVoteRequest request) {
         adoptTerm(request.getTerm());
         ServerState before = n1.state();
-        boolean granted = RaftSpecification.grantsVote(before, request);
+        Transition<RequestVoteReply> expected = RaftSpecification.requestVote(before, request);
+        if (request.getTerm() < before.term()) {
+            n1.handlesMessageOf(expected.rule());
+        }
+        boolean granted = expected.reply().getVoteGranted();
         boolean repeated =
                 request.getTerm() == n1.term() && before.votedFor().equals(Optional.of(request.getCandidate()));
         boolean isOptional = repeated || (granted && knownLeaders.containsKey(n1.term()));
         if (isOptional) {
             allowTimerReset();
         } else if (granted) {
-            n1.become(before.withVote(request.getCandidate()));
-            resetElectionTimer();
+            n1.become(expected.next());
+            resetElectionTimer("1A.11");
         }
         return new ReplyCheck(false, reply -> {
             RequestVoteReply actual = reply.parse(RequestVoteReply.parser());
-            checkReplyTerm(message, actual.getTerm(), before.term());
+            n1.checkReplyTerm(message, actual.getTerm(), before.term());
             require(
                     isOptional || actual.getVoteGranted() == granted,
                     propertyOfWrongVote(before, request),
-                    () -> explainVote(before, request, granted));
+                    () -> explainVote(before, request, expected));
             if (actual.getVoteGranted() && n1.term() == request.getTerm()) {
                 n1.become(n1.state().withVote(request.getCandidate()));
             }
@@ -308,18 +347,31 @@ final class RaftElectionRules {
         return RaftSpecification.isUpToDate(request, before.log()) ? Property.PROTOCOL : Property.LEADER_COMPLETENESS;
     }
 
-    private static Text explainVote(ServerState before, RequestVoteRequest request, boolean granted) {
-        String candidate = request.getCandidate();
+    private Text explainVote(ServerState before, RequestVoteRequest request, Transition<RequestVoteReply> expected) {
         Text end = before.log().describeEnd();
-        if (granted) {
-            return Text.of("raft-spec.vote-denied", candidate, before.term(), end);
+        boolean hasRestartedInTerm = termAtBoot == before.term();
+        if (expected.reply().getVoteGranted()) {
+            String rule = expected.rule();
+            return Text.of("raft-spec.vote-denied", request.getCandidate(), before.term(), end)
+                    .breaking(hasRestartedInTerm ? new String[] {"1C.2", rule} : rulesOfVote(rule));
+        } else if (request.getTerm() < before.term()) {
+            return voteGranted(request, Text.of("raft-spec.vote-in-older-term", before.term()));
+        } else if (before.votedFor().isEmpty()) {
+            return voteGranted(
+                    request, Text.of("raft-spec.vote-for-stale-log", end).breaking(rulesOfVote("1B.1")));
         }
-        Text reason = request.getTerm() < before.term()
-                ? Text.of("raft-spec.vote-in-older-term", before.term())
-                : before.votedFor()
-                        .map(other -> Text.of("raft-spec.second-vote", other))
-                        .orElse(Text.of("raft-spec.vote-for-stale-log", end));
-        return Text.of("raft-spec.vote-granted", candidate, request.getTerm(), reason);
+        Text reason = Text.of("raft-spec.second-vote", before.votedFor().get());
+        return hasRestartedInTerm && hadVotedAtBoot
+                ? n1.withLostWrites(voteGranted(request, reason.breaking("1C.1", "1C.2")))
+                : voteGranted(request, reason.breaking("1A.9"));
+    }
+
+    private String[] rulesOfVote(String rule) {
+        return rule.equals("1B.1") ? n1.logHistory().rules(rule) : new String[] {rule};
+    }
+
+    private static Text voteGranted(RequestVoteRequest request, Text reason) {
+        return Text.of("raft-spec.vote-granted", request.getCandidate(), request.getTerm(), reason);
     }
 
     void receiveVote(String voter, long term, RequestVoteReply reply) {
@@ -340,7 +392,8 @@ final class RaftElectionRules {
             long index = request.getLastLogIndex();
             long term = request.getLastLogTerm();
             Supplier<Text> facts =
-                    () -> Text.of("raft-spec.wrong-last-entry", n1.log().describeEnd(), index, term);
+                    () -> Text.of("raft-spec.wrong-last-entry", n1.log().describeEnd(), index, term)
+                            .breaking(n1.logHistory().rules("1B.1", "1B.3"));
             require(index == n1.log().lastIndex() && term == n1.log().lastTerm(), facts);
         }
     }

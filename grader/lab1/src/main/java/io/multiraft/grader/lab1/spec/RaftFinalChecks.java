@@ -91,7 +91,7 @@ record RaftFinalChecks(
         peers.stream()
                 .filter(peer -> peer.term() < voter.term() && !voter.votedFor().equals(Optional.of(peer.name())))
                 .findFirst()
-                .ifPresent(rival -> leaders.requestVoteAndLose(rival, voter.term(), 0, 0));
+                .ifPresent(rival -> leaders.requestVoteAndLose(rival, voter.term()));
     }
 
     /** The leader must bring all followers up to date, or step down because one of them has a higher term. */

@@ -42,6 +42,7 @@ final class RaftJudge implements Observer {
     private final RaftLogRules logRules;
     private final RaftSnapshotRules snapshotRules;
     private final RaftChunkRules chunkRules;
+    private final Consumer<RaftStatus> onStatus;
     private SimNode node;
 
     /** For each request that the server has not answered yet, the function that will check its reply. */
@@ -52,9 +53,15 @@ final class RaftJudge implements Observer {
 
     private final Set<Message> repliedTo = new HashSet<>();
 
-    /** Creates a judge; {@code checksWrites} says whether to check that an append writes only the new entries. */
-    RaftJudge(JudgedServer n1, boolean checksWrites) {
+    /**
+     * Creates a judge.
+     *
+     * @param checksWrites whether to check that an append writes only the new entries
+     * @param onStatus gets each status before it is judged
+     */
+    RaftJudge(JudgedServer n1, boolean checksWrites, Consumer<RaftStatus> onStatus) {
         this.n1 = n1;
+        this.onStatus = onStatus;
         this.leaderRules = new RaftLeaderRules(n1);
         this.commitRules = new RaftCommitRules(n1, leaderRules);
         this.electionRules = new RaftElectionRules(n1, leaderRules, commitRules);
@@ -91,7 +98,7 @@ final class RaftJudge implements Observer {
 
     @Override
     public void onCrash(SimNode crashed) {
-        n1.setRestarting(true);
+        n1.crashes();
         undecided = null;
         replyChecks.clear();
         electionRules.onCrash();
@@ -103,7 +110,7 @@ final class RaftJudge implements Observer {
     void afterBoot() {
         n1.become(n1.state().withCommitIndex(n1.server().appliedCommands().size()));
         observe();
-        n1.setRestarting(false);
+        n1.hasRestarted();
     }
 
     // ==== After each event ===========================================================================================
@@ -122,6 +129,7 @@ final class RaftJudge implements Observer {
             return;
         }
         RaftStatus status = current.get();
+        onStatus.accept(status);
         electionRules.checkStatus(status);
         commitRules.checkStateMachine();
         logRules.checkStatus(status, chunkRules.installedIndex());
@@ -131,6 +139,7 @@ final class RaftJudge implements Observer {
         if (n1.role() == Role.LEADER) {
             leaderRules.checkHeartbeats();
         }
+        n1.hasHandledEvent();
     }
 
     // ==== Requests and replies that the server receives ==============================================================
@@ -138,6 +147,7 @@ final class RaftJudge implements Observer {
     @Override
     public void onDeliver(Message message) {
         observe();
+        electionRules.onMessage();
         if (message.isReply()) {
             if (!node.ignores(message, n1.nowMicros())) {
                 receiveReply(message);

@@ -13,6 +13,7 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /** The rules for what a leader sends: heartbeats and entries. Tracks what its followers have acknowledged. */
 final class RaftLeaderRules {
@@ -43,6 +45,8 @@ final class RaftLeaderRules {
     private final Map<String, Long> lastReachedAt = new HashMap<>();
     private final Map<String, Long> lastRequestAt = new HashMap<>();
 
+    private long electedAt;
+
     RaftLeaderRules(JudgedServer n1) {
         this.n1 = n1;
         this.quorumTimeout = 2 * n1.heartbeatInterval();
@@ -50,6 +54,7 @@ final class RaftLeaderRules {
 
     void onElected() {
         termsAsLeader.add(n1.term());
+        electedAt = n1.nowMicros();
         matchIndex.clear();
         lastMatchAt.clear();
         for (String peer : n1.peers()) {
@@ -100,17 +105,35 @@ final class RaftLeaderRules {
         return 1 + recent < n1.majority();
     }
 
+    /** Why the leader may not step down. */
+    Text describeMajority() {
+        long reachedAt = lastReachedAt.values().stream()
+                .sorted(Comparator.reverseOrder())
+                .limit(n1.majority() - 1L)
+                .reduce(n1.nowMicros(), Math::min);
+        return Text.of("raft-spec.majority-reached", (n1.nowMicros() - reachedAt) / MILLI, quorumTimeout / MILLI);
+    }
+
     void checkHeartbeats() {
-        long now = n1.nowMicros();
         for (String peer : n1.peers()) {
-            Supplier<Text> facts =
-                    () -> Text.of("raft-spec.heartbeat-overdue", n1.term(), peer, n1.heartbeatInterval() / MILLI);
-            require(now - lastRequestAt.get(peer) <= n1.heartbeatInterval() + TOLERANCE, Property.LIVENESS, facts);
+            long dueAt = lastRequestAt.get(peer) + n1.heartbeatInterval() + TOLERANCE;
+            long since = Math.max(lastRequestAt.get(peer), electedAt);
+            require(
+                    n1.nowMicros() <= dueAt,
+                    Property.LIVENESS,
+                    () -> Text.of(
+                            "raft-spec.heartbeat-overdue",
+                            n1.term(),
+                            peer,
+                            (n1.nowMicros() - since) / MILLI,
+                            (dueAt - since) / MILLI,
+                            n1.heartbeatInterval() / MILLI));
         }
     }
 
     boolean isFromCurrentLeader(long term, String rpc) {
-        Supplier<Text> facts = () -> Text.of("raft-spec.sends-without-leadership", rpc, term);
+        Supplier<Text> facts = () -> Text.of("raft-spec.sends-without-leadership", rpc, term)
+                .breaking(termsAsLeader.isEmpty() ? "1A.4" : "1A.13", "1B.8");
         require(termsAsLeader.contains(term), Property.ELECTION_SAFETY, facts);
         return term == n1.term() && n1.role() == Role.LEADER;
     }
@@ -131,11 +154,18 @@ final class RaftLeaderRules {
             Text difference = prev < 0 || last > log.lastIndex()
                     ? Text.of("raft-spec.its-log", log.describeEnd())
                     : matches
-                            ? Text.of("raft-spec.must-contain", LogModel.describeEntries(prev + 1, last))
+                            ? describeFirstDifference(request)
                             : Text.of("raft-spec.must-be-prev-term", log.term(prev));
             long count = last - prev;
             Text facts = Text.of(
-                    "raft-spec.request-differs-from-log", n1.term(), follower, prev, prevTerm, count, difference);
+                            "raft-spec.request-differs-from-log",
+                            n1.term(),
+                            follower,
+                            prev,
+                            prevTerm,
+                            count,
+                            difference)
+                    .breaking(n1.logHistory().rules("1B.leader-sends", "1B.12"));
             throw violation(Property.LOG_MATCHING, facts);
         }
         checkPayload(
@@ -150,11 +180,25 @@ final class RaftLeaderRules {
         require(request.getLeaderCommit() <= n1.commitIndex(), Property.LEADER_COMPLETENESS, tooMuch);
     }
 
+    private Text describeFirstDifference(AppendEntriesRequest request) {
+        long prev = request.getPrevLogIndex();
+        int position = IntStream.range(0, request.getEntriesCount())
+                .filter(i -> !request.getEntries(i).equals(n1.log().get(prev + 1 + i)))
+                .findFirst()
+                .orElseThrow();
+        long index = prev + 1 + position;
+        long term = request.getEntries(position).getTerm();
+        return term == n1.log().term(index)
+                ? Text.of("raft-spec.other-command", index, term)
+                : Text.of("raft-spec.other-entry-term", index, term, n1.log().term(index));
+    }
+
     /** Step 1B, and 1D 8: limits the size of the entries or records in a request, unless there is only one. */
     <T> void checkPayload(String rpc, List<T> items, ToIntFunction<T> size) {
         int bytes = items.stream().mapToInt(size).sum();
         int limit = n1.options().maxPayloadBytes();
-        Supplier<Text> facts = () -> Text.of("raft-spec.payload-too-large", rpc, items.size(), bytes, limit);
+        Supplier<Text> facts = () -> Text.of("raft-spec.payload-too-large", rpc, items.size(), bytes, limit)
+                .breaking(rpc.equals("AppendEntries") ? "1B.16" : "1D.13");
         requireEfficiency(items.size() <= 1 || bytes <= limit, Property.SIZE_BUDGET, facts);
     }
 
@@ -163,7 +207,7 @@ final class RaftLeaderRules {
         boolean hasJustAcknowledged = lastMatchAt.getOrDefault(follower, -1L) == n1.nowMicros();
         long acknowledged = hasJustAcknowledged ? matchIndexBefore.get(follower) : matchIndex.get(follower);
         Supplier<Text> facts = () -> Text.of(
-                "raft-spec.resends-acknowledged", follower, LogModel.describeEntries(prev + 1, last), acknowledged);
+                "raft-spec.resends-acknowledged", follower, n1.log().describeEntries(prev + 1, last), acknowledged);
         requireEfficiency(last == prev || prev >= acknowledged, Property.RPC_BUDGET, facts);
     }
 }

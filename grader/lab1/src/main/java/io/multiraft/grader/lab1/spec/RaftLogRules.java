@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
-import static io.multiraft.grader.lab1.spec.JudgedServer.checkReplyTerm;
 import static io.multiraft.grader.lab1.spec.JudgedServer.describeLeader;
 import static io.multiraft.grader.lab1.spec.JudgedServer.name;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
@@ -9,8 +8,10 @@ import static io.multiraft.grader.lab1.spec.JudgedServer.requireEfficiency;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.raft.LogHistory;
 import io.multiraft.grader.lab1.spec.InspectedServer.Proposed;
 import io.multiraft.grader.lab1.spec.JudgedServer.ReplyCheck;
+import io.multiraft.grader.lab1.spec.RaftSpecification.Transition;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.Proposal;
@@ -53,6 +54,9 @@ final class RaftLogRules {
     /** 1B 3: after a rejection because of a conflict, the log without the conflicting entry, which is permitted too. */
     private Optional<LogModel> withoutConflict = Optional.empty();
 
+    /** The rule that decides what the log is after the request that the server is handling, if there is one. */
+    private Optional<String> ruleOfRequest = Optional.empty();
+
     RaftLogRules(JudgedServer n1, RaftElectionRules electionRules, RaftCommitRules commitRules, boolean checksWrites) {
         this.commitRules = commitRules;
         this.n1 = n1;
@@ -69,9 +73,13 @@ final class RaftLogRules {
         boolean hasNoOp = status.lastIndex() > n1.log().lastIndex() + accepted;
         proposals.forEach(proposed -> checkProposal(proposed, hasNoOp));
         boolean hasCompacted = status.firstIndex() - 1 != previousCompactedIndex;
+        if (hasCompacted && !hasReceivedChunk && !n1.isRestarting()) {
+            n1.logHistory().compacted();
+        }
         checkLog(status, installedIndex);
         checkWrites(hasCompacted || hasReceivedChunk);
         hasReceivedChunk = false;
+        ruleOfRequest = Optional.empty();
     }
 
     /** A chunk has arrived; the server may write a whole snapshot now. */
@@ -130,9 +138,7 @@ final class RaftLogRules {
         require(
                 status.lastIndex() == n1.log().lastIndex(),
                 n1.isRestarting() ? Property.DURABILITY : Property.LOG_MATCHING,
-                () -> n1.isRestarting()
-                        ? Text.of("raft-spec.log-lost", n1.log().lastIndex(), status.lastIndex())
-                        : Text.of("raft-spec.wrong-log-end", n1.log().lastIndex(), status.lastIndex(), n1.role()));
+                () -> describeWrongEnd(status.lastIndex()));
         long removable = Math.max(
                 n1.server().mayBeCompactedUpTo(),
                 Math.min(installedIndex, n1.server().appliedCommands().size()));
@@ -143,6 +149,23 @@ final class RaftLogRules {
         Supplier<Text> notCompacted = () -> Text.of("raft-spec.not-compacted", mustBeRemoved, status.firstIndex());
         requireEfficiency(status.firstIndex() > mustBeRemoved, Property.SIZE_BUDGET, notCompacted);
         previousCompactedIndex = status.firstIndex() - 1;
+    }
+
+    private Text describeWrongEnd(long actual) {
+        long expected = n1.log().lastIndex();
+        LogHistory history = n1.logHistory();
+        if (n1.isRestarting()) {
+            return n1.withLostWrites(Text.of("raft-spec.log-lost", expected, actual)
+                    .breaking(history.rules(actual < expected ? "1C.3" : "1C.4")));
+        }
+        Text facts = Text.of("raft-spec.wrong-log-end", expected, actual, n1.role());
+        boolean hasLostEntries = actual < savedLog.commonPrefix(n1.log());
+        if (hasReceivedChunk) {
+            return facts.breaking("1D.7", "1D.4");
+        } else if (n1.role() == Role.LEADER) {
+            return facts.breaking(history.rules(hasLostEntries ? "1B.12" : "1B.8"));
+        }
+        return facts.breaking(history.rules(hasLostEntries ? "1B.3" : ruleOfRequest.orElse("1B.8")));
     }
 
     /** An append must write the new entries, and not the whole log. */
@@ -165,13 +188,14 @@ final class RaftLogRules {
     // ==== AppendEntries from a leader ================================================================================
 
     ReplyCheck receiveAppendEntries(Message message, AppendEntriesRequest request) {
+        n1.handlesMessageOf(request.getTerm() < n1.term() ? "1A.8" : "1A.10");
         if (request.getTerm() >= n1.term()) {
             electionRules.adoptTerm(request.getTerm());
-            electionRules.resetElectionTimer();
+            electionRules.resetElectionTimer("1A.11");
         }
         ServerState before = n1.state();
-        RaftSpecification.Transition<AppendEntriesReply> expected =
-                RaftSpecification.appendEntries(n1.state(), request);
+        Transition<AppendEntriesReply> expected = RaftSpecification.appendEntries(n1.state(), request);
+        ruleOfRequest = Optional.of(expected.rule());
         boolean compacted = request.getTerm() == n1.term() && request.getPrevLogIndex() < n1.compactedIndex();
         if (!compacted) {
             n1.become(expected.next());
@@ -195,11 +219,11 @@ final class RaftLogRules {
                                 : RaftSpecification.followLeader(before, request.getTerm(), request.getLeader()));
                 commitRules.hearFromLeader(0, actual.getSuccess() ? lastIndexOf(request) : 0);
             }
-            checkReplyTerm(message, actual.getTerm(), before.term());
+            n1.checkReplyTerm(message, actual.getTerm(), before.term());
             require(
                     compacted || actual.getSuccess() == expected.reply().getSuccess(),
                     n1.isRestarting() ? Property.DURABILITY : Property.PROTOCOL,
-                    () -> explainAppend(before, request, expected.reply().getSuccess()));
+                    () -> explainAppend(before, request, expected));
             if (!actual.getSuccess() && request.getTerm() == before.term()) {
                 checkHint(before.log(), request.getPrevLogIndex(), actual);
             }
@@ -210,7 +234,8 @@ final class RaftLogRules {
         return request.getPrevLogIndex() + request.getEntriesCount();
     }
 
-    private static Text explainAppend(ServerState before, AppendEntriesRequest request, boolean success) {
+    private Text explainAppend(
+            ServerState before, AppendEntriesRequest request, Transition<AppendEntriesReply> expected) {
         if (request.getTerm() < before.term()) {
             return Text.of("raft-spec.accepts-older-term", before.term(), request.getTerm());
         }
@@ -221,7 +246,9 @@ final class RaftLogRules {
                 : prev > log.lastIndex()
                         ? Text.of("raft-spec.prev-beyond-log", prev, request.getPrevLogTerm(), log.lastIndex())
                         : Text.of("raft-spec.prev-in-log", prev, request.getPrevLogTerm(), log.term(prev));
-        return Text.sentences(facts, success ? Text.of("raft-spec.must-accept") : Text.of("raft-spec.must-reject"));
+        Text demand =
+                expected.reply().getSuccess() ? Text.of("raft-spec.must-accept") : Text.of("raft-spec.must-reject");
+        return Text.sentences(facts, demand.breaking(n1.logHistory().rules(expected.rule())));
     }
 
     /** 1B 5: the conflict hint is optional, and so is its conflict_term. */

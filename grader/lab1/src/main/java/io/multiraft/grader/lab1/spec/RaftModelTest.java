@@ -27,13 +27,16 @@ import io.multiraft.node.Address;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
-import io.multiraft.raft.Role;
+import io.multiraft.raft.RaftStatus;
 import io.multiraft.storage.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -69,7 +72,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             PlainValues.of(RaftDimensions.PAYLOAD_BYTES, 512 << 10).called("spec.large-messages"),
             PlainValues.of(RaftDimensions.BATCHES, false).called("spec.no-batches"),
             PlainValues.of(RaftDimensions.ENTRIES_PER_COMPACTION, 0).called("spec.no-compaction"),
-            PlainValues.of(RaftDimensions.CALLBACKS, false).called("spec.no-callbacks"));
+            PlainValues.of(RaftDimensions.CALLBACKS, false));
 
     private final RaftFactory factory;
     private final Simulation simulation;
@@ -80,6 +83,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     public final JudgedServer n1;
     private final RaftJudge judge;
     private final ReadJudge readJudge;
+    private final RoleEvents roleEvents = new RoleEvents(this);
     private final List<ScriptedRaftPeer> peers = new ArrayList<>();
     private final ScriptedRaftLeaders leaders;
     private final ScriptedRaftFollowers followers;
@@ -111,7 +115,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                         .toList(),
                 options);
         this.n1 = new JudgedServer(simulation, () -> server, config);
-        this.judge = new RaftJudge(n1, profile.hasRestarts());
+        this.judge = new RaftJudge(n1, profile.hasRestarts(), this::recordReactions);
         this.readJudge = new ReadJudge(n1);
         SimRandom random = SimRandom.of(seed, 0x434F4E56);
         this.extraChecks = new RaftFinalChecks.Extras(
@@ -175,9 +179,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     @Override
     protected Folding folding() {
         return Folding.NONE
-                .withResults("raft-spec.new-role", "raft-spec.now-leader")
+                .withResults(RoleEvents.NEW_ROLE, "raft-spec.proposes-in-listener", "raft-spec.proposes-in-apply")
                 .withIntroductions(
-                        "spec.group-size", "raft-spec.all-reply", "raft-spec.requests-lost", "raft-spec.final-checks");
+                        "spec.group-size",
+                        "raft-spec.all-reply",
+                        "raft-spec.follower-misses-commands",
+                        "raft-spec.requests-lost",
+                        "raft-spec.final-checks");
     }
 
     @Override
@@ -212,8 +220,24 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             steps.forEach(this::execute);
             finalChecks().examine(extraChecks);
         } catch (Violation | NodeFailure e) {
+            server.takeCallbackEvents().forEach(this::record);
             followers.correctTranscript(RunAnalysis.subjectsOf(e));
             throw e;
+        }
+    }
+
+    private void recordReactions(RaftStatus status) {
+        roleEvents.observe(status);
+        server.takeCallbackEvents().forEach(this::record);
+    }
+
+    /** Runs {@code action}. Its event is {@code beginning} meanwhile, and then says how far it has got, even if it fails. */
+    private void recordProgress(Text beginning, Runnable action, Supplier<Text> progress) {
+        Consumer<Text> event = recordPreliminary(beginning);
+        try {
+            action.run();
+        } finally {
+            event.accept(progress.get());
         }
     }
 
@@ -245,13 +269,13 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     void execute(RaftStep step) {
         announce(step, n1);
-        boolean wasCandidate = n1.role() == Role.CANDIDATE;
+
         if (step instanceof RaftStep.Wait wait) {
             waitFor(wait);
         } else if (step instanceof RaftStep.LongWait wait) {
             waitLong(wait);
         } else if (step instanceof RaftStep.FillLog fill && peers.size() < 2) {
-            fillOwnLog(fill);
+            proposeMany(fill.entries()); // without a majority of peers, only the server itself can create a long log
         } else if (step instanceof RaftStep.Propose proposal) {
             propose(proposal.size());
         } else if (step instanceof RaftStep.ProposeAtOnce proposals) {
@@ -272,9 +296,6 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             read(read.hasFollowUp());
         } else if (!peers.isEmpty()) {
             letPeersAct(step);
-        }
-        if (wasCandidate && n1.role() == Role.LEADER) {
-            record(Text.of("raft-spec.now-leader", n1.term()));
         }
     }
 
@@ -299,6 +320,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             followers.replyInHigherTerm(higher.reply());
         } else if (step instanceof RaftStep.AllReply replies) {
             followers.replyFromAll(replies);
+        } else if (step instanceof RaftStep.AcceptHeartbeats) {
+            followers.acceptHeartbeats();
         } else if (step instanceof RaftStep.LeaveBehind lag) {
             lagging(lag.peer()).leaveBehind();
         } else if (step instanceof RaftStep.DelayChunkReply delay) {
@@ -329,37 +352,25 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     void waitFor(RaftStep.Wait wait) {
         long heartbeatMillis = config.options().heartbeatInterval().toMillis();
         long millis = Math.max(1, wait.millis() * heartbeatMillis / USUAL_HEARTBEAT_MILLIS);
-        Role before = n1.role();
-        long term = n1.term();
         recordWait(millis, () -> run(millis * MILLI));
-        if (n1.role() != before || n1.term() != term) {
-            Text role = n1.role() == Role.LEADER ? Text.of("raft-spec.a-leader") : JudgedServer.name(n1.role());
-            record(Text.of("raft-spec.new-role", role, n1.term()));
-        }
     }
 
     /** The requests of the server are lost for a long time, perhaps except for its heartbeats. */
     private void waitLong(RaftStep.LongWait wait) {
-        record(
-                wait.answersHeartbeats()
-                        ? Text.of("raft-spec.only-heartbeats-arrive", wait.seconds())
-                        : Text.of("raft-spec.nothing-arrives", wait.seconds()));
-        long end = simulation.nowMicros() + wait.seconds() * MILLI * 1_000;
-        while (simulation.nowMicros() < end) {
-            run(n1.heartbeatInterval());
-            followers.loseRequests(wait.answersHeartbeats());
-        }
+        long start = simulation.nowMicros();
+        Text lost =
+                wait.answersHeartbeats() ? Text.of("raft-spec.all-but-heartbeats") : Text.of("raft-spec.all-requests");
+        Runnable losses = () -> {
+            while (simulation.nowMicros() < start + wait.seconds() * MILLI * 1_000) {
+                run(n1.heartbeatInterval());
+                followers.loseRequests(wait.answersHeartbeats());
+            }
+        };
+        recordProgress(
+                Text.of("raft-spec.lost-from-now", lost),
+                losses,
+                () -> Text.of("raft-spec.lost-for", (simulation.nowMicros() - start) / MILLI, lost));
         run(2 * MILLI);
-    }
-
-    /** Without a majority of peers, only the server itself can create a long log. */
-    private void fillOwnLog(RaftStep.FillLog fill) {
-        record(Text.of("raft-spec.proposes-many", fill.entries()));
-        for (int i = 0; i < fill.entries(); i++) {
-            submit(InspectedServer.PROPOSE, newCommand(CommandSize.SHORT));
-            run(MILLI / 10);
-        }
-        run(MILLI);
     }
 
     // ---- the service, and restarts ----------------------------------------------------------------------------------
@@ -403,11 +414,27 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     /** Keeps the server busy with proposals. It must still meet its other deadlines, for example for heartbeats. */
     private void proposeRegularly() {
-        record(Text.of("raft-spec.proposes-regularly", PROPOSAL_INTERVAL / MILLI, REGULAR_PROPOSALS));
-        for (int i = 0; i < REGULAR_PROPOSALS; i++) {
-            submit(InspectedServer.PROPOSE, newCommand(CommandSize.USUAL));
-            run(PROPOSAL_INTERVAL);
-        }
+        proposeEvery(
+                PROPOSAL_INTERVAL,
+                REGULAR_PROPOSALS,
+                CommandSize.USUAL,
+                count -> Text.of("raft-spec.proposes-regularly", PROPOSAL_INTERVAL / MILLI, count));
+    }
+
+    void proposeMany(int commands) {
+        proposeEvery(MILLI / 10, commands, CommandSize.SHORT, count -> Text.of("raft-spec.proposes-many", count));
+        run(MILLI);
+    }
+
+    private void proposeEvery(long micros, int commands, CommandSize size, IntFunction<Text> event) {
+        int before = commandCount;
+        Runnable proposals = () -> {
+            for (int i = 0; i < commands; i++) {
+                submit(InspectedServer.PROPOSE, newCommand(size));
+                run(micros);
+            }
+        };
+        recordProgress(Text.of("raft-spec.begins-to-propose"), proposals, () -> event.apply(commandCount - before));
     }
 
     /**
@@ -425,7 +452,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         record(Text.of("raft-spec.proposes-with-next-event", commandBytes));
         submit(InspectedServer.PROPOSE, newCommand(CommandSize.USUAL));
         simulation.after(IN_ORDER.delayMaxMicros() + 1, () -> simulation.setPaused(node, false));
-        leaders.requestVoteAndLose(new RaftStep.RequestVoteAndLose(step.candidate(), 1, 0, 0));
+        leaders.requestVoteAndLose(RaftStep.RequestVoteAndLose.withSameLog(step.candidate(), /* termOffset= */ 1));
     }
 
     private void read(boolean hasFollowUp) {
@@ -457,6 +484,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
         SimNode node = simulation.node(SERVER);
         runUntil(REPLY_TIMEOUT, node::isReady); // so that it is certain what is on the disk
         simulation.powerOff(node, keepsRelaxedWrites ? 1_000 : 0);
+        roleEvents.onCrash();
         simulation.powerOn(node);
         judge.afterBoot();
         run(MILLI);

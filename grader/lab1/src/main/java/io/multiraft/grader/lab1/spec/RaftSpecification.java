@@ -24,8 +24,8 @@ import java.util.Optional;
 final class RaftSpecification {
     private RaftSpecification() {}
 
-    /** The state of a server after a request, and its reply. */
-    record Transition<R>(ServerState next, R reply) {}
+    /** The state of a server after a request, its reply, and the rule of the handout that demands both. */
+    record Transition<R>(ServerState next, R reply, String rule) {}
 
     // ==== RequestVote RPC ============================================================================================
 
@@ -37,7 +37,15 @@ final class RaftSpecification {
                 RequestVoteReply.newBuilder()
                         .setTerm(next.term())
                         .setVoteGranted(granted)
-                        .build());
+                        .build(),
+                ruleOfVote(next, request));
+    }
+
+    private static String ruleOfVote(ServerState server, RequestVoteRequest request) {
+        if (request.getTerm() < server.term()) {
+            return "1A.8";
+        }
+        return server.votedFor().isPresent() || server.log().lastIndex() == 0 ? "1A.9" : "1B.1";
     }
 
     /**
@@ -49,7 +57,7 @@ final class RaftSpecification {
     }
 
     /** RequestVote 1 and 2, for a server that has adopted the request's term if it is higher. */
-    static boolean grantsVote(ServerState server, RequestVoteRequest request) {
+    private static boolean grantsVote(ServerState server, RequestVoteRequest request) {
         return request.getTerm() == server.term()
                 && server.votedFor().map(request.getCandidate()::equals).orElse(true)
                 && isUpToDate(request, server.log());
@@ -67,14 +75,23 @@ final class RaftSpecification {
     static Transition<AppendEntriesReply> appendEntries(ServerState server, AppendEntriesRequest request) {
         // AppendEntries 1
         if (request.getTerm() < server.term()) {
-            return new Transition<>(server, appendReply(server, false));
+            return new Transition<>(server, appendReply(server, false), "1A.8");
         }
         ServerState follower = followLeader(server, request.getTerm(), request.getLeader());
         // AppendEntries 2
         if (!follower.log().matches(request.getPrevLogIndex(), request.getPrevLogTerm())) {
-            return new Transition<>(follower, appendReply(follower, false));
+            return new Transition<>(follower, appendReply(follower, false), "1B.2");
         }
-        return new Transition<>(storeEntries(follower, request), appendReply(follower, true));
+        ServerState next = storeEntries(follower, request);
+        return new Transition<>(next, appendReply(follower, true), ruleOfAcceptance(follower.log(), next.log()));
+    }
+
+    /** Without any entries, a request only shows who the leader is. */
+    private static String ruleOfAcceptance(LogModel before, LogModel after) {
+        if (after.lastIndex() == 0) {
+            return "1A.10";
+        }
+        return after.startsWith(before) ? "1B.4" : "1B.3";
     }
 
     private static AppendEntriesReply appendReply(ServerState server, boolean success) {
@@ -115,7 +132,7 @@ final class RaftSpecification {
     }
 
     /** AppendEntries 3 to 5, for a request that matches the log. */
-    static ServerState storeEntries(ServerState follower, AppendEntriesRequest request) {
+    private static ServerState storeEntries(ServerState follower, AppendEntriesRequest request) {
         LogModel log = follower.log();
         long index = request.getPrevLogIndex();
         for (LogEntry entry : request.getEntriesList()) {

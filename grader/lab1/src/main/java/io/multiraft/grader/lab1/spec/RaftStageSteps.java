@@ -3,6 +3,7 @@ package io.multiraft.grader.lab1.spec;
 
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
+import io.multiraft.grader.lab1.spec.RaftStep.RequestVoteAndLose;
 import io.multiraft.grader.lab1.spec.RaftStepGenerator.Kind;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Cases;
@@ -19,7 +20,7 @@ final class RaftStageSteps {
     private static final int MAX_STEPS_OF_ROUND = 14;
 
     /** A candidate with a higher term and the same log. */
-    private static final RaftStep RIVAL = new RaftStep.RequestVoteAndLose(Pick.FIRST, /* termOffset= */ 1, 0, 0);
+    private static final RaftStep RIVAL = RequestVoteAndLose.withSameLog(Pick.FIRST, /* termOffset= */ 1);
 
     private static final RaftStep ALL_REPLY =
             new RaftStep.AllReply(0, /* silentPeers= */ 0, /* losesOlderRequests= */ false);
@@ -69,8 +70,7 @@ final class RaftStageSteps {
                 Kind kind = kinds.get(random.nextInt(kinds.size()));
                 steps.add(drawStep(kind));
                 if (kind == Kind.RESTART && random.nextBoolean()) { // shows which vote the server has saved
-                    steps.add(
-                            new RaftStep.RequestVoteAndLose(new Pick(Draw.number(random)), /* termOffset= */ 0, 0, 0));
+                    steps.add(RequestVoteAndLose.withSameLog(new Pick(Draw.number(random)), /* termOffset= */ 0));
                 }
             }
         }
@@ -108,6 +108,9 @@ final class RaftStageSteps {
             return random.nextBoolean()
                     ? List.of(ALL_REPLY, ALL_REPLY, ALL_REPLY)
                     : List.of(PROPOSE, MAJORITY_REPLIES, MAJORITY_REPLIES, new RaftStep.Compact(), NEXT_HEARTBEAT);
+        }
+        if (stage == RaftStage.SENDING) {
+            return List.of(new RaftStep.AcceptHeartbeats());
         }
         if (stage != RaftStage.ACKNOWLEDGEMENTS || random.nextBoolean()) {
             return List.of();

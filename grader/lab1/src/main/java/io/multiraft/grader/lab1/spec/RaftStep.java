@@ -21,9 +21,23 @@ sealed interface RaftStep {
      */
     record RequestVote(Pick candidate, int termOffset, int missingEntries, boolean reachesPeers) implements RaftStep {}
 
-    /** A candidate that will not win asks for a vote. Its term and last entry differ from the server's by offsets. */
-    record RequestVoteAndLose(Pick candidate, int termOffset, int lastTermOffset, int lastIndexOffset)
-            implements RaftStep {}
+    /**
+     * A peer asks for a vote, but does not win, because all replies to it are lost.
+     *
+     * @param entriesAhead it first receives this many entries more than the server has, as far as a leader can send them
+     * @param hasNewLeader whether the peers first elect a leader, so that its log ends with an entry of a new term
+     */
+    record RequestVoteAndLose(
+            Pick candidate,
+            int termOffset,
+            int entriesAhead,
+            @Plain("false") boolean hasNewLeader) implements RaftStep {
+
+        /** The candidate's log ends like that of the server, if that is possible. */
+        static RequestVoteAndLose withSameLog(Pick candidate, int termOffset) {
+            return new RequestVoteAndLose(candidate, termOffset, /* entriesAhead= */ 0, /* hasNewLeader= */ false);
+        }
+    }
 
     /** A leader appends entries to its log, perhaps commits them without the server, and sends AppendEntries. */
     record AppendEntries(
@@ -57,6 +71,9 @@ sealed interface RaftStep {
             int firstSilentPeer,
             int silentPeers,
             @Plain("true") boolean losesOlderRequests) implements RaftStep {}
+
+    /** The peers reply to those heartbeats that match their logs. Some leaders send no entries before such a reply. */
+    record AcceptHeartbeats() implements RaftStep {}
 
     /** A reply that seemed to be lost arrives after all. */
     record DeliverLateReply(Pick reply) implements RaftStep {}

@@ -190,7 +190,7 @@ final class RaftStepGenerator {
             case REQUEST_VOTE ->
                 profile.hasEntries() && choice % 3 > 0
                         ? new RequestVoteAndLose(
-                                new Pick(draw.selector()), amount % 4 - 1, choice / 3 % 3 - 1, choice / 9 % 5 - 2)
+                                new Pick(draw.selector()), amount % 4 - 1, choice / 9 % 5 - 2, choice / 3 % 3 == 0)
                         : new RequestVote(new Pick(draw.selector()), amount % 4 - 1, choice % 3, amount % 3 != 0);
             case APPEND_ENTRIES ->
                 new AppendEntries(

@@ -142,6 +142,16 @@ final class ScriptedRaftFollowers implements Observer {
         test.run(2 * MILLI);
     }
 
+    void acceptHeartbeats() {
+        for (ScriptedRaftPeer peer : peers) {
+            List<Message> matching =
+                    peer.requests().stream().filter(peer::isMatchingHeartbeat).toList();
+            peer.requests().removeAll(matching);
+            reply(peer, matching, true);
+        }
+        test.run(2 * MILLI);
+    }
+
     /** Some peers reply to all requests of the server, except to those of the methods {@code ignored}. */
     void replyToPendingRequests(List<ScriptedRaftPeer> replying, Set<String> ignored) {
         for (ScriptedRaftPeer peer : replying) {

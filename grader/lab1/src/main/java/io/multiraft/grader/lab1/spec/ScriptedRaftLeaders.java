@@ -36,6 +36,8 @@ import java.util.function.Supplier;
 
 /** Plays the peers as candidates and leaders: they send requests to the server under test. */
 final class ScriptedRaftLeaders {
+    private static final int MAX_NEW_ENTRIES = 3;
+
     /** A request that a peer has sent to the server. */
     private record Sent(MessageLite request, Text text, Supplier<ScriptedPeer.Call> resend) {}
 
@@ -91,28 +93,35 @@ final class ScriptedRaftLeaders {
     }
 
     void raiseTerms(long term) {
-        requestVoteAndLose(peers.get(0), term, 0, 0);
+        requestVoteAndLose(peers.get(0), term);
         peers.forEach(peer -> observeTerm(peer, term));
     }
 
     void requestVoteAndLose(RequestVoteAndLose step) {
         ScriptedRaftPeer candidate = step.candidate().from(peers);
-        requestVoteAndLose(
-                candidate, termOf(candidate, step.termOffset()), step.lastTermOffset(), step.lastIndexOffset());
+        long wanted = Math.max(0, n1.log().lastIndex() + step.entriesAhead());
+        candidate.receiveEntriesUpTo(wanted);
+        if (step.hasNewLeader()) {
+            leader(new Leader(true, step.candidate(), false)).ifPresent(leader -> {
+                appendNewEntries(leader, Math.max(1, missingEntries(leader, wanted)));
+                catchUp(candidate, 0);
+            });
+        } else if (candidate.log().lastIndex() < wanted) {
+            leaders().stream().findFirst().ifPresent(leader -> {
+                appendNewEntries(leader, missingEntries(leader, wanted));
+                catchUp(candidate, (int) Math.max(0, leader.log().lastIndex() - wanted));
+            });
+        }
+        requestVoteAndLose(candidate, termOf(candidate, step.termOffset()));
     }
 
-    /**
-     * A candidate asks for a vote. Its last entry is invented, and similar to the server's. The candidate does not win,
-     * because all replies to it are lost, so nobody will ever see its log.
-     */
-    void requestVoteAndLose(ScriptedRaftPeer candidate, long term, int lastTermOffset, int lastIndexOffset) {
-        LogModel log = n1.log();
-        long lastTerm = Math.max(0, Math.min(term - 1, log.lastTerm() + lastTermOffset));
-        long lastIndex = lastTerm == 0 ? 0 : Math.max(1, log.lastIndex() + lastIndexOffset);
-        RequestVoteRequest.Builder request = startElection(candidate, term).toBuilder();
-        requestVote(
-                candidate,
-                request.setLastLogIndex(lastIndex).setLastLogTerm(lastTerm).build());
+    private static int missingEntries(ScriptedRaftPeer leader, long wanted) {
+        return (int) Math.min(wanted - leader.log().lastIndex(), MAX_NEW_ENTRIES);
+    }
+
+    /** The candidate does not win, because all replies to it are lost. */
+    void requestVoteAndLose(ScriptedRaftPeer candidate, long term) {
+        requestVote(candidate, startElection(candidate, term));
     }
 
     /** Before its election, a peer may have received some entries of a leader. */
@@ -249,7 +258,8 @@ final class ScriptedRaftLeaders {
 
     private void appendEntries(ScriptedRaftPeer leader, long prev, long count) {
         AppendEntriesRequest request = request(leader, prev, count);
-        Text entries = count == 0 ? Text.of("raft-tests.heartbeat") : LogModel.describeEntries(prev + 1, prev + count);
+        Text entries =
+                count == 0 ? Text.of("raft-tests.heartbeat") : leader.log().describeEntries(prev + 1, prev + count);
         long prevTerm = request.getPrevLogTerm();
         long commit = request.getLeaderCommit();
         Text text = Text.of("raft-spec.sends-entries", leader.name(), leader.term(), entries, prev, prevTerm, commit);

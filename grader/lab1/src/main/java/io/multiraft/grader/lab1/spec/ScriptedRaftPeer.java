@@ -105,6 +105,30 @@ final class ScriptedRaftPeer {
         };
     }
 
+    /** Whether {@code request} has no entries, and this peer would accept it. */
+    boolean isMatchingHeartbeat(Message request) {
+        return entriesIn(request)
+                .filter(append -> append.getEntriesCount() == 0)
+                .filter(append ->
+                        RaftSpecification.appendEntries(state, append).reply().getSuccess())
+                .isPresent();
+    }
+
+    /** Gets copies of the unanswered AppendEntries, until it has {@code count} entries. The replies are lost. */
+    void receiveEntriesUpTo(long count) {
+        for (Message request : requests) {
+            entriesIn(request)
+                    .filter(append -> log().lastIndex() < count)
+                    .ifPresent(append -> adopt(RaftSpecification.appendEntries(state, append)));
+        }
+    }
+
+    private static Optional<AppendEntriesRequest> entriesIn(Message request) {
+        return Optional.of(request)
+                .filter(message -> message.methodName().equals("AppendEntries"))
+                .map(message -> message.parse(AppendEntriesRequest.parser()));
+    }
+
     /** Forgets the records of a partial snapshot after the first {@code count}, as a server may do when it restarts. */
     void loseSnapshotRecords(long count) {
         snapshotRecords = Math.min(snapshotRecords, count);

@@ -75,7 +75,9 @@ final class ScriptedRequests {
     void ask(ScriptStep.Ask ask) {
         RaftStatus before = n1.status();
         long term = before.term() + ask.termAhead();
-        long lastIndex = Math.max(0, n1.log.size() + ask.entriesAhead());
+        // nobody has more entries of a term than its leader
+        boolean endsInOwnTerm = n1.ledTerm > 0 && n1.termAt(n1.log.size()) == n1.ledTerm;
+        long lastIndex = Math.max(0, n1.log.size() + Math.min(ask.entriesAhead(), endsInOwnTerm ? 0 : 1));
         long lastTerm = Math.max(Math.min(lastIndex, 1), n1.termAt(Math.min(lastIndex, n1.log.size())));
         if (term < Math.max(1, lastTerm) || n1.isSoleVoter()) {
             return;

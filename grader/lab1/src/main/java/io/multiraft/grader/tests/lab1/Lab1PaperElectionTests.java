@@ -6,6 +6,7 @@ import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.lab1.spec.Peer.N4;
 import static io.multiraft.grader.lab1.spec.Peer.N5;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
+import static io.multiraft.grader.tests.RaftNodeUnderTest.rulesOfReply;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab1.spec.Peer;
@@ -406,7 +407,9 @@ final class Lab1PaperElectionTests {
                 reply.getVoteGranted(),
                 reply.getTerm());
         n1.require(
-                reply.getVoteGranted() && reply.getTerm() == term, Text.of("raft-tests.must-grant-first-vote"), facts);
+                reply.getVoteGranted() && reply.getTerm() == term,
+                Text.of("raft-tests.must-grant-first-vote").breaking(rulesOfReply(reply.getTerm(), term, "1A.9")),
+                facts);
     }
 
     /**
@@ -434,7 +437,8 @@ final class Lab1PaperElectionTests {
         AppendEntriesReply reply = n1.receive(leader.heartbeat());
         n1.require(
                 reply.getSuccess() && reply.getTerm() == term,
-                Text.of("raft-tests.must-accept-heartbeat", term),
+                Text.of("raft-tests.must-accept-heartbeat", term)
+                        .breaking(rulesOfReply(reply.getTerm(), term, "1A.10")),
                 Text.of(
                         "raft-tests.reply-to-leader",
                         "n" + leader.sender(),

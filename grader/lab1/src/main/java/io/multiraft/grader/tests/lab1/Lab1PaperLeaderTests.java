@@ -229,7 +229,7 @@ final class Lab1PaperLeaderTests {
                 ScriptedFollower.respondUntil(n1, TIMEOUT, () -> follower.has(last.index(), last.term()), all);
         Text lags = Text.of(
                 "raft-tests.figure7-not-repaired", last.term(), last.index(), server, name, TIMEOUT.toSeconds());
-        n1.require(caughtUp, Property.LIVENESS, LOG_REPAIR, lags);
+        n1.require(caughtUp, Property.LIVENESS, LOG_REPAIR.breaking(follower.rulesOfProgress()), lags);
         for (int index = 1; index <= log.length; index++) {
             n1.require(
                     follower.has(index, log[index - 1]),
@@ -294,7 +294,7 @@ final class Lab1PaperLeaderTests {
         boolean replicated = ScriptedFollower.respondUntil(
                 n1, TIMEOUT, () -> Math.min(n2.lastLogIndex(), n3.lastLogIndex()) == oldEntry.index(), n2, n3);
         Text facts = Text.of("raft-tests.figure8-not-replicated", term, firstTerm, TIMEOUT.toSeconds());
-        n1.require(replicated, Property.LIVENESS, LOG_REPAIR, facts);
+        n1.require(replicated, Property.LIVENESS, LOG_REPAIR.breaking(n2.rulesOfProgress()), facts);
         expectNotCommitted(n1, oldEntry, CURRENT_TERM, Text.of("raft-tests.no-entry-of-own-term", term), n2, n3);
         return new Figure8(term, n2, n3);
     }
@@ -324,9 +324,15 @@ final class Lab1PaperLeaderTests {
             RaftNodeUnderTest n1, ProposedEntry entry, String command, ScriptedFollower... followers) {
         long index = entry.index();
         boolean isApplied = ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n1.lastApplied() >= index, followers);
-        boolean isReplicated = Stream.of(followers).allMatch(follower -> follower.has(index, entry.term()));
-        Text replication =
-                isReplicated ? Text.of("raft-tests.enough-followers") : Text.of("raft-tests.followers-lack-entry");
+        Text onMajority = Text.of("raft-tests.enough-followers");
+        Text replication = Stream.of(followers)
+                .filter(follower -> !follower.has(index, entry.term()))
+                .findFirst()
+                .map(lagging -> Text.of("raft-tests.followers-lack-entry").breaking(lagging.rulesOfProgress()))
+                .orElse(
+                        n1.announcedIndex() >= index
+                                ? onMajority.breaking("1B.7")
+                                : onMajority.breaking("1B.9", "1B.11"));
         Text situation = followers.length == 0 ? Text.of("raft-tests.alone-a-majority") : replication;
         Text notApplied = Text.of("raft-tests.not-applied", entry.term(), index, TIMEOUT.toSeconds(), situation);
         n1.require(isApplied, Property.LIVENESS, MAJORITY, notApplied);

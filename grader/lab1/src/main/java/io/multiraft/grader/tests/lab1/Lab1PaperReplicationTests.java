@@ -6,6 +6,7 @@ import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
+import static io.multiraft.grader.tests.RaftNodeUnderTest.rulesOfReply;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab1.spec.Peer;
@@ -86,7 +87,7 @@ final class Lab1PaperReplicationTests {
         n1.require(
                 reply.getVoteGranted() == granted && reply.getTerm() == term,
                 reply.getVoteGranted() && !granted ? Property.LEADER_COMPLETENESS : Property.PROTOCOL,
-                UP_TO_DATE,
+                UP_TO_DATE.breaking(rulesOfReply(reply.getTerm(), term, "1B.1")),
                 Text.of("raft-tests.vote-with-log", decision(reply), lastLogIndex, lastLogTerm, term, reply.getTerm()));
     }
 

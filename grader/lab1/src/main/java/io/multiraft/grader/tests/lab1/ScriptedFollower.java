@@ -49,6 +49,9 @@ public final class ScriptedFollower {
     private boolean sendsConflictHints;
     private long lastIncludedIndex;
     private long lastIncludedTerm;
+    /** The rule by which the leader must continue after the last reply that matters. */
+    private String ruleOfNextRequest = "1B.14";
+
     private int rejections;
     private int requestsWithEntries;
     private int requestsWithKnownEntries;
@@ -172,6 +175,11 @@ public final class ScriptedFollower {
                 || (index <= lastLogIndex() && isExpected.test(log.get((int) (index - lastIncludedIndex - 1))));
     }
 
+    /** The rules by which this follower must have got the entries that it lacks. */
+    String[] rulesOfProgress() {
+        return node.rulesAboutLog(ruleOfNextRequest, ruleOfNextRequest.startsWith("1D") ? "1D.8" : "1B.11");
+    }
+
     /** Number of requests rejected so far because the log did not match. */
     int rejections() {
         return rejections;
@@ -262,6 +270,7 @@ public final class ScriptedFollower {
         } else if (!hasEntries || RaftNodeUnderTest.lastEntryIndex(request) <= lastDeliveredIndex) {
             for (int i = 0; i < request.getEntriesCount(); i++) {
                 store(prevLogIndex + 1 + i, request.getEntries(i));
+                ruleOfNextRequest = "1B.14";
             }
             reply(request, () -> node.receiveSuccess(incoming));
         }
@@ -273,6 +282,7 @@ public final class ScriptedFollower {
 
     private void reject(Incoming<AppendEntriesRequest> incoming) {
         rejections++;
+        ruleOfNextRequest = "1B.13";
         long prevLogIndex = incoming.request().getPrevLogIndex();
         long conflictTerm = sendsConflictHints && prevLogIndex <= lastLogIndex() ? term(prevLogIndex) : 0;
         long conflictIndex =
@@ -328,6 +338,7 @@ public final class ScriptedFollower {
         if (chunk.getTerm() < term || index <= lastIncludedIndex) {
             return Replies.installSnapshot(term, 0, chunk.getTerm() >= term);
         }
+        ruleOfNextRequest = chunk.getDone() ? "1D.10" : "1D.9";
         if (index != collectedIndex) {
             collectedIndex = index;
             collected.clear();

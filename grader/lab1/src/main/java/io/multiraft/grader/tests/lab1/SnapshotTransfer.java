@@ -97,7 +97,9 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
                 return chunk.get();
             }
         }
-        throw new Violation(Property.LIVENESS, Text.of("raft-tests.chunk-not-sent", description));
+        Text facts = Text.of("raft-tests.chunk-not-sent", description);
+        throw new Violation(
+                Property.LIVENESS, n3.chunks().isEmpty() ? facts.breaking("1D.8", "1D.1") : facts.breaking("1D.9"));
     }
 
     /** Takes all delayed chunks, and returns those with this offset. */

@@ -63,6 +63,7 @@ public final class GroupMember implements Raft {
     private List<GroupEntry> log = new ArrayList<>();
     private long compactedIndex;
     private long termsLed;
+    private boolean hasCrashed;
 
     // ---- since the last start
     private NodeContext context;
@@ -111,6 +112,7 @@ public final class GroupMember implements Raft {
 
     /** Forgets everything that a crash erases. */
     void crash() {
+        hasCrashed = true;
         context = null;
         proposals.crash();
         installedSnapshot = Optional.empty();
@@ -400,6 +402,15 @@ public final class GroupMember implements Raft {
 
     ProposalTracker proposals() {
         return proposals;
+    }
+
+    boolean hasCrashed() {
+        return hasCrashed;
+    }
+
+    /** Whether the last snapshot that the member has installed since its start covers {@code index}. */
+    boolean hasInstalled(long index) {
+        return index <= snapshotIndex;
     }
 
     /** In how many terms this member has been the leader. */

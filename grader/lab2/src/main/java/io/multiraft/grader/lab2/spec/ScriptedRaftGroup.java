@@ -4,7 +4,6 @@ package io.multiraft.grader.lab2.spec;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.Execution;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.node.Address;
-import io.multiraft.service.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,7 @@ final class ScriptedRaftGroup {
     private final Address otherMember;
 
     private final List<GroupEntry> committed = new ArrayList<>();
-    private final List<List<Outcome>> outcomes = new ArrayList<>();
+    private final List<List<Execution>> executions = new ArrayList<>();
     private final List<ServiceState> states = new ArrayList<>(List.of(ServiceState.EMPTY));
     private long term;
     private Optional<Address> leader = Optional.empty();
@@ -58,14 +57,14 @@ final class ScriptedRaftGroup {
     void commit(List<GroupEntry> entries) {
         for (GroupEntry entry : entries) {
             ServiceState state = state(committedIndex());
-            List<Outcome> results = new ArrayList<>();
+            List<Execution> results = new ArrayList<>();
             for (LoggedCommand command : entry.commands()) {
                 Execution execution = specification.apply(state, command);
                 state = execution.next();
-                results.add(execution.outcome());
+                results.add(execution);
             }
             committed.add(entry);
-            outcomes.add(results);
+            executions.add(results);
             states.add(state);
         }
     }
@@ -82,9 +81,9 @@ final class ScriptedRaftGroup {
         return committed.get((int) index - 1);
     }
 
-    /** The outcomes of the commands in the committed entry at {@code index}. */
-    List<Outcome> outcomes(long index) {
-        return outcomes.get((int) index - 1);
+    /** What the commands in the committed entry at {@code index} do. */
+    List<Execution> executions(long index) {
+        return executions.get((int) index - 1);
     }
 
     /** The state after the committed entry at {@code index}. */

@@ -197,13 +197,21 @@ final class ServiceJudge {
         }
         Text reason = Text.of("kv-spec.due-read");
         if (request.entry().isPresent()) {
-            reason = Text.of("kv-spec.due-applied", request.index());
+            reason = Text.of("kv-spec.due-applied", request.index()).breaking(rulesOfCompletion(request));
         } else if (!request.arrival().atLeader()) {
             reason = Text.of("kv-spec.due-not-leader");
         } else if (request.wasRejected()) {
             reason = Text.of("kv-spec.due-rejected");
         }
         return Text.of("kv-spec.no-outcome", member, request.text(), reason, REPLY_DELAY / MILLI);
+    }
+
+    /** The rules by which a request must complete when its index is applied. */
+    private static String[] rulesOfCompletion(ServiceRequest request) {
+        if (request.member().hasInstalled(request.index())) {
+            return new String[] {"2C.7"};
+        }
+        return new String[] {"2A.1", isApplied(request, request.index()) ? "2A.6" : "2A.2"};
     }
 
     private void judge(ServiceRequest request, Completion completion) {
@@ -254,7 +262,8 @@ final class ServiceJudge {
                 !hint.equals(Optional.of(member)) || isLeader,
                 PROTOCOL,
                 RPC_BUDGET,
-                () -> Text.of("kv-spec.hint-names-itself", member, request.text()));
+                () -> Text.of("kv-spec.hint-names-itself", member, request.text())
+                        .breaking(request.arrival().atLeader() ? "2A.2" : "2A.3", "2D.4"));
         Efficiency.require(
                 request.arrival().atLeader() || known.isEmpty() || hint.equals(known),
                 RPC_BUDGET,
@@ -269,33 +278,63 @@ final class ServiceJudge {
                 .anyMatch(each -> isSame(request.command().command().getOperation(), each, outcome))) {
             return;
         }
-        Text demand = Text.of("kv-spec.command-not-applied");
-        if (!permitted.isEmpty()) {
-            List<Text> outcomes = permitted.stream()
-                    .map(each -> describe(request, each))
-                    .distinct()
-                    .toList();
-            demand = Text.of("kv-spec.must-be", Text.join("text.join.or", outcomes));
-        } else if (request.method() == Method.READ && request.entry().isEmpty()) {
-            long index = request.arrival().commitIndex();
-            demand = request.arrival().atLeader()
-                    ? Text.of("kv-spec.read-too-early", index)
-                    : Text.of("kv-spec.follower-read-too-early", index);
-        }
         Address server = request.member().address();
         Text actual = describe(request, outcome);
-        String change = lastScopeChange(request.member());
-        Text facts = Text.of("kv-spec.wrong-outcome", request.text(), actual, demand, server, applied, change);
-        if (permitted.isEmpty()
-                && request.method() == Method.READ
-                && request.entry().isEmpty()) {
+        boolean isDirectRead =
+                request.method() == Method.READ && request.entry().isEmpty();
+        if (permitted.isEmpty() && isDirectRead) {
+            long index = request.arrival().commitIndex();
+            Text demand = request.arrival().atLeader()
+                    ? Text.of("kv-spec.read-too-early", index)
+                    : Text.of("kv-spec.follower-read-too-early", index);
+            Text facts = Text.of("kv-spec.early-outcome", request.text(), actual, demand, server, applied);
             throw earlyRead(request, outcome, facts.asSentence());
         }
-        Text explained = Text.sentences(
-                facts.asSentence(), new LogFacts(request.member().group(), specification).replacementOf(request));
+        Text facts = permitted.isEmpty()
+                ? Text.of(
+                        "kv-spec.early-outcome",
+                        request.text(),
+                        actual,
+                        Text.of("kv-spec.command-not-applied"),
+                        server,
+                        applied)
+                : Text.of(
+                                "kv-spec.wrong-outcome",
+                                request.text(),
+                                actual,
+                                mustBe(request, permitted),
+                                server,
+                                applied,
+                                lastScopeChange(request.member()))
+                        .breaking(rulesOfOutcome(request, applied));
+        Text explained =
+                Text.sentences(facts.asSentence(), logOf(request.member()).replacementOf(request));
         throw hasDuplicates && request.method() != Method.READ
                 ? new Violation(EXACTLY_ONCE, LINEARIZABILITY, explained)
                 : new Violation(LINEARIZABILITY, EXACTLY_ONCE, explained);
+    }
+
+    private static Text mustBe(ServiceRequest request, List<Outcome> permitted) {
+        List<Text> outcomes = permitted.stream()
+                .map(each -> describe(request, each))
+                .distinct()
+                .toList();
+        return Text.of("kv-spec.must-be", Text.join("text.join.or", outcomes));
+    }
+
+    /** Without an entry of its own, a request is a read, or a duplicate that is answered from the session. */
+    private String[] rulesOfOutcome(ServiceRequest request, long applied) {
+        LogFacts log = logOf(request.member());
+        if (isApplied(request, applied)) {
+            return log.rulesOfOutcome(request);
+        }
+        return request.method() == Method.READ
+                ? log.rules(request.member(), "2D.5", "2D.store-read")
+                : log.rules(request.member(), "2B.1");
+    }
+
+    private LogFacts logOf(GroupMember member) {
+        return new LogFacts(member.group(), specification);
     }
 
     /** A read that has not waited for all committed entries may still have the right result. */
@@ -321,23 +360,29 @@ final class ServiceJudge {
                 .reduce("NONE", (earlier, later) -> later);
     }
 
+    /** Whether the request's own entry is among the first {@code applied} ones. */
+    private static boolean isApplied(ServiceRequest request, long applied) {
+        return request.entry().isPresent()
+                && request.index() <= applied
+                && request.member().group().entry(request.index())
+                        == request.entry().get();
+    }
+
     /** All results that are correct, depending on what the member had applied when the request completed. */
     private List<Outcome> permittedResults(ServiceRequest request, long applied) {
         GroupMember member = request.member();
         ScriptedRaftGroup group = member.group();
         LoggedCommand command = request.command();
         List<Outcome> permitted = new ArrayList<>();
-        boolean isApplied = request.entry().isPresent()
-                && request.index() <= applied
-                && group.entry(request.index()) == request.entry().get();
-        if (isApplied) {
-            return List.of(group.outcomes(request.index()).get(request.position()));
+        if (isApplied(request, applied)) {
+            return List.of(
+                    group.executions(request.index()).get(request.position()).outcome());
         }
         specification.duplicate(group.state(applied), command).ifPresent(permitted::add);
         for (long index = 1; index <= applied; index++) {
             int position = group.entry(index).commands().indexOf(command);
             if (position >= 0) {
-                permitted.add(group.outcomes(index).get(position));
+                permitted.add(group.executions(index).get(position).outcome());
             }
         }
         // 2D 5 and 7: a read returns a state that contains everything that was committed when it arrived
@@ -360,7 +405,7 @@ final class ServiceJudge {
         return ServiceSpecification.relevantFields(operation, decode(replied.reply()));
     }
 
-    private static KvReply decode(ByteString reply) {
+    static KvReply decode(ByteString reply) {
         try {
             return KvReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
@@ -405,17 +450,20 @@ final class ServiceJudge {
             KvReply correct = decode(((Outcome.Replied) specification.read(expected, get)).reply());
             require(actual.equals(correct), property, property == EXACTLY_ONCE ? LINEARIZABILITY : EXACTLY_ONCE, () -> {
                 String key = FieldText.ofData(get.getKey());
+                Text duplicate = logOf(member).duplicateWrite(get.getKey(), member.appliedIndex());
+                String[] rules = duplicate.isEmpty()
+                        ? logOf(member).rules(member, "2A.7", hasDuplicates ? "2B.1" : "2A.8")
+                        : logOf(member).rules(member, hasEarlyDuplicate ? "2B.2" : "2B.1", "2B.1");
                 Text facts = Text.of(
-                        "kv-spec.wrong-state",
-                        server,
-                        situation,
-                        member.appliedIndex(),
-                        key,
-                        describeValue(correct),
-                        describeValue(actual),
-                        lastScopeChange(member));
-                Text duplicate =
-                        new LogFacts(member.group(), specification).duplicateWrite(get.getKey(), member.appliedIndex());
+                                "kv-spec.wrong-state",
+                                server,
+                                situation,
+                                member.appliedIndex(),
+                                key,
+                                describeValue(correct),
+                                describeValue(actual),
+                                lastScopeChange(member))
+                        .breaking(rules);
                 return duplicate.isEmpty()
                         ? facts
                         : Text.sentences(
@@ -427,8 +475,7 @@ final class ServiceJudge {
         }
         if (!node.mistakes().isEmpty()) {
             Text context = Text.of("kv-spec.situation", server, situation);
-            throw new Violation(
-                    property, Text.sentences(context, node.mistakes().get(0)));
+            throw new Violation(property, Text.sentences(node.mistakes().get(0).asSentence(), context));
         }
     }
 
@@ -449,6 +496,7 @@ final class ServiceJudge {
                                 correct,
                                 actual,
                                 lastScopeChange(member))
+                        .breaking(logOf(member).rules(member, "2B.8", actual > correct ? "2B.7" : "2B.1"))
                         .asSentence();
                 throw actual > correct
                         ? new Violation(PROTOCOL, EXACTLY_ONCE, facts)

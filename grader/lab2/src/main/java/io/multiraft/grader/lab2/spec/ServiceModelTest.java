@@ -17,6 +17,7 @@ import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.spec.GroupSize;
 import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.harness.KvHarness;
+import io.multiraft.grader.lab2.harness.StoreWrapper;
 import io.multiraft.grader.lab2.spec.GroupMember.TransferredSnapshot;
 import io.multiraft.grader.lab2.spec.ScopedStore.Change;
 import io.multiraft.grader.lab2.spec.ServiceRequest.Method;
@@ -38,8 +39,10 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.service.Application;
+import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceOptions;
+import io.multiraft.service.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -188,11 +191,27 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         Application<KvCommand> store = judge.observe(implementations.kvStore().create(situation.limits()));
         List<Text> mistakes = new ArrayList<>();
         Application<KvCommand> application = new CachingStore(
-                situation.hasScopes() ? new ScopedStore(store, situation.scopes(), mistakes::add) : store,
+                situation.hasScopes()
+                        ? tellingRejections(new ScopedStore(store, situation.scopes(), mistakes::add), member)
+                        : store,
                 mistakes::add);
         ReplicatedService service = implementations.service().create(member.factory(), addresses, application, options);
         KvHarness.showStore(implementations, () -> service.state());
         return new ServiceNode(member, service, application, mistakes, this::nextCommandOfSameClient, host);
+    }
+
+    /** The test itself sends Gets to inspect the state, so only the results of other commands are events. */
+    private Application<KvCommand> tellingRejections(Application<KvCommand> store, GroupMember member) {
+        return new StoreWrapper(store) {
+            @Override
+            public ExecutionResult execute(KvCommand command, State state) {
+                ExecutionResult result = super.execute(command, state);
+                if (result != null && !result.isRecorded() && command.getOperation() != Operation.GET) {
+                    recordResult(Text.of("kv-spec.not-recorded", member.appliedIndex()));
+                }
+                return result;
+            }
+        };
     }
 
     // ==== Steps ======================================================================================================

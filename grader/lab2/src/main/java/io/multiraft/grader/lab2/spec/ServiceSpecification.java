@@ -36,8 +36,13 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
      *
      * @param outcome the outcome of the request
      * @param isRecorded whether the outcome is recorded in the client's session
+     * @param rule the rule that demands this effect and this outcome
      */
-    record Execution(ServiceState next, Outcome outcome, boolean isRecorded) {}
+    record Execution(ServiceState next, Outcome outcome, boolean isRecorded, String rule) {
+        private Execution by(String other) {
+            return new Execution(next, outcome, isRecorded, other);
+        }
+    }
 
     boolean hasScopes() {
         return scopes.size() > 1;
@@ -52,14 +57,20 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
         }
         Optional<Outcome> known = duplicate(before, logged);
         if (known.isPresent()) {
-            return new Execution(before, known.get(), false);
+            return new Execution(before, known.get(), false, isError(known.get()) ? "2B.3" : "2B.1");
         }
         Execution execution = execute(before, logged.command());
         if (!execution.isRecorded()) {
-            return execution; // 2B 11
+            return execution;
         }
         Session session = new Session(logged.sequence(), execution.outcome()); // 2B 3: also if it is an error
-        return new Execution(execution.next().withSession(sessionKey(logged), session), execution.outcome(), true);
+        return new Execution(
+                execution.next().withSession(sessionKey(logged), session), execution.outcome(), true, execution.rule());
+    }
+
+    private static boolean isError(Outcome outcome) {
+        return outcome instanceof Outcome.Replied replied
+                && ServiceJudge.decode(replied.reply()).getError() != ErrorCode.OK;
     }
 
     /** 2B 1: the outcome of a command that is not newer than the last one of the same client; empty if it is newer. */
@@ -81,19 +92,20 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
     /** 2A 8: executes a command on the state after all earlier commands. */
     private Execution execute(ServiceState before, KvCommand command) {
         if (hasScopes() && ScopedStore.changesScope(command)) {
-            return recorded(changeScope(before, command), ErrorCode.OK);
+            return changeScope(before, command);
         }
         if (hasScopes() && before.closedScopes().contains(ScopedStore.scopeOf(command, scopes))) {
-            return new Execution(before, replied(KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP)), false);
+            return new Execution(before, replied(KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP)), false, "2B.11");
         }
         if (command.getKey().size() > limits.maxKeyBytes()) {
-            return tooLarge(before, limits.maxKeyBytes()); // 2A 10
+            return tooLarge(before, limits.maxKeyBytes());
         }
         Optional<ByteString> value = Optional.ofNullable(before.data().get(command.getKey()));
         return switch (command.getOperation()) {
             case GET ->
                 value.isPresent()
-                        ? new Execution(before, replied(KvReply.newBuilder().setValue(value.get())), true)
+                        ? new Execution(
+                                before, replied(KvReply.newBuilder().setValue(value.get())), true, "2A.operations")
                         : recorded(before, ErrorCode.NO_SUCH_KEY);
             case PUT -> put(before, command.getKey(), command.getValue());
             case APPEND ->
@@ -108,32 +120,35 @@ record ServiceSpecification(KvLimits limits, List<Long> scopes) {
 
     private Execution put(ServiceState before, ByteString key, ByteString value) {
         return value.size() > limits.maxValueBytes()
-                ? tooLarge(before, limits.maxValueBytes()) // 2A 10
+                ? tooLarge(before, limits.maxValueBytes())
                 : recorded(before.withValue(key, Optional.of(value)), ErrorCode.OK);
     }
 
     private static Execution tooLarge(ServiceState before, int limit) {
         KvReply.Builder reply =
                 KvReply.newBuilder().setError(ErrorCode.TOO_LARGE).setLimitBytes(limit);
-        return new Execution(before, replied(reply), true);
+        return new Execution(before, replied(reply), true, "2A.10");
     }
 
     private static Execution recorded(ServiceState next, ErrorCode error) {
-        return new Execution(next, replied(KvReply.newBuilder().setError(error)), true);
+        return new Execution(next, replied(KvReply.newBuilder().setError(error)), true, "2A.operations");
     }
 
     private static Outcome replied(KvReply.Builder reply) {
         return new Outcome.Replied(reply.build().toByteString());
     }
 
-    /** 2B 9 and 10, for the commands of {@link ScopedStore}. */
-    private static ServiceState changeScope(ServiceState before, KvCommand command) {
+    /** The commands of {@link ScopedStore}. */
+    private static Execution changeScope(ServiceState before, KvCommand command) {
         long scope = ScopedStore.argument(command, 0);
         return switch (ScopedStore.change(command)) {
-            case COPY_SESSIONS -> before.withMergedSessions(scope, ScopedStore.argument(command, 1));
-            case DROP_SESSIONS -> before.withoutSessions(scope);
-            case CLOSE -> before.withScopeClosed(scope, true);
-            case OPEN -> before.withScopeClosed(scope, false);
+            case COPY_SESSIONS ->
+                recorded(before.withMergedSessions(scope, ScopedStore.argument(command, 1)), ErrorCode.OK)
+                        .by("2B.9");
+            case DROP_SESSIONS ->
+                recorded(before.withoutSessions(scope), ErrorCode.OK).by("2B.10");
+            case CLOSE -> recorded(before.withScopeClosed(scope, true), ErrorCode.OK);
+            case OPEN -> recorded(before.withScopeClosed(scope, false), ErrorCode.OK);
         };
     }
 
