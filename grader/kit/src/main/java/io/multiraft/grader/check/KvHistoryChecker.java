@@ -9,6 +9,7 @@ import io.multiraft.grader.check.history.History;
 import io.multiraft.grader.check.history.KvModel;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.TimeFormat;
+import io.multiraft.grader.check.history.ValueExcerpt;
 import io.multiraft.grader.check.history.Verdict;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvLimits;

@@ -4,7 +4,7 @@ package io.multiraft.grader.tests;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.ValueExcerpt;
+import io.multiraft.grader.check.history.ValueExcerpt;
 import io.multiraft.grader.lab2.campaign.KvCaller;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;

@@ -2,7 +2,6 @@
 package io.multiraft.grader.check.history;
 
 import com.google.common.base.Strings;
-import io.multiraft.grader.check.ValueExcerpt;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ package io.multiraft.grader.check.txn;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.check.ValueExcerpt;
+import io.multiraft.grader.check.history.ValueExcerpt;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
 import io.multiraft.txn.Transaction;

@@ -3,8 +3,8 @@ package io.multiraft.grader.lab4.spec;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.ValueExcerpt;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.history.ValueExcerpt;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.Operation;

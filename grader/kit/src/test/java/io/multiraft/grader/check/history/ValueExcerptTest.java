@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.check;
+package io.multiraft.grader.check.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
