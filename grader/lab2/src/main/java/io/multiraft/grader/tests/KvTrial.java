@@ -17,9 +17,7 @@ import io.multiraft.grader.lab2.spec.ServiceStage;
 import io.multiraft.grader.lab2.spec.ServiceTaskCase;
 import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.lab2.spec.SlowReplyTest;
-import io.multiraft.grader.lab2.spec.SmallStoreTest;
-import io.multiraft.grader.lab2.spec.StoreModelTest;
-import io.multiraft.grader.lab2.spec.StoreStateTest;
+import io.multiraft.grader.lab2.spec.StoreInputs;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
@@ -112,25 +110,25 @@ public final class KvTrial extends Trial {
 
     /** Tests the store alone with a random sequence of commands. */
     public void runRandomStoreCommands() {
-        execute(StoreModelTest.random(stores(), seed()));
+        execute(StoreInputs.random(stores(), seed()));
     }
 
     /** Tests the store with all short sequences of commands, which so many consecutive {@code runs} share. */
     public void runSmallStoreInputs(int runs) {
-        executeShare(SmallStoreTest.ofExecute(stores()), runs);
-        executeShare(StoreStateTest.all(stores(), /* firstContinues= */ false), runs);
+        executeShare(StoreInputs.ofExecute(stores()), runs);
+        executeShare(StoreInputs.withTwoStores(stores(), /* firstContinues= */ false), runs);
     }
 
     /** Like {@link #runSmallStoreInputs}, for the store's method {@code read}. */
     public void runSmallStoreReads(int runs) {
-        executeShare(SmallStoreTest.ofRead(stores()), runs);
+        executeShare(StoreInputs.ofRead(stores()), runs);
     }
 
     /** Tests that the replies of the store depend only on the replicated state. */
     public void runStoreStateInputs() {
-        executeAll(StoreStateTest.all(stores(), /* firstContinues= */ false));
+        executeAll(StoreInputs.withTwoStores(stores(), /* firstContinues= */ false));
         // nothing replaces the state before step 2C, so a stale cache costs points only there (rule 2C.6)
-        warnIfAnyFails(Warning.STALE_CACHE, StoreStateTest.all(stores(), /* firstContinues= */ true));
+        warnIfAnyFails(Warning.STALE_CACHE, StoreInputs.withTwoStores(stores(), /* firstContinues= */ true));
     }
 
     private KvStoreFactory stores() {

@@ -135,11 +135,11 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
             replies.replyToFormerLeader();
         } else if (next instanceof ScriptStep.LateTimeoutNowReply late) {
             replies.replyToTimeoutNow(RaftHarness.address(late.peer()));
-        } else if (next instanceof ScriptStep.Lead lead) {
+        } else if (next instanceof Peer.LeaderRequest lead) {
             requests.lead(Optional.empty(), lead);
         } else if (next instanceof ScriptStep.LeadAfterMissedChange lead) {
             requests.lead(Optional.of(lead.missed()), lead.request());
-        } else if (next instanceof ScriptStep.Ask ask) {
+        } else if (next instanceof Peer.CandidateRequest ask) {
             requests.ask(ask);
         } else if (next instanceof ScriptStep.AwaitPreVote) {
             record(Text.of("raft-optional.awaits-pre-vote"));

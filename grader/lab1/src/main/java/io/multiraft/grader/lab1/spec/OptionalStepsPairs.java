@@ -21,7 +21,6 @@ import io.multiraft.grader.lab1.spec.OptionalStepsCases.Part;
 import io.multiraft.grader.spec.Cases;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Those {@link OptionalStepsCases} in which a message or call meets a state that random scripts seldom reach. */
 final class OptionalStepsPairs {
@@ -109,13 +108,7 @@ final class OptionalStepsPairs {
     }
 
     private static Script receiveTwoLists(Script script) {
-        ScriptStep.Lead promotion = new ScriptStep.Lead(
-                N2,
-                /* lacking= */ 0,
-                Optional.of(Script.changeOf(PROMOTE, N4)),
-                /* commands= */ 0,
-                /* commits= */ false,
-                /* asSnapshot= */ false);
+        Peer.LeaderRequest promotion = peer(N2).change(PROMOTE, N4);
         return script.add(new ScriptStep.LeadAfterMissedChange(Script.changeOf(ADD_LEARNER, N4), promotion));
     }
 

@@ -203,7 +203,7 @@ public final class Peer {
     }
 
     /** A PreVote or RequestVote in a script. */
-    public record CandidateRequest(Candidate candidate, Script.Ballot ballot, int entriesAhead) {
+    public record CandidateRequest(Candidate candidate, Script.Ballot ballot, int entriesAhead) implements ScriptStep {
         /** The candidate lacks the last entry of n1. */
         public CandidateRequest withShorterLog() {
             return new CandidateRequest(candidate, ballot, -1);
@@ -230,9 +230,15 @@ public final class Peer {
         return new LeaderRequest(number, 0, Optional.of(Script.changeOf(kind, server)), 0, false, false);
     }
 
-    /** An AppendEntries or InstallSnapshot in a script. If n1 follows a leader already, that one may send it. */
+    /**
+     * An AppendEntries or InstallSnapshot in a script. If n1 follows a leader already, that one may send it.
+     *
+     * @param lacking how many of n1's uncommitted entries a new leader does not have; 0 if the same leader may continue
+     * @param commands how many commands it appends, after the change if there is one
+     */
     public record LeaderRequest(
-            int sender, int lacking, Optional<MemberChange> change, int commands, boolean commits, boolean isSnapshot) {
+            int sender, int lacking, Optional<MemberChange> change, int commands, boolean commits, boolean isSnapshot)
+            implements ScriptStep {
         /** This many commands follow the change of the members. */
         public LeaderRequest thenCommands(int count) {
             return new LeaderRequest(sender, lacking, change, count, commits, isSnapshot);

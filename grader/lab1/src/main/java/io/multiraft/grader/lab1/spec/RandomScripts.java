@@ -51,11 +51,10 @@ public final class RandomScripts {
             case 0, 1 -> addWait();
             case 2, 3 -> addLeader(Optional.empty());
             case 4, 5 ->
-                script.add(new ScriptStep.Ask(
+                addCandidate(
                         peer(),
                         random.chancePermille(750) ? Script.Ballot.PRE_VOTE : Script.Ballot.VOTE,
-                        random.nextInt(4) - 1,
-                        random.nextInt(3) - 1));
+                        random.nextInt(4) - 1);
             case 6 -> script.awaitPreVote();
             case 7, 8, 9 -> script.repeat(1 + random.nextInt(3), same -> addAnswer());
             case 10 -> script.elect();
@@ -73,7 +72,7 @@ public final class RandomScripts {
             case 4, 5 -> script.propose();
             case 6 -> addWait();
             case 7 -> script.add(new ScriptStep.TimeoutNow(random.chancePermille(300)));
-            case 8 -> script.add(new ScriptStep.Ask(peer(), Script.Ballot.VOTE_FOR_TRANSFER, 1, random.nextInt(3) - 1));
+            case 8 -> addCandidate(peer(), Script.Ballot.VOTE_FOR_TRANSFER, 1);
             default -> addLink();
         }
     }
@@ -101,10 +100,16 @@ public final class RandomScripts {
         script.waitHeartbeats(WAITS[random.nextInt(WAITS.length)]);
     }
 
+    private void addCandidate(int sender, Script.Ballot ballot, int termsAhead) {
+        script.receive(
+                new Peer.CandidateRequest(new Peer.Candidate(sender, termsAhead), ballot, random.nextInt(3) - 1));
+    }
+
     private void addLeader(Optional<MemberChange> change) {
         int lacking = random.chancePermille(600) ? 0 : 1 + random.nextInt(3);
         boolean asSnapshot = changesMembers && random.chancePermille(200);
-        script.add(new ScriptStep.Lead(peer(), lacking, change, random.nextInt(3), random.nextBoolean(), asSnapshot));
+        script.receive(
+                new Peer.LeaderRequest(peer(), lacking, change, random.nextInt(3), random.nextBoolean(), asSnapshot));
     }
 
     private void addAnswer() {

@@ -88,20 +88,12 @@ public final class Script {
 
     /** n1 receives a request of a leader. */
     public Script receive(Peer.LeaderRequest request) {
-        return add(new ScriptStep.Lead(
-                request.sender(),
-                request.lacking(),
-                request.change(),
-                request.commands(),
-                request.commits(),
-                request.isSnapshot()));
+        return add(request);
     }
 
     /** n1 receives a request for its vote or pre-vote. */
     public Script receive(Peer.CandidateRequest request) {
-        Peer.Candidate candidate = request.candidate();
-        return add(new ScriptStep.Ask(
-                candidate.sender(), request.ballot(), candidate.termsAhead(), request.entriesAhead()));
+        return add(request);
     }
 
     /** Time passes until n1 sends PreVote. */

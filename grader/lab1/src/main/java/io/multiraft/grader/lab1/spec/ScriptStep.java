@@ -3,13 +3,12 @@ package io.multiraft.grader.lab1.spec;
 
 import io.multiraft.raft.MemberChange;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A step of a {@link Script} for the optional steps 1E to 1G. Servers are named by their number; {@code n1} is the one
- * under test. A step that is impossible when its turn comes does nothing.
+ * under test. The requests of {@link Peer} are steps, too. A step that is impossible when its turn comes does nothing.
  */
-public sealed interface ScriptStep {
+public interface ScriptStep {
     /** Time passes. */
     record Wait(int heartbeats) implements ScriptStep {}
 
@@ -28,22 +27,8 @@ public sealed interface ScriptStep {
     /** The reply to the first TimeoutNow that a peer has received arrives, if n1 has left that term. */
     record LateTimeoutNowReply(int peer) implements ScriptStep {}
 
-    /**
-     * A peer is or becomes the leader, and sends n1 a request.
-     *
-     * @param lacking how many of n1's uncommitted entries a new leader does not have; 0 if the same leader may continue
-     * @param commands how many commands it appends, after the change if there is one
-     * @param commits whether it says that its whole log is committed
-     * @param asSnapshot whether it sends its log as a snapshot
-     */
-    record Lead(int peer, int lacking, Optional<MemberChange> change, int commands, boolean commits, boolean asSnapshot)
-            implements ScriptStep {}
-
     /** Like {@code request}, which begins with a change that the leader has committed without n1. */
-    record LeadAfterMissedChange(MemberChange missed, Lead request) implements ScriptStep {}
-
-    /** A peer asks for a vote. Its term and its last index are relative to those of n1. */
-    record Ask(int peer, Script.Ballot ballot, int termAhead, int entriesAhead) implements ScriptStep {}
+    record LeadAfterMissedChange(MemberChange missed, Peer.LeaderRequest request) implements ScriptStep {}
 
     /** Time passes until n1 sends PreVote. */
     record AwaitPreVote() implements ScriptStep {}

@@ -72,9 +72,9 @@ final class ScriptedRequests {
         return isAfterStaleTimeoutNow;
     }
 
-    void ask(ScriptStep.Ask ask) {
+    void ask(Peer.CandidateRequest ask) {
         RaftStatus before = n1.status();
-        long term = before.term() + ask.termAhead();
+        long term = before.term() + ask.candidate().termsAhead();
         // nobody has more entries of a term than its leader
         boolean endsInOwnTerm = n1.ledTerm > 0 && n1.termAt(n1.log.size()) == n1.ledTerm;
         long lastIndex = Math.max(0, n1.log.size() + Math.min(ask.entriesAhead(), endsInOwnTerm ? 0 : 1));
@@ -82,7 +82,7 @@ final class ScriptedRequests {
         if (term < Math.max(1, lastTerm) || n1.isSoleVoter()) {
             return;
         }
-        Address peer = test.sender(ask.peer());
+        Address peer = test.sender(ask.candidate().sender());
         RequestVoteRequest request = RequestVoteRequest.newBuilder()
                 .setTerm(term)
                 .setCandidate(peer.text())
@@ -99,13 +99,13 @@ final class ScriptedRequests {
         preVote.checkReply(ask.ballot(), request, reply, before, sentAt);
     }
 
-    void lead(Optional<MemberChange> missed, ScriptStep.Lead lead) {
+    void lead(Optional<MemberChange> missed, Peer.LeaderRequest lead) {
         test.silencePeers();
         if (n1.isSoleVoter()) {
             return;
         }
         if (lead.lacking() > 0 || leaderTerm != n1.status().term() || leaderTerm == 0) {
-            leader = test.sender(lead.peer());
+            leader = test.sender(lead.sender());
             leaderTerm = n1.status().term() + 1;
             leaderLastIndex =
                     (int) Math.min(n1.log.size(), Math.max(test.committedIndex(), n1.log.size() - lead.lacking()));
@@ -132,7 +132,7 @@ final class ScriptedRequests {
         long commitIndex = lead.commits() ? leaderLastIndex : after.isPresent() ? before.index() : 0;
         Text news = Text.concat(describe(missed, committed), describe(lead.change(), after));
         long sentAt = n1.now();
-        boolean isAccepted = (lead.asSnapshot() && leaderLastIndex > test.committedIndex())
+        boolean isAccepted = (lead.isSnapshot() && leaderLastIndex > test.committedIndex())
                 ? sendSnapshot(entries.isEmpty() ? n1.termAt(prevIndex) : leaderTerm, after.orElse(before), news)
                 : sendEntries(prevIndex, entries, commitIndex, news);
         require(isAccepted, () -> Text.of("raft-optional.leader-rejected", leader, leaderTerm));

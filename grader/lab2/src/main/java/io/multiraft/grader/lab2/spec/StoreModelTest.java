@@ -1,43 +1,57 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
-import io.multiraft.grader.campaign.Situation;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
-import io.multiraft.grader.lab2.spec.ServiceStep.Write;
+import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.harness.MemoryState;
+import io.multiraft.grader.lab2.spec.ServiceSpecification.Execution;
+import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.spec.Draw;
 import io.multiraft.grader.spec.ModelBasedTest;
-import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.text.Text;
+import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvStoreFactory;
+import io.multiraft.kv.rpc.ErrorCode;
+import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.service.Application;
+import io.multiraft.service.Outcome;
+import io.multiraft.service.State;
+import io.multiraft.storage.Keys;
+import io.multiraft.storage.MemoryStorage;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** A run of a model-based test of the store alone: it executes random commands, without a service or a network. */
-public final class StoreModelTest extends ModelBasedTest<Write> {
-    private static final int MAX_STEPS = 30;
+/**
+ * A run of a model-based test of the store alone, without a service or a network. The store begins empty, and each of
+ * its replies is compared with {@link ServiceSpecification}. {@link StoreInputs} chooses the steps.
+ */
+final class StoreModelTest extends ModelBasedTest<StoreStep> {
+    /** No message at all, and a message with an unknown operation. */
+    private static final List<ByteString> INVALID_COMMANDS = List.of(
+            ByteString.fromHex("ffff"),
+            KvCommand.newBuilder()
+                    .setOperationValue(99)
+                    .setKey(Keys.ofText("k"))
+                    .build()
+                    .toByteString());
 
-    private final ServiceSituation situation;
-    private final ScriptedClients clients;
     private final KvStoreFactory factory;
+    private final ServiceSpecification specification;
+    private final ScriptedClients clients;
+    private final State state = new MemoryState(new MemoryStorage(MemoryStorage.Image.EMPTY));
+    private Application<KvCommand> store;
+    private ServiceState expectedState = ServiceState.EMPTY;
 
-    private StoreModelTest(KvStoreFactory factory, Situation values) {
-        this.situation = new ServiceSituation(values);
-        this.clients = new ScriptedClients(situation);
+    /** The rule of the last command that was too large, or had an empty or binary key or value. */
+    private Optional<String> ruleOfSpecialCase = Optional.empty();
+
+    StoreModelTest(KvStoreFactory factory, KvLimits limits, ServiceSituation situation) {
         this.factory = factory;
-    }
-
-    /** The random steps that belong to {@code seed}. */
-    public static RandomSteps<?> random(KvStoreFactory factory, long seed) {
-        List<Write> steps = Draw.steps(List.of(true, true, false), MAX_STEPS, seed, (isWrite, draw) -> {
-            Write write = ServiceStepGenerator.write(draw);
-            return isWrite ? write : new Write(Operation.GET, write.key(), write.value());
-        });
-        return new RandomSteps<>(
-                steps,
-                ServiceSituation.complete(KvDimensions.PLAIN),
-                ServiceSituation.PLAIN_VALUES,
-                situation -> new StoreModelTest(factory, situation));
+        this.specification = new ServiceSpecification(limits, /* scopes= */ List.of(0L));
+        this.clients = new ScriptedClients(situation);
     }
 
     @Override
@@ -46,10 +60,92 @@ public final class StoreModelTest extends ModelBasedTest<Write> {
     }
 
     @Override
-    public void execute(List<Write> steps) {
-        JudgedStore store = new JudgedStore(factory, situation.limits());
-        record(store.describeLimits());
-        steps.forEach(step -> record(store.execute(clients.commandOf(step))));
-        clients.inspections().forEach(store::execute);
+    public void execute(List<StoreStep> steps) {
+        KvLimits limits = specification.limits();
+        use(factory.create(limits));
+        record(Text.of("kv-spec.store-limits", limits.maxKeyBytes(), limits.maxValueBytes()));
+        steps.forEach(this::execute);
+    }
+
+    private void execute(StoreStep step) {
+        if (step instanceof StoreStep.Execute fixed) {
+            record(execute(fixed.command()));
+        } else if (step instanceof StoreStep.ExecuteDrawn drawn) {
+            record(execute(clients.commandOf(drawn.command())));
+        } else if (step instanceof StoreStep.Read read) {
+            record(check(read.get(), store.read(store.decode(read.get().toByteString()), state), /* isRead= */ true));
+        } else if (step instanceof StoreStep.ExecuteElsewhere elsewhere) {
+            executeElsewhere(elsewhere);
+        } else if (step instanceof StoreStep.ExecuteInvalid) {
+            record(Text.of("kv-spec.store-gets-invalid"));
+            INVALID_COMMANDS.forEach(bytes -> store.execute(store.decode(bytes), state));
+        } else {
+            clients.inspections().forEach(this::execute);
+        }
+    }
+
+    private void use(Application<KvCommand> next) {
+        store = next;
+        store.stateReplaced(state);
+    }
+
+    private void executeElsewhere(StoreStep.ExecuteElsewhere step) {
+        Application<KvCommand> first = store;
+        record(Text.of("kv-spec.second-store"));
+        use(factory.create(specification.limits()));
+        record(execute(step.command()));
+        if (step.firstContinues()) {
+            use(first);
+        }
+    }
+
+    /** Executes a command and checks its reply. Returns a sentence about both. */
+    private Text execute(KvCommand command) {
+        ByteString reply =
+                store.execute(store.decode(command.toByteString()), state).reply();
+        return check(command, reply, /* isRead= */ false);
+    }
+
+    private Text check(KvCommand command, ByteString encodedReply, boolean isRead) {
+        Execution expected = specification.apply(expectedState, new LoggedCommand(0, 0, command));
+        expectedState = expected.next();
+        if (expected.rule().equals("2A.10")) {
+            ruleOfSpecialCase = Optional.of(expected.rule());
+        } else if (!isText(command.getKey()) || (hasValue(command) && !isText(command.getValue()))) {
+            ruleOfSpecialCase = Optional.of("2A.9");
+        }
+        Outcome.Replied actual = new Outcome.Replied(encodedReply);
+        Operation operation = command.getOperation();
+        Text input = ScriptedClients.describe(command);
+        Text reply = ServiceJudge.describe(operation, actual);
+        Violation.require(
+                ServiceJudge.isSame(operation, expected.outcome(), actual),
+                Property.LINEARIZABILITY,
+                Property.SIZE_BUDGET,
+                () -> {
+                    Text correct = ServiceJudge.describe(operation, expected.outcome());
+                    return isRead
+                            ? Text.of("kv-spec.wrong-store-read", input, correct, reply)
+                            : Text.of("kv-spec.wrong-store-reply", input, correct, reply)
+                                    .breaking(rulesOf(expected, encodedReply));
+                });
+        return Text.of("kv-spec.store-executes", input, reply);
+    }
+
+    private String[] rulesOf(Execution expected, ByteString reply) {
+        if (ServiceJudge.decode(reply).getError() == ErrorCode.TOO_LARGE) {
+            return new String[] {"2A.10"};
+        }
+        return Stream.concat(ruleOfSpecialCase.stream(), Stream.of(expected.rule()))
+                .distinct()
+                .toArray(String[]::new);
+    }
+
+    private static boolean hasValue(KvCommand command) {
+        return command.getOperation() == Operation.PUT || command.getOperation() == Operation.APPEND;
+    }
+
+    private static boolean isText(ByteString bytes) {
+        return !bytes.isEmpty() && bytes.isValidUtf8();
     }
 }
