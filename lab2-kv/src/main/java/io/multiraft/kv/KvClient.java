@@ -16,7 +16,7 @@ public interface KvClient extends Node {
      * queued.
      *
      * @param onResult called exactly once, unless the node stops first. The result comes at the latest when
-     *     {@link KvClientOptions#deadline} has elapsed since the command was first sent.
+     *     {@link KvClientOptions#deadline} has elapsed since the command left the queue.
      */
     void execute(KvCommand command, Consumer<KvResult> onResult);
 }
