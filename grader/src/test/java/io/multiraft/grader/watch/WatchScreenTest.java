@@ -123,9 +123,9 @@ class WatchScreenTest {
     @Test
     void hintsAppearOneByOne() {
         screen.finished(failed(voteTest(), "n1 voted twice"));
-        assertThat(text()).contains("?").doesNotContain("rule 9 of");
+        assertThat(text()).contains("?").doesNotContain("rule 1A.9");
         screen.showNextHint();
-        assertThat(text()).contains("rule 9 of").doesNotContain("RaftNode.requestVote");
+        assertThat(text()).contains("rule 1A.9").doesNotContain("RaftNode.requestVote");
         screen.showNextHint();
         assertThat(text()).containsIgnoringWhitespaces("look at RaftNode.requestVote");
     }

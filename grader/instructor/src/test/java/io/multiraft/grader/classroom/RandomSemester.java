@@ -519,7 +519,7 @@ final class RandomSemester {
         SemesterModel.Lab first = model.labs.get(model.labs.firstKey());
         if (cell.isEmpty()) {
             // the folder learns the maximum, of which a percentage is taken, from a result
-            assertThat(isSet ? you.table().max(lab) == 0 : model.mayBeOpen(student, lab))
+            assertThat(isSet ? you.table("results", NO_RECORD).max(lab) == 0 : model.mayBeOpen(student, lab))
                     .as(context)
                     .isTrue();
         } else if (isSet || !first.percents.containsKey(student) || first.knowsAllOf(student)) {

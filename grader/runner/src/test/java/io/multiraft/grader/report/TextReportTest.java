@@ -121,7 +121,7 @@ class TextReportTest {
         assertThat(text).contains("PROTOCOL: n1 did not reply.\n").contains("VOTE_ONCE: n1 voted twice. And so on.");
         assertThat(text.lines())
                 .allMatch(line -> line.length() <= TextReport.WIDTH)
-                .anyMatch(line -> line.endsWith(" …"));
+                .anyMatch(line -> line.endsWith("…"));
     }
 
     @Test
