@@ -4,6 +4,7 @@ package io.multiraft.grader.timeline;
 import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.EventCode;
@@ -185,7 +186,9 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
         Set<Integer> shown = new LinkedHashSet<>(named.stream().toList());
         shown.addAll(calls.keySet());
         Optional.ofNullable(timeline.story()).ifPresent(story -> shown.add(story.focus()));
-        named.ifPresent(calls::remove);
+        // the named event keeps its own line; but a direct call has none unless it has thrown, so it shows the task's code
+        named.filter(index -> finding.property() == Property.CRASH || run.event(index).kind != EventKind.DIRECT)
+                .ifPresent(calls::remove);
         return shown.isEmpty() ? this : showing(shown, calls, run);
     }
 
