@@ -90,7 +90,7 @@ class FirstMistakeTest {
                 "");
 
         assertThat(reportOf(bug))
-                .contains("The reply was “first chunk of bucket 1")
+                .contains("The reply was “data of bucket 1")
                 .doesNotContain(" mistake ");
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("BucketPuller.handleReply");
     }
