@@ -228,6 +228,16 @@ class ReturnedGradesTest {
     }
 
     @Test
+    void aReturnedPercentageStaysWhileNoResultTellsTheMaximum() {
+        correct("1001", "percent = 85");
+        assertThat(you.grades("lab3")).isEqualTo("85,60,0");
+        you.gradingsLeft = 0;
+        you.enter("grade lab3 --change-settings --seed 3");
+
+        assertThat(you.grades("lab3")).startsWith("85,60");
+    }
+
+    @Test
     void noResultChangesBeneathACorrectionInPoints() {
         correct("1002", "points = 25");
         you.correct("lab3", "1002", 100);

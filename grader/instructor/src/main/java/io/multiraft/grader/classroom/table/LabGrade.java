@@ -67,7 +67,12 @@ public record LabGrade(
 
     /** Whether a correction has set the grade, so that no result can change it. */
     public boolean isSet() {
-        return state == State.FINAL && corrections.stream().anyMatch(Correction::setsGrade);
+        return state == State.FINAL && hasPercentage();
+    }
+
+    /** Whether a correction gives a percentage. The grade is still open if no result tells the maximum. */
+    boolean hasPercentage() {
+        return corrections.stream().anyMatch(Correction::setsGrade);
     }
 
     /** The English words of the remarks. Only the instructor may read them. */

@@ -55,7 +55,9 @@ record ReturnedGrade(
      */
     boolean holdsAgainst(LabGrade computed, ReturnedGrade entry, boolean isNewWork) {
         boolean guardsAddedPoints = hasAddedPoints && computed.hasAddedPoints();
-        if (isSet || computed.isSet() || computed.state() == LabGrade.State.EXCUSED) {
+        if (computed.isOpen() && computed.hasPercentage()) {
+            return true; // the percentage applies to the returned maximum until the new one is known
+        } else if (isSet || computed.isSet() || computed.state() == LabGrade.State.EXCUSED) {
             return false; // the instructor has decided this already
         } else if (state == LabGrade.State.EXCUSED) {
             return true;
