@@ -61,4 +61,20 @@
       <artifactId>picocli</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The pages that state rules; see the class Handout. GraderBuild and the script lab list them, too. -->
+        <directory>${project.basedir}/../../docs</directory>
+        <targetPath>io/multiraft/grader/course/docs</targetPath>
+        <includes>
+          <include>%regex[(zh.)?(lab[0-9].*|warm-up|programming-model)\.md]</include>
+        </includes>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -232,6 +232,7 @@ final class MutantsCommand extends Subcommand {
                 (same, entry) -> HintEvaluation.evaluate(same, entry, Optional.ofNullable(pages)),
                 this::print));
         String summary = "killed " + report.count(HintEvaluation.Result::killed) + "/" + entries.size()
+                + "; first rule: right " + report.count(HintEvaluation.Result::hasRightRule)
                 + "; hints: " + counts(report, HintEvaluation.Fit.values(), HintEvaluation.Result::fit)
                 + "; pages: " + counts(report, WrittenPage.Marks.values(), HintEvaluation.Result::page)
                 + "; lists of events: checked " + report.count(result -> result.gaps() != null)
@@ -263,6 +264,9 @@ final class MutantsCommand extends Subcommand {
                 result.rules(),
                 hint,
                 result.killed() ? "" : "; NOT KILLED"));
+        if (result.named() != null && !result.hasRightRule()) {
+            printLine("      rule: the report names " + result.named());
+        }
         StorySize size = result.size();
         if (size != null && !size.isShort()) {
             printLine("      long: " + size.events() + " events, " + size.words() + " words"

@@ -83,9 +83,7 @@ class HintsTest {
 
     @Test
     void hintsSelectOnlyByWhatExists() {
-        Set<String> rules = new HashSet<>();
         Set<String> places = new HashSet<>();
-        LabStep.ALL.forEach(step -> rules.addAll(step.rules().keySet()));
         new TestCatalogue().all().forEach(test -> places.addAll(List.of(test.lab(), test.step(), test.name())));
         for (Hint hint : ALL) {
             assertThat(hint.table().fieldNames())
@@ -107,8 +105,13 @@ class HintsTest {
             assertThat(hint.kinds())
                     .as(hint.id())
                     .allMatch(kind -> Catalogue.find(kind).isPresent());
-            assertThat(hint.rules()).as(hint.id()).isSubsetOf(rules);
-            assertThat(hint.cites()).as(hint.id()).isSubsetOf(rules).hasSizeLessThanOrEqualTo(3);
+            assertThat(hint.rules())
+                    .as(hint.id())
+                    .allMatch(rule -> Rule.find(rule).isPresent());
+            assertThat(hint.quotes())
+                    .as(hint.id())
+                    .allMatch(rule -> Rule.find(rule).isPresent())
+                    .hasSizeLessThanOrEqualTo(3);
             assertThat(hint.where()).as(hint.id()).isSubsetOf(places);
             hint.section()
                     .ifPresent(section -> assertThat(GraderSources.HOME.resolve(section.replaceAll("#.*", "")))
@@ -144,13 +147,20 @@ class HintsTest {
     void eachHintHasThreeLevelsAndTheCatalogueHasNoOthers() {
         for (Hint hint : ALL) {
             assertThat(hint.question().toString()).as(hint.id()).endsWith("?");
-            assertThat(hint.ruleWithReferences().toString()).as(hint.id()).endsWith(".");
+            assertThat(hint.rulesWithReferences()).as(hint.id()).endsWith(".");
             assertThat(hint.check().toString()).as(hint.id()).endsWith(".");
         }
         assertThat(GraderSources.catalogue().keySet().stream().filter(key -> key.startsWith("hints")))
-                .as("each hint has a table in hints-labN.toml, and the entries question, rule and check; delete others")
-                .hasSize(Hint.LEVELS
-                        * (int) ALL.stream().map(Hint::words).distinct().count());
+                .as(
+                        "each hint has a table in hints-labN.toml, a question and a check; one that cites no rule also has a why")
+                .hasSameElementsAs(
+                        ALL.stream().flatMap(HintsTest::ownWords).map(Text::key).toList());
+    }
+
+    private static Stream<Text> ownWords(Hint hint) {
+        return hint.quotes().isEmpty()
+                ? Stream.of(hint.question(), Text.of(hint.words() + ".why"), hint.check())
+                : Stream.of(hint.question(), hint.check());
     }
 
     @Test
@@ -197,7 +207,7 @@ class HintsTest {
         Predicate<String> isName =
                 word -> CODE.matcher(word).matches() || (language != Language.ENGLISH && ofSkeleton.contains(word));
         List<String> unknown = ALL.stream()
-                .flatMap(hint -> Stream.of(hint.question(), Text.of(hint.words() + ".rule"), hint.check()))
+                .flatMap(HintsTest::ownWords)
                 .flatMap(level -> namesIn(level.in(language))
                         .filter(isName)
                         .filter(name -> !known.containsAll(List.of(name.split("\\."))) || isMethodOfSkeleton(name))

@@ -12,12 +12,10 @@ import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
-import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Catalogue;
 import java.io.IOException;
@@ -238,16 +236,7 @@ class CatalogueTest {
     }
 
     @Test
-    void eachMessageNamesOnlyItsParametersAndRulesThatExist() {
-        List<String> rules = LabStep.ALL.stream()
-                .flatMap(step -> step.rules().keySet().stream())
-                .toList();
-        String page = TextFile.read(GraderSources.HOME.resolve(Finding.GENERAL_RULES_SECTION.replaceAll("#.*", "")));
-        List<String> generalRules = Pattern.compile("<sub>([\\w.-]+)")
-                .matcher(page)
-                .results()
-                .map(label -> label.group(1))
-                .toList();
+    void eachMessageNamesOnlyItsParameters() {
         CATALOGUE.forEach((key, entry) -> {
             assertThat(Catalogue.find(key))
                     .as("%s must be in the file of its area", key)
@@ -256,9 +245,6 @@ class CatalogueTest {
             assertThat(Catalogue.PLACEHOLDER.matcher(entry.pattern()).results().map(found -> found.group(1)))
                     .as(key)
                     .allMatch(entry.parameters()::contains);
-            assertThat(entry.rules())
-                    .as("%s may name general rules, and rules with a summary in labN.properties", key)
-                    .allMatch(rule -> generalRules.contains(rule) || rules.contains(rule));
         });
     }
 }

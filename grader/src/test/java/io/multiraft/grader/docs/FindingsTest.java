@@ -16,7 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every failure in a required step names its rule, unless the code has crashed. */
+/** Every failure in a required step names its rule. */
 class FindingsTest {
     private static final List<String> MODULES = List.of("simulator", "kit", "runner", "lab1", "lab2", "lab3", "lab4");
 
@@ -126,6 +126,8 @@ class FindingsTest {
 
         assertThat(general.reportedRules()).containsExactly("general.deterministic");
         assertThat(general.rules()).isEmpty();
+        assertThat(new Finding(Property.CRASH, Text.verbatim("it threw")).reportedRules())
+                .containsExactly("general.returns");
         assertThat(both.reportedRules()).containsExactly("3A.5");
         assertThat(both.kind()).isEqualTo("config.arguments-modified");
     }

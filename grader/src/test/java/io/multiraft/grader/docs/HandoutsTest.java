@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.run.TestCase;
 import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.skeleton.Skeleton;
@@ -30,9 +31,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each step of a handout has its picture, its rules, a folded recipe and questions, in both languages. */
 class HandoutsTest {
     private static final Pattern FOLDED = Pattern.compile("(?s)</summary>.*?</details>");
-    private static final Pattern LABEL = Pattern.compile("<sub>([\\w.-]+)");
+    private static final Pattern LABEL = Pattern.compile("<sub>([\\w.-]+)(?:, |，)(?!limit|限制)[^,，<]+</sub>");
+    private static final Pattern LIMIT_LABEL = Pattern.compile("<sub>([\\w.-]+)[^<]*(?:limit|限制)</sub>");
     private static final Pattern NEXT_BLOCK = Pattern.compile("\n(?=- )|\n\n");
-    private static final Pattern LIMIT = Pattern.compile("(?m)^\\| (\\d[A-Z]\\.[^|]*) \\|.*\n");
     private static final Pattern QUESTION = Pattern.compile("([?？])</summary>\n\n\\S");
     private static final Pattern TASK_OR_CHECK =
             Pattern.compile("(?m)^(?:\\*\\*(?:Check\\.|检查：)\\*\\* `)?(### \\d[A-Z][,，].*?(?= <a |$)|(?<=`)[^`]+)");
@@ -55,12 +56,9 @@ class HandoutsTest {
     @MethodSource("steps")
     void theLinkToAStepLeadsToEachOfItsRulesWithoutUnfolding(LabStep step, Language language) throws IOException {
         String visible = FOLDED.matcher(textOf(step, language)).replaceAll("");
-        List<String> labels = all(LABEL, visible);
-        Stream<String> limits = all(LIMIT, visible).stream().flatMap(Splitter.on(", ")::splitToStream);
-        assertThat(labels).doesNotHaveDuplicates();
-        assertThat(Stream.concat(labels.stream(), limits))
-                .as("each rule needs a label in the handout, and a summary in %s.properties", step.lab())
-                .hasSameElementsAs(step.rules().keySet());
+        assertThat(all(LABEL, visible))
+                .as("each rule of %s needs a label in its section, outside folded text", step.name())
+                .isEqualTo(step.rules());
     }
 
     @ParameterizedTest
@@ -68,14 +66,22 @@ class HandoutsTest {
     void eachLabelShowsTheKindOfItsRuleAndNoBulletMixesKinds(LabStep step, Language language) throws IOException {
         String text = textOf(step, language);
         String comma = language == Language.CHINESE ? "，" : ", ";
-        step.kinds()
-                .forEach((rule, kind) -> assertThat(text)
-                        .as("the label of %s must have the kind that lab.toml gives it", rule)
-                        .contains("<sub>" + rule + comma + kind.word().in(language) + "</sub>"));
+        Rule.findAll(step.rules())
+                .forEach(rule -> assertThat(text)
+                        .contains(
+                                "<sub>" + rule.id() + comma + rule.kind().word().in(language) + "</sub>"));
         for (String block : Splitter.on(NEXT_BLOCK).split(text)) {
-            assertThat(all(LABEL, block).stream().map(step.kinds()::get).distinct())
+            assertThat(all(LABEL, block).stream().map(id -> new Rule(id).kind()).distinct())
                     .as("split this by the kinds of its rules: %s", block)
                     .hasSizeLessThan(2);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("steps")
+    void aLimitStandsInTheSectionOfItsFirstRule(LabStep step, Language language) throws IOException {
+        for (Section section : Section.allOf(textOf(step, language))) {
+            assertThat(all(LIMIT_LABEL, section.text())).as(section.anchor()).isSubsetOf(all(LABEL, section.text()));
         }
     }
 
@@ -144,7 +150,7 @@ class HandoutsTest {
             assertThat(Section.allOf(textOf(step, language)))
                     .filteredOn(section -> task.handout().endsWith("#" + section.anchor()))
                     .map(section -> all(LABEL, section.text()))
-                    .as("the rules of %s in tasks-%s.toml", task.name(), step.lab())
+                    .as("the rules of %s", task.name())
                     .containsExactly(task.rules());
         }
         assertThat(all(TASK_OR_CHECK, textOf(step, language))).isNotEmpty().isEqualTo(expected);

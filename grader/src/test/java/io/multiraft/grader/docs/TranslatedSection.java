@@ -26,7 +26,7 @@ record TranslatedSection(Section english, Section chinese) {
     /** A comment of a shell or a settings file. Such comments may be translated. */
     private static final Pattern COMMENT = Pattern.compile("(?m)(?<=^| )# .*$");
 
-    private static final Pattern RULE_NUMBER = Pattern.compile("(?m)^\\d+(?=\\. )|<sub>[\\w.-]+|^\\| \\d[A-Z]\\.\\d+");
+    private static final Pattern RULE_NUMBER = Pattern.compile("(?m)^\\d+(?=\\. )|<sub>[\\w.-]+");
     private static final Pattern STUDENT_MARK = Pattern.compile("<!-- (not for students|end) -->");
 
     /** A hash of what a translator must read. It ignores line breaks, copied code, and the size of a step. */

@@ -60,7 +60,8 @@ class TranslationsTest {
                     .map(section -> updated(page, section).chinese().text())
                     .collect(Collectors.joining());
             Files.writeString(
-                    HOME.resolve(page), Files.readString(HOME.resolve(page)).replace(writtenPart(page), updated));
+                    HOME.resolve(page),
+                    Files.readString(HOME.resolve(page)).replace(Files.readString(HOME.resolve(page)), updated));
         }
         List<TranslatedSection> sections = sectionsOf(page);
         names(page, sections, TranslatedSection::isMarkedAsOutdated)
@@ -107,21 +108,14 @@ class TranslationsTest {
 
     private static List<TranslatedSection> sectionsOf(String page) throws IOException {
         String original = page.replace("docs/zh/", "docs/").replace(".zh-CN", "");
-        List<Section> english = Section.allOf(writtenPart(original));
-        List<Section> chinese = Section.allOf(writtenPart(page));
+        List<Section> english = Section.allOf(Files.readString(HOME.resolve(original)));
+        List<Section> chinese = Section.allOf(Files.readString(HOME.resolve(page)));
         assertThat(chinese.stream().map(Section::position))
                 .as("%s needs the headings of %s, each ending with <a id=\"ANCHOR\"></a>", page, original)
                 .containsExactlyElementsOf(
                         english.stream().map(Section::position).toList());
         return Streams.zip(english.stream(), chinese.stream(), TranslatedSection::new)
                 .toList();
-    }
-
-    /** A page without the part that {@link RulesTest} generates in both languages. */
-    private static String writtenPart(String page) throws IOException {
-        return Splitter.on(RulesTest.GENERATED)
-                .splitToList(Files.readString(HOME.resolve(page)))
-                .get(0);
     }
 
     private static List<String> names(

@@ -38,7 +38,7 @@ class FailureReporterTest {
 
     private static RunOutcome failureWithSeed(long seed) {
         return new RunOutcome.FailedInRun(
-                new RunTotals(1, 0, 0, 0, Map.of()),
+                new RunTotals(1, 0, 0, 0, Map.of(), List.of()),
                 Property.CRASH,
                 List.of(),
                 Text.verbatim("n1 threw an exception."),

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -180,7 +181,7 @@ final class PlantedBug {
     String report() {
         Tally tally = new Tally(planned);
         tally.add(0, outcome);
-        GradeReport report = new GradeReportBuilder(1, (any, failed) -> failure, new LayerCompiler(home))
+        GradeReport report = new GradeReportBuilder(1, Set.of(), (any, failed) -> failure, new LayerCompiler(home))
                 .build(List.of(tally), List.of());
         StringWriter printed = new StringWriter();
         new TextReport(new PrintWriter(printed), home, false).print(report, 1);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.puzzle;
 
-import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.explore.Harm;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.SystemKind;
@@ -109,7 +109,7 @@ public record Puzzle(
 
     /** The lesson, and where the handout has the rule. */
     public Text ruleText() {
-        return Text.sentences(Text.verbatim(shown().lesson), Text.of("course.see", Hint.placeOf(rule)));
+        return Text.sentences(Text.verbatim(shown().lesson), Text.of("course.see", new Rule(rule).place()));
     }
 
     /** Where the instructor's repository has an answer. Students never get it. */

@@ -148,7 +148,7 @@ public final class Puzzles {
                 name, labs.get(0), Optional.ofNullable(table.get("graded-with")).map(lab -> oneOf(lab.asText(), labs)));
         return new Puzzle(
                 name,
-                oneOf(rule, step.rules().keySet()),
+                oneOf(rule, step.rules()),
                 locate(folder.resolve(required(table, "patch")).normalize()),
                 setup,
                 Line.choose(0, required(table, "harm"), List.of(Harm.values()), Harm::word),

@@ -3,17 +3,18 @@ package io.multiraft.grader.hunt;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.report.TextReport;
 import io.multiraft.grader.text.Columns;
+import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Prints the key of a hunt in a terminal. The handouts of {@code repository} state the rules. */
-public record KeyPrinter(PrintWriter out, Path repository) {
+/** Prints the key of a hunt in a terminal. */
+public record KeyPrinter(PrintWriter out) {
     /** Tables stand below the text of the paragraphs. */
     private static final String INDENT = " ".repeat(12);
 
@@ -37,9 +38,9 @@ public record KeyPrinter(PrintWriter out, Path repository) {
     }
 
     private void printRule(Rule rule) {
-        TextReport.printParagraph(out, Text.format("hunt.label-rule"), rule.wording(repository));
-        printTable(rule.quotation(repository).table());
-        TextReport.printParagraph(out, "", rule.place());
+        TextReport.printParagraph(out, Text.format("hunt.label-rule"), rule.quotationWithLimits());
+        printTable(rule.table(Language.current()));
+        TextReport.printParagraph(out, "", Text.format("course.see", rule.place()));
         TextReport.printParagraph(out, Text.format("hunt.label-why"), rule.reason());
     }
 

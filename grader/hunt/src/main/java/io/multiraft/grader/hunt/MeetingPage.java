@@ -3,26 +3,26 @@ package io.multiraft.grader.hunt;
 
 import com.google.common.html.HtmlEscapers;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
-import java.nio.file.Path;
 import java.util.List;
 
 /** The printable page that an assistant takes to a meeting. It fills the placeholders of {@code meeting.html}. */
 public record MeetingPage(Text title, PlantedBug bug) {
-    /** A file with {@code pages}, in the reader's language. The handouts of the repository {@code home} state the rules. */
-    public static String document(String title, List<MeetingPage> pages, Path home) {
+    /** A file with {@code pages}, in the reader's language. */
+    public static String document(String title, List<MeetingPage> pages) {
         StringBuilder html = new StringBuilder(element("title", title));
         for (MeetingPage page : pages) {
-            html.append("<section>\n").append(page.content(home)).append("</section>\n");
+            html.append("<section>\n").append(page.content()).append("</section>\n");
         }
         return FileAccess.resource(MeetingPage.class, "meeting.html")
                 .replace("{language}", Language.current().tag())
                 .replace("{content}", html);
     }
 
-    private String content(Path home) {
+    private String content() {
         StringBuilder html = new StringBuilder(element("h1", title.shown()));
         html.append(element(
                 "p",
@@ -41,9 +41,8 @@ public record MeetingPage(Text title, PlantedBug bug) {
         bug.failureLines().forEach(line -> html.append(element("p", line)));
         for (Rule rule : bug.brokenRules()) {
             html.append(element("h2", Text.format("hunt.page-rule", rule.id())));
-            html.append(element("p", rule.wording(home)))
-                    .append(table(rule.quotation(home).table()));
-            html.append(element("p", rule.place()));
+            html.append(element("p", rule.quotationWithLimits())).append(table(rule.table(Language.current())));
+            html.append(element("p", Text.format("course.see", rule.place())));
             html.append(element("h3", Text.format("hunt.page-question", rule.question())));
             html.append(element("p", Text.format("hunt.page-answer", rule.reason())));
         }

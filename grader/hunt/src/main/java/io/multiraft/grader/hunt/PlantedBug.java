@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.hunt;
 
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;

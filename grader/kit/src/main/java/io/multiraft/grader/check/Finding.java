@@ -40,13 +40,13 @@ public record Finding(Property property, Text facts) {
 
     /**
      * The rules that a report names. A symptom such as a stall or a stale read has too many causes for {@link #rules},
-     * so it names a general rule instead.
+     * so it names a general rule instead. So does a crash.
      */
     public List<String> reportedRules() {
         return firstWithRules()
                 .or(() -> partsWithRules().findFirst())
                 .map(Text::rules)
-                .orElse(List.of());
+                .orElse(property == Property.CRASH ? List.of(GENERAL_RULE_PREFIX + "returns") : List.of());
     }
 
     private Optional<Text> firstWithRules() {

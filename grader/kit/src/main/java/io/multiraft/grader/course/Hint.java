@@ -3,19 +3,19 @@ package io.multiraft.grader.course;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Multimaps;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A hint in three levels, from a question to what should be checked. It is a table in a file of {@link Hints}. Its words
- * are in the catalogue: {@code ID.question}, {@code ID.rule} and {@code ID.check}. A table with {@code words} shares
- * those of the hint with that id. The words must hold for every design, so the methods of the skeleton stand only in the
+ * are in the catalogue: {@code ID.question} and {@code ID.check}. The second level {@linkplain #quotes quotes rules};
+ * only a hint that quotes none has {@code ID.why} instead. A table with {@code words} shares the words
+ * of the hint with that id. The words must hold for every design, so the methods of the skeleton stand only in the
  * key {@code method}, which has one name or a list.
  *
  * <p>The hint applies to a finding that meets all of the following conditions that the table has:
@@ -89,12 +89,17 @@ public record Hint(String id, JsonNode table) {
         return strings("in");
     }
 
+    /** The rules that the second level quotes: those of the key {@code cites}, or else those of the key {@code rules}. */
+    List<String> quotes() {
+        return strings(table.has("cites") ? "cites" : "rules");
+    }
+
     /**
-     * The rules that the hint cites, for example {@code 1A.9}. It cites several if it explains how to tell several
+     * The rules of steps that the hint cites, for example {@code 1A.9}. It cites several if it explains how to tell several
      * causes apart, and none if it does not know the cause.
      */
     public List<String> cites() {
-        return strings(table.has("cites") ? "cites" : "rules");
+        return quotes().stream().filter(rule -> !new Rule(rule).isGeneral()).toList();
     }
 
     /** A section of the manual to read, for example {@code docs/lab1-raft.md#1c-persistence}. */
@@ -132,11 +137,8 @@ public record Hint(String id, JsonNode table) {
         if (cites().size() != 1) {
             return Optional.empty();
         }
-        String rule = cites().get(0);
-        Optional<LabTask> task = LabTask.checkedBy(test)
-                .or(() -> LabTask.of(rule.split("\\.", 2)[0]).stream()
-                        .filter(each -> each.rules().contains(rule))
-                        .findFirst());
+        Optional<LabTask> task =
+                LabTask.checkedBy(test).or(() -> Rule.find(cites().get(0)).flatMap(Rule::task));
         return methods().stream()
                 .filter(name -> task.map(each -> each.methods().contains(name)).orElse(true))
                 .findFirst();
@@ -152,35 +154,27 @@ public record Hint(String id, JsonNode table) {
         return Text.of(words() + ".question");
     }
 
-    /** The second level: the rule that the code must follow, and where the paper and the handout explain it. */
-    public Text ruleWithReferences() {
+    /**
+     * The second level, in the reader's language: the rules that the hint cites, or else its own explanation. It ends with
+     * the places in the paper and in the manual.
+     */
+    public String rulesWithReferences() {
+        List<Rule> cited = Rule.findAll(quotes());
+        List<Text> sentences = new ArrayList<>();
+        if (cited.isEmpty()) {
+            sentences.add(Text.of(words() + ".why"));
+        }
+        cited.forEach(rule -> sentences.add(Text.of("course.quoted-rule", rule.quotation())));
+
         List<Text> places = new ArrayList<>();
         string("paper").ifPresent(paper -> places.add(Text.of("course.in-paper", paper)));
-        Multimaps.index(cites(), rule -> rule.split("\\.", 2)[0]).asMap().values().stream()
-                .map(Hint::placeOfAll)
-                .forEach(places::add);
-        section().map(Text::page).ifPresent(places::add);
-        return Text.sentences(
-                Text.of(words() + ".rule"),
-                places.isEmpty() ? Text.EMPTY : Text.of("course.see", Text.join("text.join.and", places)));
-    }
-
-    /** Where the handout has {@code rule}, for example {@code 1A.9}. */
-    public static Text placeOf(String rule) {
-        String[] stepAndNumber = rule.split("\\.", 2);
-        LabStep step = LabStep.named(stepAndNumber[0]);
-        return stepAndNumber[1].matches("\\d+")
-                ? Text.of("course.in-handout", rule, Text.page(step.handout()))
-                : Text.page(step.handout());
-    }
-
-    /** The same for several rules of one step, with one link. */
-    private static Text placeOfAll(Collection<String> rules) {
-        String first = rules.iterator().next();
-        LabStep step = LabStep.named(first.split("\\.", 2)[0]);
-        return rules.size() == 1
-                ? placeOf(first)
-                : Text.of("course.rules-in-handout", Text.list(rules), Text.page(step.handout()));
+        Stream.concat(cited.stream().map(Rule::section), section().stream())
+                .distinct()
+                .forEach(section -> places.add(Text.page(section)));
+        if (!places.isEmpty()) {
+            sentences.add(Text.of("course.see", Text.join("text.join.and", places)));
+        }
+        return Text.sentences(sentences).shown();
     }
 
     /** The third level: what students should check. It must be clear without the {@link #methods}. */

@@ -51,7 +51,7 @@ public final class Hints {
     /** The rules of {@code step} for which each method is the main one of a hint, such as {@code RaftLog.append}. */
     public static SetMultimap<String, String> rulesByMethod(LabStep step) {
         SetMultimap<String, String> rules = HashMultimap.create();
-        all().filter(hint -> step.rules().keySet().containsAll(hint.cites()))
+        all().filter(hint -> step.rules().containsAll(hint.cites()))
                 .forEach(hint -> hint.method().ifPresent(method -> rules.putAll(method, hint.cites())));
         return rules;
     }

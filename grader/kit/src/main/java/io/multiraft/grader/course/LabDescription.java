@@ -3,12 +3,10 @@ package io.multiraft.grader.course;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.common.io.Resources;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,15 +15,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * A lab, as the resource {@code lab.toml} of its module describes it. The module also has the lab's graded tests, its
- * {@link Hints}, the titles of its steps and tests, and a summary, a question and a reason for each rule.
+ * {@link Hints}, the titles of its steps and tests, and a question and a reason for each {@link Rule}.
  *
  * @param name for example {@code lab1}
  * @param handout path of the handout in the repository
@@ -101,31 +97,7 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
                 step.path("optional").asBoolean(),
                 buildsOn,
                 strings(step.path("needs")).toList(),
-                Optional.ofNullable(step.get("extendsLayer")).map(layer -> Layer.valueOf(layer.asText())),
-                rulesOf(lab.get("name").asText(), name),
-                kindsOf(step));
-    }
-
-    /** Fails if a rule is listed twice. */
-    private static Map<String, RuleKind> kindsOf(JsonNode step) {
-        ImmutableMap.Builder<String, RuleKind> kinds = ImmutableMap.builder();
-        for (RuleKind kind : RuleKind.values()) {
-            strings(step.path("rules").path(kind.key())).forEach(rule -> kinds.put(rule, kind));
-        }
-        return kinds.buildOrThrow();
-    }
-
-    /** A rule exists if the catalogue has its summary, such as {@code lab1.rule.1A.9.summary}. Numbered rules come first. */
-    private static Map<String, String> rulesOf(String lab, String step) {
-        String prefix = lab + ".rule." + step + ".";
-        Map<String, String> rules = new LinkedHashMap<>();
-        Catalogue.area(lab).keySet().stream()
-                .filter(key -> key.startsWith(prefix) && key.endsWith(".summary"))
-                .sorted(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()))
-                .forEach(key -> rules.put(
-                        step + "." + key.substring(prefix.length(), key.lastIndexOf('.')),
-                        Catalogue.area(lab).get(key).pattern()));
-        return Collections.unmodifiableMap(rules);
+                Optional.ofNullable(step.get("extendsLayer")).map(layer -> Layer.valueOf(layer.asText())));
     }
 
     static Stream<String> strings(JsonNode array) {

@@ -3,11 +3,11 @@ package io.multiraft.grader.course;
 
 import com.google.common.collect.Lists;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -22,9 +22,6 @@ import java.util.Set;
  * @param needs the steps that a student's earlier lab must pass to be used for this step; if there are none, all
  * @param extendsLayer a layer of an earlier lab that students extend in this step, so that the reference's cannot
  *     replace it
- * @param rules a few words for each rule, by a name like {@code 1A.9}. A demand that the handout does not number has a
- *     word in place of the number
- * @param kinds the kind of each rule; the keys {@code rules.safety} and so on list the rules of a kind
  */
 public record LabStep(
         String name,
@@ -33,9 +30,7 @@ public record LabStep(
         boolean optional,
         List<String> buildsOn,
         List<String> needs,
-        Optional<Layer> extendsLayer,
-        Map<String, String> rules,
-        Map<String, RuleKind> kinds) {
+        Optional<Layer> extendsLayer) {
 
     /** All steps, in the order in which students do them. */
     public static final List<LabStep> ALL =
@@ -90,16 +85,11 @@ public record LabStep(
         return Text.of(lab + ".step." + name);
     }
 
-    /** A few words for one of its {@link #rules}. */
-    public Text summaryOf(String rule) {
-        return Text.of(lab + ".rule." + rule + ".summary");
-    }
-
-    /** The id, the summary and the kind of one of its {@link #rules}. */
-    public Text describe(String rule) {
-        return kinds.containsKey(rule)
-                ? Text.of("course.rule", rule, summaryOf(rule), kinds.get(rule).word())
-                : Text.concat(rule + ": ", summaryOf(rule));
+    /** The ids of the {@linkplain Rule rules} that its section of the handout states, in their order. */
+    public List<String> rules() {
+        return Handout.of(page(), Language.ENGLISH).rules().stream()
+                .filter(rule -> rule.startsWith(name + "."))
+                .toList();
     }
 
     /** All steps that this one builds on, directly or not, in their usual order. */

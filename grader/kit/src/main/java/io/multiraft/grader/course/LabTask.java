@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  * @param number position in the step, from 1
  * @param tests the names of the tests that form the task's check. They cover its rules, and need no later task. The first
  *     fails until the task is done, and its name is the key of the title
- * @param rules the rules that the task's section of the handout states
  * @param methods what a student writes or changes who follows the skeleton, such as {@code Chunks.read}. Only the check
  *     decides whether a task is done, so other designs need not have these methods
  * @param withoutGap those of the {@code methods} for which the skeleton has no gap of this step
@@ -30,7 +29,6 @@ public record LabTask(
         LabStep step,
         int number,
         List<String> tests,
-        List<String> rules,
         List<String> methods,
         List<String> withoutGap,
         List<String> addsCalls) {
@@ -54,7 +52,6 @@ public record LabTask(
                         step,
                         number,
                         strings(task, "check"),
-                        strings(task, "rules"),
                         strings(task, "methods"),
                         strings(task, "withoutGap"),
                         strings(task, "addsCalls")));
@@ -67,11 +64,11 @@ public record LabTask(
         return LabDescription.strings(task.path(key)).toList();
     }
 
-    /** The task that states all of these {@code rules}; empty if there are none, or if no single task does. */
-    public static Optional<LabTask> stating(List<String> rules) {
-        return ALL.stream()
-                .filter(task -> !rules.isEmpty() && task.rules.containsAll(rules))
-                .findFirst();
+    /** The ids of the rules that its section of the handout states. */
+    public List<String> rules() {
+        return step.rules().stream()
+                .filter(rule -> new Rule(rule).task().equals(Optional.of(this)))
+                .toList();
     }
 
     /** The tasks of the step with this name, in their order; an optional step has none. */

@@ -67,7 +67,7 @@ public final class GradingSession {
     public void execute(Runnable tests) {
         CURRENT.set(this);
         try {
-            tests.run();
+            metrics.costs().collect(tests);
         } finally {
             CURRENT.remove();
         }

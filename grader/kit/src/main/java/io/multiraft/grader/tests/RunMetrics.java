@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import io.multiraft.grader.check.Costs;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.sim.SimRandom;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 public final class RunMetrics {
     private final List<Simulation> simulations = new ArrayList<>();
     private final Map<String, Long> coverage = new LinkedHashMap<>();
+    private final Costs costs = new Costs();
     private long runs;
     private long events;
     private long virtualMicros;
@@ -164,6 +166,11 @@ public final class RunMetrics {
     /** Coverage counters, summed over all runs. */
     public Map<String, Long> coverage() {
         return coverage;
+    }
+
+    /** How close the runs came to the limits of the handout. */
+    public Costs costs() {
+        return costs;
     }
 
     /** The fault schedule of the last run; empty if it had none. */

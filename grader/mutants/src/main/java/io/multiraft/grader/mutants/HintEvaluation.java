@@ -44,6 +44,12 @@ public final class HintEvaluation {
     /** At least this share of the hints must be right. */
     private static final double MIN_RIGHT_SHARE = 0.9;
 
+    /** For at least this share of the mutants, the first rule of the report must be one that the mutant breaks. */
+    private static final double MIN_RIGHT_RULE_SHARE = 0.95;
+
+    /** A longer list of rules that may be broken helps nobody. */
+    private static final int MAX_NAMED_RULES = 2;
+
     /** In each lab, at least this share of the first failures must be short. */
     private static final double MIN_SHORT_SHARE = 0.9;
 
@@ -51,7 +57,7 @@ public final class HintEvaluation {
     public enum Fit {
         /** It cites a rule that the mutant breaks. */
         RIGHT,
-        /** It cites no rule. */
+        /** It cites no rule of a step. */
         UNSPECIFIC,
         /** It cites only rules that the mutant does not break. */
         WRONG,
@@ -75,6 +81,7 @@ public final class HintEvaluation {
      *
      * @param rules the rules that the mutant breaks
      * @param killed whether a test has reported an expected property
+     * @param named the rules that the report quotes
      * @param cites the rules that the hint cites
      * @param gaps what {@link ListedEvents} misses; null also if the report lists faults or direct calls, or nothing
      * @param english the English phrases in report, hint and page, if these are in another language
@@ -92,11 +99,22 @@ public final class HintEvaluation {
             String message,
             List<String> story,
             StorySize size,
+            List<String> named,
             String hint,
             List<String> cites,
             WrittenPage.Marks page,
             List<String> gaps,
             List<String> english) {
+        /** Whether the report names a rule, or two that no observation tells apart. */
+        public boolean namesRule() {
+            return named != null && !named.isEmpty() && named.size() <= MAX_NAMED_RULES;
+        }
+
+        /** Whether the first rule of the report is one that the mutant breaks. */
+        public boolean hasRightRule() {
+            return namesRule() && rules.contains(named.get(0));
+        }
+
         /** Whether there is a first failure, and its explanation is short. */
         public boolean hasShortStory() {
             return size != null && size.isShort();
@@ -123,15 +141,17 @@ public final class HintEvaluation {
         }
 
         /**
-         * Whether all mutants are killed, most hints are right and the others make no claim, each page marks something,
+         * Whether all mutants are killed, each report names a rule and most name the right one, most hints are right and the others make no claim, each page marks something,
          * no event is missing, most stories of each lab are short, and no English is left.
          */
         public boolean meetsGoal() {
             return count(result -> result.fit == Fit.RIGHT) >= MIN_RIGHT_SHARE * hints.size()
+                    && count(Result::hasRightRule) >= MIN_RIGHT_RULE_SHARE * hints.size()
                     && byLab().values().stream()
                             .allMatch(lab -> lab.count(Result::hasShortStory) >= MIN_SHORT_SHARE * lab.hints.size())
                     && hints.stream()
                             .allMatch(result -> result.killed
+                                    && result.namesRule()
                                     && (result.fit == Fit.RIGHT || result.fit == Fit.UNSPECIFIC)
                                     && result.page != WrittenPage.Marks.NOTHING
                                     && !result.lacksEvents()
@@ -234,6 +254,7 @@ public final class HintEvaluation {
                 failure.message(),
                 failure.story(),
                 StorySize.of(failure),
+                failure.brokenRules(),
                 hint.id(),
                 hint.cites(),
                 page.map(WrittenPage::marks)
@@ -252,7 +273,10 @@ public final class HintEvaluation {
         StringWriter printed = new StringWriter();
         new TextReport(new PrintWriter(printed), home, false).print(report, 1);
         List<String> texts = new ArrayList<>(List.of(printed.toString()));
-        Stream.of(hint.question(), hint.ruleWithReferences(), hint.check()).forEach(level -> texts.add(level.shown()));
+        texts.addAll(List.of(
+                hint.question().shown(),
+                hint.rulesWithReferences(),
+                hint.check().shown()));
         page.ifPresent(written -> texts.addAll(written.texts()));
         return texts;
     }
@@ -293,6 +317,7 @@ public final class HintEvaluation {
                 rules,
                 killed,
                 Fit.NO_HINT,
+                null,
                 null,
                 null,
                 null,

@@ -21,11 +21,27 @@ class HintEvaluationTest {
 
     private static Result result(
             String lab, int events, boolean killed, Fit fit, Marks page, List<String> gaps, List<String> english) {
+        return result(lab, events, killed, fit, page, gaps, english, List.of("1A.9"));
+    }
+
+    private static Result naming(String... rules) {
+        return result("lab1", 8, true, Fit.RIGHT, Marks.EVENTS, List.of(), List.of(), List.of(rules));
+    }
+
+    private static Result result(
+            String lab,
+            int events,
+            boolean killed,
+            Fit fit,
+            Marks page,
+            List<String> gaps,
+            List<String> english,
+            List<String> named) {
         return new Result(
                 "id",
                 lab,
                 "1A",
-                List.of(),
+                List.of("1A.9"),
                 killed,
                 fit,
                 null,
@@ -34,6 +50,7 @@ class HintEvaluationTest {
                 null,
                 null,
                 new StorySize(events, 1, false),
+                named,
                 null,
                 null,
                 page,
@@ -53,6 +70,13 @@ class HintEvaluationTest {
 
         assertThat(meetsGoal(9, unspecific)).isTrue();
         assertThat(meetsGoal(8, unspecific)).isFalse();
+    }
+
+    @Test
+    void oneFirstRuleInTwentyMayBeWrongButEachReportNamesOneOrTwo() {
+        assertThat(meetsGoal(19, naming("1A.8", "1A.9"))).isTrue();
+        assertThat(meetsGoal(18, naming("1A.8", "1A.9"))).isFalse();
+        assertThat(List.of(naming(), naming("1A.9", "1A.8", "1A.7"))).noneMatch(flawed -> meetsGoal(99, flawed));
     }
 
     @Test

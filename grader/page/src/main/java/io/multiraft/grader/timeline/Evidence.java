@@ -2,7 +2,7 @@
 package io.multiraft.grader.timeline;
 
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
@@ -36,11 +36,7 @@ public record Evidence(List<Argument> arguments, List<Value> values, List<String
                         .limit(MAX_ARGUMENTS)
                         .toList(),
                 values.stream().distinct().limit(MAX_ARGUMENTS).toList(),
-                LabStep.ALL.stream()
-                        .flatMap(step -> step.rules().keySet().stream()
-                                .filter(finding.rules()::contains)
-                                .map(rule -> step.describe(rule).shown()))
-                        .toList());
+                Rule.findAll(finding.rules()).stream().map(Rule::quotation).toList());
     }
 
     private static void addValues(Text text, List<Value> values) {

@@ -40,8 +40,11 @@ public final class GraderBuild {
     private static final Path LOG = STATE.resolve("build.log");
 
     /** The students' packages are not part of the grader: editing them never starts a build. */
-    private static final Pattern NOT_SOURCES =
-            Pattern.compile(".*/(target|src/test|src/bench|src/main/java/io/multiraft/lab[0-9]|[.#][^/]*|[^/]*~)");
+    private static final Pattern NOT_SOURCES = Pattern.compile(
+            "/docs/site|.*/(target|src/test|src/bench|src/main/java/io/multiraft/lab[0-9]|[.#][^/]*|[^/]*~)");
+
+    /** The grader contains the pages that state rules, in the module {@code kit}. */
+    private static final String HANDOUTS = "/docs/(zh/)?(lab[0-9].*|warm-up|programming-model)\\.md";
 
     private static final int MAX_ERROR_LINES = 20;
     private static final int CANNOT_BUILD = 3;
@@ -61,7 +64,8 @@ public final class GraderBuild {
 
         /** The folder to which its module is built. */
         Path output() {
-            return Path.of("." + path.replaceFirst("/src/main/.*|/pom\\.xml$", ""), "target/lab");
+            String module = path.matches(HANDOUTS) ? "/grader/kit" : path.replaceFirst("/src/main/.*|/pom\\.xml$", "");
+            return Path.of("." + module, "target/lab");
         }
     }
 
@@ -115,9 +119,9 @@ public final class GraderBuild {
 
     private static Stream<Source> sourcesAndFolders(Path home) {
         return entries(home.toAbsolutePath().toFile())
-                .filter(entry -> entry.getName().matches("pom\\.xml|grader|lab[0-9]-.*"))
+                .filter(entry -> entry.getName().matches("pom\\.xml|grader|docs|lab[0-9]-.*"))
                 .flatMap(entry -> walk(entry, "/" + entry.getName()))
-                .filter(source -> source.path().matches(".*/(pom\\.xml|src/main|src/main/.*)"));
+                .filter(source -> source.path().matches(".*/(pom\\.xml|src/main|src/main/.*)|" + HANDOUTS));
     }
 
     private static Stream<Source> walk(File file, String path) {

@@ -29,7 +29,7 @@ public record HintText(Text topic, List<String> levels, Optional<String> place) 
     public static HintText forFailure(
             Path home, Path code, Hint hint, Optional<Text> aboutBook, String test, Text title, Property property) {
         Text rule = Text.sentences(
-                hint.ruleWithReferences(),
+                Text.verbatim(hint.rulesWithReferences()),
                 aboutBook.map(note -> Text.of("tasks.if-from-book", note)).orElse(Text.EMPTY));
         UnusedClasses unused = new UnusedClasses(home, code);
         List<String> methods = hint.methodsFor(test).stream()
@@ -52,7 +52,7 @@ public record HintText(Text topic, List<String> levels, Optional<String> place) 
         Text beginWith = pointer("report.begin-with", home, unwritten.stream().toList());
         return new HintText(
                 Text.of("report.step-topic", step),
-                levels(hint, hint.ruleWithReferences(), beginWith),
+                levels(hint, Text.verbatim(hint.rulesWithReferences()), beginWith),
                 unwritten.flatMap(method -> SourceMethods.locate(home, method)));
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.report;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.Listing;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.Stubs;
 import io.multiraft.grader.text.Text;
@@ -24,25 +24,33 @@ public record FailureOrigin(LabStep step, String test, Optional<LabTask> current
      * The task whose check has failed, or else the one that states the only broken rule. It is never another one than
      * the {@code current} task, at which the student stays.
      */
-    Optional<LabTask> task(List<String> rules) {
+    Optional<LabTask> task(List<Rule> rules) {
         return LabTask.checkedBy(test)
                 .or(() -> neededTasks()
-                        .filter(task -> rules.size() == 1 && task.rules().contains(Iterables.getOnlyElement(rules)))
+                        .filter(task -> rules.size() == 1 && rules.get(0).task().equals(Optional.of(task)))
                         .findFirst())
                 .filter(task -> current.map(task::equals).orElse(true));
     }
 
-    /** The section to read: that of the task which states all {@code rules}, or else that of the failed check. */
-    Optional<String> handout(List<String> rules) {
-        return LabTask.stating(rules).or(() -> task(rules)).map(LabTask::handout);
+    /** The section to read: that of the first of the {@code rules} of a step, or else that of the failed check. */
+    Optional<String> handout(List<Rule> rules) {
+        return rules.stream()
+                .filter(rule -> !rule.isGeneral())
+                .map(Rule::section)
+                .findFirst()
+                .or(() -> task(rules).map(LabTask::handout));
     }
 
     /** Names that {@link #task}. */
-    Optional<Text> describeTask(List<String> rules) {
+    Optional<Text> describeTask(List<Rule> rules) {
         return task(rules)
                 .map(task -> LabTask.isCheck(test)
                         ? Text.of("tasks.checked", task.heading())
-                        : Text.of("tasks.states-rule", task.step().name(), task.heading(), rules.get(0)));
+                        : Text.of(
+                                "tasks.states-rule",
+                                task.step().name(),
+                                task.heading(),
+                                rules.get(0).id()));
     }
 
     /**

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.multiraft.grader.check.Cost;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.Property;
@@ -86,7 +87,10 @@ public record GradeReport(
             for (Step step : lab.steps) {
                 List<Test> tests = change.apply(step.tests);
                 if (!tests.isEmpty()) {
-                    changed = changed.with(lab.lab, Step.of(step.step, step.status, tests, step.unwrittenMethods));
+                    changed = changed.with(
+                            lab.lab,
+                            Step.of(step.step, step.status, tests, step.unwrittenMethods)
+                                    .with(step.costs));
                 }
             }
         }
@@ -121,6 +125,7 @@ public record GradeReport(
      * The result of a step.
      *
      * @param unwrittenMethods methods that are still to be written; empty if the step has passed
+     * @param costs what was measured for its rules of cost, the tightest first; empty unless the whole step has passed
      */
     public record Step(
             String step,
@@ -128,11 +133,13 @@ public record GradeReport(
             long max,
             Status status,
             List<Test> tests,
-            @JsonIgnore List<UnwrittenMethod> unwrittenMethods) {
+            @JsonIgnore List<UnwrittenMethod> unwrittenMethods,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Cost> costs) {
 
-        /** A stored report has no unwritten methods. */
+        /** Adds what a stored report may lack. */
         public Step {
-            unwrittenMethods = unwrittenMethods == null ? List.of() : unwrittenMethods;
+            unwrittenMethods = Objects.requireNonNullElse(unwrittenMethods, List.of());
+            costs = Objects.requireNonNullElse(costs, List.of());
         }
 
         boolean hasGaps() {
@@ -141,13 +148,25 @@ public record GradeReport(
 
         /** The result of a step without unwritten methods. */
         public Step(String step, long score, long max, Status status, List<Test> tests) {
-            this(step, score, max, status, tests, List.of());
+            this(step, score, max, status, tests, List.of(), List.of());
         }
 
         /** The result of a step whose points are those of its {@code tests}. */
         public static Step of(String step, Status status, List<Test> tests, List<UnwrittenMethod> unwrittenMethods) {
             long score = tests.stream().mapToLong(Test::earned).sum();
-            return new Step(step, score, tests.stream().mapToLong(Test::points).sum(), status, tests, unwrittenMethods);
+            return new Step(
+                    step,
+                    score,
+                    tests.stream().mapToLong(Test::points).sum(),
+                    status,
+                    tests,
+                    unwrittenMethods,
+                    List.of());
+        }
+
+        /** This result with its costs. */
+        public Step with(List<Cost> measured) {
+            return new Step(step, score, max, status, tests, unwrittenMethods, measured);
         }
 
         /** The points that can be earned above {@link #max}. */
@@ -472,6 +491,11 @@ public record GradeReport(
         /** What the student has to fix: the first wrong action, or else the violation. */
         public Finding cause() {
             return new Finding(property, facts).cause(firstMistake());
+        }
+
+        /** The rules that the report quotes: those of the first wrong action if it names any, or else those of the violation. */
+        public List<String> brokenRules() {
+            return mistake == null || mistake.rules().isEmpty() ? rules : mistake.rules();
         }
 
         /** The label of the layer that an experiment has shown to be faulty. */

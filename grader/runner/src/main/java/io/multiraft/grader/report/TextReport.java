@@ -9,7 +9,7 @@ import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
-import io.multiraft.grader.course.RuleKind;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.report.GradeReport.Status;
@@ -150,6 +150,7 @@ public final class TextReport {
             return;
         }
         step.tests().forEach(this::printTest);
+        printBelowStep(CostText.lines(step.costs()));
     }
 
     private void printBelowStep(List<String> lines) {
@@ -283,8 +284,7 @@ public final class TextReport {
         List<UnwrittenMethod> open = report.allSteps()
                 .flatMap(step -> step.unwrittenMethods().stream())
                 .toList();
-        List<String> rules = origin.map(each -> BrokenRules.of(failure, each.step(), layersOf(report, each.step())))
-                .orElse(List.of());
+        List<Rule> rules = origin.isPresent() ? Rule.findAll(failure.brokenRules()) : List.of();
 
         paragraphs.printAll(
                 Text.format("tasks.label"),
@@ -315,17 +315,9 @@ public final class TextReport {
         }
     }
 
-    private static Map<String, String> layersOf(GradeReport report, LabStep step) {
-        return report.labs().stream()
-                .filter(lab -> lab.lab().equals(step.lab()))
-                .findFirst()
-                .map(GradeReport.Lab::layers)
-                .orElse(Map.of());
-    }
-
     /** What the grader has observed, and what it had expected. */
     private void printFacts(
-            Paragraphs paragraphs, GradeReport.Test test, Optional<CodeSummary> code, List<String> rules) {
+            Paragraphs paragraphs, GradeReport.Test test, Optional<CodeSummary> code, List<Rule> rules) {
         GradeReport.Failure failure = test.failure();
         if (failure.property() != null) {
             if (rules.isEmpty()) {
@@ -334,9 +326,11 @@ public final class TextReport {
                 paragraphs.print(
                         Text.format("report.label-violated"), failure.property().name());
             }
-            paragraphs.printAll(Text.format("report.label-rule"), BrokenRules.lines(rules));
-            // labs share findings, so the rule of cost may belong to another lab than the cited rules
-            if (failure.isOnlyCost() && RuleKind.isOnlyCost(failure.property(), rules)) {
+            for (Rule rule : rules) {
+                boolean isFirst = rule.equals(rules.get(0));
+                paragraphs.print(Text.format(isFirst ? "report.label-rule" : "report.label-or-rule"), rule.quotation());
+            }
+            if (!rules.isEmpty() && failure.isOnlyCost()) {
                 paragraphs.print("", Text.format("report.only-cost"));
             }
             failure.faultyLayer()

@@ -2,7 +2,11 @@
 package io.multiraft.grader.run;
 
 import com.google.common.collect.Multimaps;
+import io.multiraft.grader.check.Cost;
+import io.multiraft.grader.check.Costs;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Rule;
+import io.multiraft.grader.course.RuleKind;
 import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
@@ -18,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -26,11 +31,15 @@ import java.util.stream.Stream;
  * Builds the {@link GradeReport} from the outcomes of all tests.
  *
  * @param seed seed of the whole grading; 0 if it is secret
+ * @param wholeSteps the steps whose tests have all been run
  * @param explain describes a failure
  * @param compiler finds the methods that are still to be written
  */
 record GradeReportBuilder(
-        long seed, BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain, LayerCompiler compiler) {
+        long seed,
+        Set<String> wholeSteps,
+        BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain,
+        LayerCompiler compiler) {
     GradeReport build(Collection<Tally> tallies, List<Text> notesOnLayers) {
         List<GradeReport.Lab> labs =
                 groups(tallies, TestCase::lab).map(this::lab).toList();
@@ -79,10 +88,26 @@ record GradeReportBuilder(
                 ? compiler.unwrittenMethods(first.choice(), first.test().layers(), name, LabStep::isOptional)
                 : List.of();
         return GradeReport.Step.of(
-                name,
-                !open.isEmpty() && TaskProgress.of(name, tests).isNotStarted(statuses) ? Status.NOT_STARTED : status,
-                tests,
-                open);
+                        name,
+                        !open.isEmpty() && TaskProgress.of(name, tests).isNotStarted(statuses)
+                                ? Status.NOT_STARTED
+                                : status,
+                        tests,
+                        open)
+                .with(status == Status.PASSED && wholeSteps.contains(name) ? costs(name, tallies) : List.of());
+    }
+
+    /** What the tests have measured for the rules of cost of {@code step} itself. */
+    private static List<Cost> costs(String step, List<Tally> tallies) {
+        Costs costs = new Costs();
+        tallies.stream()
+                .flatMap(tally -> tally.outcomes().stream())
+                .flatMap(outcome -> outcome.totals().costs().stream())
+                .forEach(costs::add);
+        List<String> rules = LabStep.named(step).rules();
+        return costs.all().stream()
+                .filter(cost -> rules.contains(cost.rule()) && new Rule(cost.rule()).kind() == RuleKind.COST)
+                .toList();
     }
 
     GradeReport.Test test(Tally tally) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Tries the first runs of tests on many versions of one package, with the seed that students use. */
@@ -113,6 +114,7 @@ public final class QuickRuns implements AutoCloseable {
         tally.add(0, outcome);
         GradeReportBuilder builder = new GradeReportBuilder(
                 SEEDS.base(),
+                Set.of(),
                 (planned, failed) -> FailureReporter.describeWithoutFiles(planned, failed, null, null),
                 compiler);
         return outcome.hasPassed() ? Optional.empty() : Optional.of(new Failure(test, builder.test(tally), outcome));

@@ -50,6 +50,7 @@ record Reporter(GradingRequest request, LayerCompiler compiler, Workers workers)
     }
 
     private GradeReportBuilder builder(BiFunction<PlannedTest, RunOutcome, GradeReport.Failure> explain) {
-        return new GradeReportBuilder(request.seeds().base(), explain, compiler);
+        return new GradeReportBuilder(
+                request.seeds().base(), request.selection().wholeSteps(), explain, compiler);
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A test that has failed on a patched copy of the reference, outside of a {@link Grading}. */
 public record SingleFailure(TestCase test, CompiledLayers classes, RunOutcome.Failure outcome) {
@@ -41,7 +42,7 @@ public record SingleFailure(TestCase test, CompiledLayers classes, RunOutcome.Fa
                 shrinks ? workers : withoutShrinking(workers));
         Tally tally = new Tally(new PlannedTest(test, choice, classes, Optional.empty()));
         tally.add(0, outcome);
-        return new GradeReportBuilder(1, brief ? reporter::describeBriefly : reporter::analyse, compiler)
+        return new GradeReportBuilder(1, Set.of(), brief ? reporter::describeBriefly : reporter::analyse, compiler)
                 .build(List.of(tally), List.of());
     }
 

@@ -260,7 +260,12 @@ final class TestRunner {
     private static RunOutcome outcome(RunRequest request, GradingSession session, TestResultListener result) {
         RunMetrics metrics = session.metrics();
         RunTotals totals = new RunTotals(
-                metrics.runs(), metrics.events(), metrics.virtualMicros(), metrics.traceHash(), metrics.coverage());
+                metrics.runs(),
+                metrics.events(),
+                metrics.virtualMicros(),
+                metrics.traceHash(),
+                metrics.coverage(),
+                metrics.costs().all());
         if (result.thrown.isPresent()) {
             Throwable thrown = result.thrown.get();
             return LaterGap.reachedBy(request.test().name(), thrown)

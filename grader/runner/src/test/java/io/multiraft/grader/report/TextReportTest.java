@@ -135,7 +135,8 @@ class TextReportTest {
         List<UnwrittenMethod> open = List.of(
                 new UnwrittenMethod("1A", Path.of("RaftNode.java"), 117, "requestVote", "reply to RequestVote", true),
                 new UnwrittenMethod("1A", Path.of("Quorum.java"), 9, "majority", "", false));
-        String text = reportOf(new GradeReport.Step("1A", 0, 2, Status.NOT_STARTED, List.of(failed, todo), open));
+        String text =
+                reportOf(new GradeReport.Step("1A", 0, 2, Status.NOT_STARTED, List.of(failed, todo), open, List.of()));
         assertThat(text)
                 .contains("      to do in step 1A: reply to RequestVote\n")
                 .contains("        RaftNode.java:117  requestVote  reply to RequestVote\n")

@@ -2,9 +2,9 @@
 package io.multiraft.grader.explore.session;
 
 import io.multiraft.grader.check.Finding;
-import io.multiraft.grader.course.Hint;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.explore.Line;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.report.GradeReport;
@@ -54,7 +54,7 @@ public record RunView(
                     paragraphs.put(
                             Text.format("report.label-handout"),
                             Text.list(finding.rules().stream()
-                                            .map(Hint::placeOf)
+                                            .map(rule -> new Rule(rule).place())
                                             .toList())
                                     .shown());
                 }

@@ -217,6 +217,6 @@ public final class HuntCommand extends Subcommand {
             out.println(Text.format("hunt.no-key"));
             return;
         }
-        new KeyPrinter(out, LabHome.repositoryOf(hunt.path())).print(bug);
+        new KeyPrinter(out).print(bug);
     }
 }

@@ -5,8 +5,8 @@ import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.hunt.Divergence;
-import io.multiraft.grader.hunt.Rule;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +29,7 @@ record BrokenRule(Rule rule, List<String> alternatives) {
         // a hint can tell more from the arguments of the finding
         List<String> cited = Hints.forFinding(finding, step.name(), "").cites();
         for (String rule : possibleFor(finding, step)) {
-            if (!step.rules().containsKey(rule)) {
+            if (!step.rules().contains(rule)) {
                 alternatives.add(rule);
             } else if (cited.isEmpty() || cited.contains(rule)) {
                 ofStep.add(rule);
@@ -61,7 +61,7 @@ record BrokenRule(Rule rule, List<String> alternatives) {
     /** The rule, now that it is known where the change first shows. */
     Rule inViewOf(Divergence divergence) {
         return divergence.followsRestart()
-                ? new Rule(RuleChoices.of(rule.step()).afterRestart(rule.id()))
+                ? new Rule(RuleChoices.of(rule.step().orElseThrow()).afterRestart(rule.id()))
                 : rule;
     }
 

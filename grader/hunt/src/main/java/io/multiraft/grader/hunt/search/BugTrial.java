@@ -10,10 +10,10 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.Listing;
 import io.multiraft.grader.course.LabStep;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.hunt.Baseline;
 import io.multiraft.grader.hunt.Divergence;
 import io.multiraft.grader.hunt.PlantedBug;
-import io.multiraft.grader.hunt.Rule;
 import io.multiraft.grader.hunt.search.SourceFile.Edit;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ShownSource;
@@ -219,7 +219,7 @@ final class BugTrial {
     private boolean isClear(Failure failure) {
         List<String> rules = failure.outcome().finding().rules();
         long rulesOfStep =
-                rules.stream().filter(context.step().rules()::containsKey).count();
+                rules.stream().filter(context.step().rules()::contains).count();
         TestKind kind = failure.test().kind();
         // such a failure only says that nothing happened, or too much; but a model knows which request it is about
         boolean isVague = switch (failure.outcome().property()) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.hunt.Rule;
+import io.multiraft.grader.course.Rule;
 import io.multiraft.grader.text.Text;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -203,7 +203,7 @@ final class ClassHuntCommand extends Subcommand {
 
     private void write(Path file, List<MeetingPage> pages) {
         String title = pages.size() == 1 ? pages.get(0).title().shown() : name + MarkSheets.SUFFIX;
-        String html = MeetingPage.document(title, pages, LabHome.path());
+        String html = MeetingPage.document(title, pages);
         if (!Files.exists(file) || !FileAccess.read(file).equals(html)) {
             FileAccess.writeDurably(file, html);
         }

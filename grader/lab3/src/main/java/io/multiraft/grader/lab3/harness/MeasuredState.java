@@ -3,6 +3,7 @@ package io.multiraft.grader.lab3.harness;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.lab2.harness.MeteredStorage;
@@ -14,7 +15,7 @@ import io.multiraft.storage.MemoryStorage;
  * and writes.
  */
 public final class MeasuredState extends MemoryState {
-    private static final int MAX_RECORD_BYTES = 700 << 10;
+    private static final Limit RECORD_SIZE = new Limit("3C.3", 700, Limit.Unit.KIB);
 
     private final MemoryStorage storage;
     private final MeteredStorage meter;
@@ -55,9 +56,9 @@ public final class MeasuredState extends MemoryState {
     public void put(ByteString key, ByteString value) {
         int size = key.size() + value.size();
         Efficiency.require(
-                size <= MAX_RECORD_BYTES,
+                RECORD_SIZE.admits("lab3.cost.record", size),
                 Property.SIZE_BUDGET,
-                () -> Text.of("config.record-too-large", size, MAX_RECORD_BYTES));
+                () -> Text.of("config.record-too-large", size, RECORD_SIZE.value()));
         super.put(key, value);
     }
 }

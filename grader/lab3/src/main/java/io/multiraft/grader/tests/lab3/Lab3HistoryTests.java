@@ -12,6 +12,7 @@ import io.multiraft.config.ConfigJson;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ErrorCode;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab3.campaign.ConfigCommandGenerator;
@@ -31,10 +32,10 @@ import java.util.function.UnaryOperator;
 /** Tests that all versions of the configuration survive restarts and snapshots. */
 final class Lab3HistoryTests {
     /** Maximum ratio of the bytes written to the total size of all versions. */
-    private static final long MAX_WRITE_AMPLIFICATION = 32;
+    private static final Limit WRITE_FACTOR = new Limit("3C.3", 32);
 
     /** Maximum ratio of the bytes read for one command per version to the total size of all versions. */
-    private static final long MAX_READ_AMPLIFICATION = 200;
+    private static final Limit READ_FACTOR = new Limit("3C.3", 200);
 
     private static final ServiceOptions SHORT_LOG = ServiceOptions.DEFAULT.withCompactAfterBytes(300);
 
@@ -253,16 +254,16 @@ final class Lab3HistoryTests {
 
     private static void expectFewBytesRead(long read, long versionBytes, Text purpose) {
         require(
-                read <= MAX_READ_AMPLIFICATION * versionBytes,
+                READ_FACTOR.admits("lab3.cost.read", read, READ_FACTOR.value() * versionBytes),
                 Property.SIZE_BUDGET,
-                () -> Text.of("config.read-too-much", versionBytes, read, purpose, MAX_READ_AMPLIFICATION));
+                () -> Text.of("config.read-too-much", versionBytes, read, purpose, READ_FACTOR.value()));
     }
 
     private static void expectFewBytesWritten(long written, int versions, long versionBytes) {
         require(
-                written <= MAX_WRITE_AMPLIFICATION * versionBytes,
+                WRITE_FACTOR.admits("lab3.cost.written", written, WRITE_FACTOR.value() * versionBytes),
                 Property.SIZE_BUDGET,
-                () -> Text.of("config.wrote-too-much", written, versions, versionBytes, MAX_WRITE_AMPLIFICATION));
+                () -> Text.of("config.wrote-too-much", written, versions, versionBytes, WRITE_FACTOR.value()));
     }
 
     private static void expectAllVersions(List<Config> created, ApplicationUnderTest server, Text description) {
