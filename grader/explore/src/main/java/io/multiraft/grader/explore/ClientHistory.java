@@ -9,6 +9,7 @@ import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
+import io.multiraft.grader.check.config.VersionRules;
 import io.multiraft.grader.check.history.KvModel;
 import io.multiraft.grader.check.history.RecordedHistory;
 import io.multiraft.grader.check.history.Verdict;
@@ -41,7 +42,7 @@ final class ClientHistory {
     private final SystemKind system;
     private final TxnHistoryChecker transactions = new TxnHistoryChecker();
     private final KvHistoryChecker store = new KvHistoryChecker();
-    private final ConfigHistoryChecker configs = new ConfigHistoryChecker(Nodes.BUCKETS);
+    private final ConfigHistoryChecker configs = new ConfigHistoryChecker(Nodes.BUCKETS, VersionRules.STORED);
     private final List<KvCommand> commands = new ArrayList<>();
     /** The changes of the configuration that were sent and not refused. Each may create one version. */
     private long changes;

@@ -2,6 +2,7 @@
 package io.multiraft.grader.course;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
@@ -37,6 +38,16 @@ public record Hint(String id, JsonNode table) {
 
     /** Number of levels. */
     public static final int LEVELS = 3;
+
+    /** This hint for a failure that has broken these {@code rules}. If one of them is the rule of a step, it cites them. */
+    public Hint about(List<String> rules) {
+        if (Rule.findAll(rules).stream().allMatch(Rule::isGeneral)) {
+            return this;
+        }
+        ObjectNode narrowed = table.deepCopy();
+        rules.forEach(narrowed.putArray("cites")::add);
+        return new Hint(id, narrowed);
+    }
 
     boolean isFallback() {
         return table.path("fallback").asBoolean();

@@ -12,6 +12,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.VersionOracle;
+import io.multiraft.grader.check.config.VersionRules;
 import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.lab2.harness.ClientNode;
@@ -47,7 +48,7 @@ public final class ConfigCluster extends ServerGroup {
             int nBuckets,
             boolean keepsHistory) {
         super(simulation, size, keepsHistory);
-        this.historyChecker = new ConfigHistoryChecker(nBuckets);
+        this.historyChecker = new ConfigHistoryChecker(nBuckets, VersionRules.of(keepsHistory));
         this.keepsHistory = keepsHistory;
         simulation.addObserver(new VersionOracle(historyChecker, simulation::eventCount));
         simulation.addObserver(new ChangeOracle(simulation));
@@ -131,10 +132,15 @@ public final class ConfigCluster extends ServerGroup {
             require(
                     result instanceof ConfigResult.Found,
                     Property.CONFIG_HISTORY,
-                    Text.of(
-                            "config.query-failed",
-                            CommandRules.describeVersion(version).capitalized(),
-                            ResultText.of(result)));
+                    historyChecker
+                            .rules()
+                            .ofQuery(
+                                    version,
+                                    Text.of(
+                                            "config.query-failed",
+                                            CommandRules.describeVersion(version)
+                                                    .capitalized(),
+                                            ResultText.of(result))));
             return ((ConfigResult.Found) result).config();
         }
 

@@ -17,7 +17,7 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.KvHistoryChecker;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.check.config.ConfigHistoryChecker;
+import io.multiraft.grader.check.config.TransitionChecker;
 import io.multiraft.grader.check.shard.ChunkTraffic;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.lab2.campaign.GraderClient;
@@ -179,7 +179,7 @@ public final class ShardCluster extends SystemUnderTest {
                 PROTOCOL,
                 () -> Text.of("shard.no-new-version", ResultText.of(result)));
         long version = ((ConfigResult.Changed) result).version();
-        ConfigHistoryChecker.checkTransition(config(version - 1), command, config(version));
+        TransitionChecker.check(List.of(config(version - 1)), command, config(version));
     }
 
     private Config config(long version) {

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.course.TestNames;
 import io.multiraft.grader.load.ImplementationChoice;
+import java.util.List;
+import java.util.Objects;
 
 /**
  * The failure that a report told the student to fix first.
@@ -12,6 +14,7 @@ import io.multiraft.grader.load.ImplementationChoice;
  * @param property violated property; null if none was
  * @param message what the report says about the failure
  * @param hint id of the hint for the failure; null if there is none, or if the stored failure lacks it
+ * @param rules the rules that the report has quoted
  * @param book id of the note on what the book does differently; null if there is none
  * @param seed seed of the failed run; the seed of the whole grading if the failure does not belong to one run
  * @param schedule file with the fault schedule of this run; null if it had none
@@ -26,13 +29,15 @@ public record LastFailure(
         Property property,
         String message,
         String hint,
+        List<String> rules,
         String book,
         long seed,
         String schedule,
         boolean replayable,
         ImplementationChoice implementation) {
-    /** Gives a stored failure today's name of its test. */
+    /** Gives a stored failure today's name of its test, and adds what it may lack. */
     public LastFailure {
         test = test == null ? null : TestNames.current(test);
+        rules = Objects.requireNonNullElse(rules, List.of());
     }
 }

@@ -34,6 +34,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -49,6 +50,7 @@ public final class ProgressFile {
      * The last result of a test.
      *
      * @param hint the id of its hint
+     * @param rules the rules that the code has broken
      * @param sources a hash of the code that was tested
      * @param grader the {@link GraderVersion}; null if the stored result lacks it
      * @param passedWithOtherGrader whether this code does not pass now, but has passed with another version of the grader
@@ -60,9 +62,14 @@ public final class ProgressFile {
             Property property,
             String message,
             String hint,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> rules,
             String sources,
             String grader,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean passedWithOtherGrader) {
+        StoredResult {
+            rules = Objects.requireNonNullElse(rules, List.of());
+        }
+
         boolean hasOtherGrader() {
             return !GraderVersion.current().forStudents().equals(grader);
         }
@@ -209,6 +216,7 @@ public final class ProgressFile {
                 failure == null ? null : failure.property(),
                 failure == null ? null : failure.message(),
                 hintId(test),
+                failure == null ? List.of() : failure.brokenRules(),
                 sourceHashByLab.get(lab.lab()),
                 GraderVersion.current().forStudents(),
                 passedWithOtherGrader(test, lab));
@@ -240,6 +248,7 @@ public final class ProgressFile {
                         test.failure().property(),
                         test.failure().message(),
                         hintId(test),
+                        test.failure().brokenRules(),
                         Optional.ofNullable(test.failure().property())
                                 .flatMap(any -> Hints.aboutBook(
                                         test.failure().finding(), LabStep.named(test.step()), test.name()))
@@ -277,6 +286,7 @@ public final class ProgressFile {
                 .map(result -> hint(
                         home,
                         result.hint(),
+                        result.rules(),
                         /* book= */ null,
                         result.property(),
                         test.step(),
@@ -295,6 +305,7 @@ public final class ProgressFile {
                         ? home
                         : Path.of(code).toAbsolutePath().normalize(),
                 failure.hint(),
+                failure.rules(),
                 failure.book(),
                 failure.property(),
                 failure.step(),
@@ -304,13 +315,21 @@ public final class ProgressFile {
 
     /** If this release has no hint with the stored {@code id}, chooses one by the property alone. */
     private HintText hint(
-            Path code, String id, String book, Property property, String step, String test, String title) {
+            Path code,
+            String id,
+            List<String> rules,
+            String book,
+            Property property,
+            String step,
+            String test,
+            String title) {
         Hint hint = Hints.withId(id).orElseGet(() -> Hints.forFinding(new Finding(property, Text.EMPTY), step, test));
         Optional<Text> aboutBook = Hints.notesAboutBook(LabStep.named(step).lab())
                 .filter(note -> note.id().equals(book))
                 .findFirst()
                 .map(Hint::note);
-        return HintText.forFailure(home, code, hint, aboutBook, test, TestTitles.of(test, title), property);
+        return HintText.forFailure(
+                home, code, hint.about(rules), aboutBook, test, TestTitles.of(test, title), property);
     }
 
     /** The last results of all steps of the course; {@code tests} are all graded tests. */

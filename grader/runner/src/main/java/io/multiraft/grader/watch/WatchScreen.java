@@ -357,7 +357,7 @@ final class WatchScreen {
             HintText hint = HintText.forFailure(
                     home,
                     home,
-                    Hints.forFinding(cause, failed.name(), shown.test()),
+                    Hints.forFinding(cause, failed.name(), shown.test()).about(cause.rules()),
                     Hints.aboutBook(finding, failed, shown.test()).map(Hint::note),
                     shown.test(),
                     Text.verbatim(shown.title()),

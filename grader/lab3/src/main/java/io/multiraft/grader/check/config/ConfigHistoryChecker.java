@@ -11,13 +11,11 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.text.Text;
-import io.multiraft.node.Address;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -29,6 +27,7 @@ import java.util.TreeMap;
  */
 public final class ConfigHistoryChecker {
 
+    private final VersionRules rules;
     private final List<Operation> changes = new ArrayList<>();
     private final TreeMap<Long, Config> versions = new TreeMap<>();
     private final Map<Long, Operation> operationByVersion = new TreeMap<>();
@@ -42,7 +41,8 @@ public final class ConfigHistoryChecker {
     private long completedCount;
 
     /** Creates a checker for a new cluster with {@code nBuckets} buckets. */
-    public ConfigHistoryChecker(int nBuckets) {
+    public ConfigHistoryChecker(int nBuckets, VersionRules rules) {
+        this.rules = rules;
         versions.put(0L, Config.initial(nBuckets));
         firstPlaceByVersion.put(0L, Text.of("config.initial-configuration"));
     }
@@ -85,7 +85,8 @@ public final class ConfigHistoryChecker {
                 require(
                         requested > latestKnownAtCall || (requested < 0 && requested != ConfigCommands.LATEST),
                         Property.LINEARIZABILITY,
-                        () -> Text.of("config.known-version-not-found", describe(), knowledge()));
+                        () -> rules.ofQuery(
+                                requested, Text.of("config.known-version-not-found", describe(), knowledge())));
             } else if (result instanceof ConfigResult.Changed changed) {
                 checkChanged(this, changed.version());
             } else if (result instanceof ConfigResult.Refused refused) {
@@ -105,6 +106,11 @@ public final class ConfigHistoryChecker {
             changes.add(operation);
         }
         return operation;
+    }
+
+    /** The rules that a wrong version breaks in this run. */
+    public VersionRules rules() {
+        return rules;
     }
 
     /** The number of operations whose result is known. */
@@ -127,28 +133,30 @@ public final class ConfigHistoryChecker {
                 requested != ConfigCommands.LATEST || config.version() >= operation.latestKnownAtCall,
                 Property.LINEARIZABILITY,
                 () -> Text.of("config.stale-query", config.version(), operation.knowledge()));
-        checkUnchanged(Text.of("config.reply-to-client"), config);
+        checkUnchanged(Text.of("config.reply-to-client"), requested, config);
         latestKnownVersion = Math.max(latestKnownVersion, config.version());
     }
 
-    /** Records that an oracle has found {@code config} on a server, during the event with the given number. */
-    void recordServerConfig(String server, long event, Config config) {
-        checkUnchanged(Text.of("config.state-of", server, event), config);
+    /** Records that a server has returned {@code config} to an oracle's query, during the event with the given number. */
+    void recordServerConfig(String server, long event, long queried, Config config) {
+        checkUnchanged(Text.of("config.state-of", server, event), queried, config);
     }
 
-    private void checkUnchanged(Text place, Config config) {
+    private void checkUnchanged(Text place, long queried, Config config) {
         Config known = versions.putIfAbsent(config.version(), config);
         Text firstPlace = firstPlaceByVersion.computeIfAbsent(config.version(), version -> place);
-        require(
-                known == null || known.equals(config),
-                Property.CONFIG_HISTORY,
-                () -> Text.of(
-                        "config.version-changed",
-                        config.version(),
-                        firstPlace,
-                        difference(known, config),
-                        place,
-                        difference(config, known)));
+        if (known != null && !known.equals(config)) {
+            Text facts = Text.of(
+                    "config.version-changed",
+                    config.version(),
+                    firstPlace,
+                    difference(known, config),
+                    place,
+                    difference(config, known));
+            boolean isOlder = queried != ConfigCommands.LATEST && rules == VersionRules.STORED;
+            throw new Violation(
+                    Property.CONFIG_HISTORY, isOlder ? rules.ofQuery(queried, facts) : rules.ofOutdatedStart(facts));
+        }
     }
 
     /** Describes the first part of {@code config} that differs from {@code other}, as a clause. */
@@ -171,15 +179,25 @@ public final class ConfigHistoryChecker {
         require(
                 version > operation.latestKnownAtCall,
                 version <= 0 ? Property.CONFIG_HISTORY : Property.LINEARIZABILITY,
-                () -> Text.of("config.old-version-in-reply", operation.describe(), version, operation.knowledge()));
+                () -> {
+                    Text facts = Text.of(
+                            "config.old-version-in-reply", operation.describe(), version, operation.knowledge());
+                    return isMoveToOwner(operation.command, version) ? facts.breaking("3B.5") : rules.ofNumber(facts);
+                });
         Operation other = operationByVersion.putIfAbsent(version, operation);
         require(
                 other == null,
                 Property.EXACTLY_ONCE,
-                () -> Text.of("config.version-created-twice", version, other.describe(), operation.describe()));
+                () -> rules.ofNumber(
+                        Text.of("config.version-created-twice", version, other.describe(), operation.describe())));
         operation.version = version;
         operation.hasReportedVersion = true;
         latestKnownVersion = Math.max(latestKnownVersion, version);
+    }
+
+    private boolean isMoveToOwner(ConfigCommand command, long version) {
+        Config config = versions.get(version);
+        return command.hasMove() && config != null && TransitionChecker.isPossible(config, command, config);
     }
 
     // ---- at the end of a run ----------------------------------------------------------------------------------------
@@ -192,7 +210,8 @@ public final class ConfigHistoryChecker {
         require(
                 versions.lastKey() >= latestKnownVersion,
                 Property.CONFIG_HISTORY,
-                () -> Text.of("config.reported-version-missing", latestKnownVersion, versions.lastKey()));
+                () -> rules.ofNumber(
+                        Text.of("config.reported-version-missing", latestKnownVersion, versions.lastKey())));
         for (long version = 1; version <= versions.lastKey(); version++) {
             checkVersion(version);
         }
@@ -227,7 +246,10 @@ public final class ConfigHistoryChecker {
     }
 
     private void checkTransition(Operation operation) {
-        checkTransition(versions.get(operation.version - 1), operation.command, versions.get(operation.version));
+        TransitionChecker.check(
+                List.copyOf(versions.headMap(operation.version).values()),
+                operation.command,
+                versions.get(operation.version));
     }
 
     /**
@@ -241,7 +263,7 @@ public final class ConfigHistoryChecker {
         for (Operation operation : changes) {
             if (operation.hasUnknownResult()
                     && operation.latestKnownAtCall < version
-                    && isPossibleTransition(versions.get(version - 1), operation.command, versions.get(version))
+                    && TransitionChecker.isPossible(versions.get(version - 1), operation.command, versions.get(version))
                     && tried.add(operation)
                     && (operation.version < 0 || assignOperation(operation.version, tried))) {
                 operation.version = version;
@@ -265,45 +287,6 @@ public final class ConfigHistoryChecker {
         throw new Violation(
                 Property.LINEARIZABILITY,
                 Text.of("config.valid-command-refused", refused.describe(), refused.latestKnownAtCall));
-    }
-
-    /** Checks that {@code command} leads from {@code before} to {@code after}. Does not check the version number. */
-    public static void checkTransition(Config before, ConfigCommand command, Config after) {
-        Text creation = Text.of("config.creation", CommandRules.describe(command), after.version());
-        Optional<Text> whyInvalid = CommandRules.whyInvalid(before, command);
-        require(
-                whyInvalid.isEmpty(),
-                Property.PROTOCOL,
-                () -> Text.of("config.invalid-command-executed", creation, whyInvalid.orElseThrow(), describe(before)));
-        Map<Long, List<Address>> groups = CommandRules.groupsAfter(before, command);
-        String groupsKey = command.hasJoin() ? "config.wrong-groups-after-join" : "config.wrong-groups";
-        require(
-                after.groups().equals(groups),
-                Property.LINEARIZABILITY,
-                () -> Text.of(groupsKey, creation, groups, after.groups()));
-        Optional<List<Long>> buckets = CommandRules.bucketsAfter(before, command);
-        String bucketsKey = command.hasMove() ? "config.wrong-move" : "config.rebalanced-despite-option";
-        require(
-                buckets.isEmpty() || after.buckets().equals(buckets.get()),
-                Property.CONFIG_MINIMAL_MOVES,
-                () -> Text.of(bucketsKey, creation, describe(before), describe(after)));
-        if (buckets.isEmpty()) {
-            String key = command.hasJoin() ? "config.wrong-owners-after-join" : "config.wrong-owners-after-leave";
-            BalanceChecker.check(
-                    before.buckets(),
-                    after.groups().keySet(),
-                    after.buckets(),
-                    problem -> Text.of(key, creation, problem));
-        }
-    }
-
-    /** Whether {@code command} can lead from {@code before} to {@code after}. The balance of buckets is not checked. */
-    private static boolean isPossibleTransition(Config before, ConfigCommand command, Config after) {
-        return CommandRules.whyInvalid(before, command).isEmpty()
-                && after.groups().equals(CommandRules.groupsAfter(before, command))
-                && CommandRules.bucketsAfter(before, command)
-                        .map(after.buckets()::equals)
-                        .orElse(true);
     }
 
     /** A configuration as JSON, abbreviated for messages. */

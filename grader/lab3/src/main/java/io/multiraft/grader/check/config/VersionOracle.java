@@ -57,7 +57,7 @@ public final class VersionOracle implements Observer {
     public void onEffect(SimNode node, NodeEffect effect) {
         if (effect instanceof NodeEffect.Report report && report.kind().equals(ConfigHarness.INTERMEDIATE_CONFIG)) {
             Config config = decode(node, ConfigCommands.LATEST, (ByteString) report.detail());
-            checker.recordServerConfig(node.toString(), eventCount.getAsLong(), config);
+            checker.recordServerConfig(node.toString(), eventCount.getAsLong(), ConfigCommands.LATEST, config);
             furtherChanges.merge(node, 1, Integer::sum);
         } else if (effect instanceof NodeEffect.Report report && report.detail() instanceof ConfigSample sample) {
             Optional.ofNullable(furtherChanges.remove(node))
@@ -90,7 +90,7 @@ public final class VersionOracle implements Observer {
                             first.event()));
         }
         long event = eventCount.getAsLong();
-        checker.recordServerConfig(node.toString(), event, latest);
+        checker.recordServerConfig(node.toString(), event, ConfigCommands.LATEST, latest);
         firstConfigByIndex.putIfAbsent(sample.index(), new ObservedConfig(sample.latestReply(), latest, node, event));
         checkVersionStep(sample.index() - 1, sample.index());
         checkVersionStep(sample.index(), sample.index() + 1);
@@ -103,18 +103,20 @@ public final class VersionOracle implements Observer {
             return;
         }
         long step = after.latest().version() - before.latest().version();
-        require(
-                step >= 0 && step <= 1 + furtherChangesByIndex.getOrDefault(next, 0),
-                Property.CONFIG_HISTORY,
-                () -> Text.of(
-                        step < 0 ? "config.version-lost" : "config.version-skipped",
-                        before.latest().version(),
-                        before.node(),
-                        index,
-                        after.latest().version(),
-                        after.node(),
-                        next,
-                        Math.min(before.event(), after.event())));
+        if (step < 0 || step > 1 + furtherChangesByIndex.getOrDefault(next, 0)) {
+            Text facts = Text.of(
+                    step < 0 ? "config.version-lost" : "config.version-skipped",
+                    before.latest().version(),
+                    before.node(),
+                    index,
+                    after.latest().version(),
+                    after.node(),
+                    next,
+                    Math.min(before.event(), after.event()));
+            VersionRules rules = checker.rules();
+            throw new Violation(
+                    Property.CONFIG_HISTORY, step < 0 ? rules.ofOutdatedStart(facts) : rules.ofNumber(facts));
+        }
     }
 
     private void checkPastVersion(SimNode node, ConfigSample sample) {
@@ -126,11 +128,11 @@ public final class VersionOracle implements Observer {
                 past.version() == sample.pastVersion(),
                 Property.CONFIG_HISTORY,
                 () -> Text.of("config.other-version-stored", node, past.version(), sample.pastVersion()));
-        checker.recordServerConfig(node.toString(), eventCount.getAsLong(), past);
+        checker.recordServerConfig(node.toString(), eventCount.getAsLong(), sample.pastVersion(), past);
         checkedReplies.putIfAbsent(sample.pastVersion(), sample.pastReply());
     }
 
-    private static Config decode(SimNode node, long version, ByteString encodedReply) {
+    private Config decode(SimNode node, long version, ByteString encodedReply) {
         try {
             ConfigReply reply = ConfigReply.parseFrom(encodedReply);
             if (reply.getError() == ErrorCode.OK && reply.hasConfig()) {
@@ -141,7 +143,10 @@ public final class VersionOracle implements Observer {
             throw new Violation(
                     Property.CONFIG_HISTORY,
                     Property.DETERMINISM,
-                    Text.of("config.version-not-on-server", node, answer, describeVersion(version)));
+                    checker.rules()
+                            .ofQuery(
+                                    version,
+                                    Text.of("config.version-not-on-server", node, answer, describeVersion(version))));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new Violation(
                     Property.PROTOCOL,

@@ -13,6 +13,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.VersionOracle;
+import io.multiraft.grader.check.config.VersionRules;
 import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.lab1.campaign.LastingFaults;
@@ -71,7 +72,7 @@ public final class ConfigRun extends ReplicatedRun {
         this.keepsHistory = schedule.workload(RaftRun.CHECK_DURABILITY) != 0;
         this.nBuckets = (int) schedule.workload(BUCKETS);
         this.group = ReplicaGroup.createObserved(simulation, schedule.nodes(), keepsHistory);
-        this.history = new ConfigHistoryChecker(nBuckets);
+        this.history = new ConfigHistoryChecker(nBuckets, VersionRules.of(keepsHistory));
         this.commands = new ConfigCommandGenerator(
                 nBuckets,
                 schedule.workload(GID_BASE),
@@ -242,8 +243,13 @@ public final class ConfigRun extends ReplicatedRun {
         require(
                 result instanceof ConfigResult.Found,
                 Property.CONFIG_HISTORY,
-                () -> Text.of(
-                        "config.final-query-failed", CommandRules.describeVersion(version), ResultText.of(result)));
+                () -> history.rules()
+                        .ofQuery(
+                                version,
+                                Text.of(
+                                        "config.final-query-failed",
+                                        CommandRules.describeVersion(version),
+                                        ResultText.of(result))));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
 import io.multiraft.grader.check.config.ConfigReplies;
+import io.multiraft.grader.check.config.VersionRules;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.lab3.harness.MeasuredState;
 import io.multiraft.grader.tests.ConfigTrial;
@@ -87,7 +88,8 @@ final class ApplicationUnderTest {
         require(
                 reply.getError() == ErrorCode.OK,
                 Property.PROTOCOL,
-                () -> Text.of("config.valid-command-rejected", reply.getError(), reply.getMessage()));
+                () -> Text.of("config.valid-command-rejected", reply.getError(), reply.getMessage())
+                        .breaking(situation.isEmpty() ? new String[] {"3B.10"} : new String[] {"3B.10", "3C.2"}));
         return reply.getVersion();
     }
 
@@ -104,10 +106,13 @@ final class ApplicationUnderTest {
                 Property.CONFIG_HISTORY,
                 () -> Text.sentences(
                         situation,
-                        Text.of(
-                                "config.version-not-returned",
-                                CommandRules.describeVersion(version),
-                                FieldText.of(readReply))));
+                        VersionRules.of(version != ConfigCommands.LATEST || !situation.isEmpty())
+                                .ofQuery(
+                                        version,
+                                        Text.of(
+                                                "config.version-not-returned",
+                                                CommandRules.describeVersion(version),
+                                                FieldText.of(readReply)))));
         return ConfigReplies.configIn(readReply);
     }
 

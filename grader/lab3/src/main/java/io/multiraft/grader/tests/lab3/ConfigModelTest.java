@@ -17,8 +17,9 @@ import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
-import io.multiraft.grader.check.config.ConfigHistoryChecker;
 import io.multiraft.grader.check.config.ConfigReplies;
+import io.multiraft.grader.check.config.TransitionChecker;
+import io.multiraft.grader.check.config.VersionRules;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.lab3.campaign.ConfigCommandGenerator;
 import io.multiraft.grader.lab3.campaign.ConfigDimensions;
@@ -76,6 +77,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         }
 
         void install(MeasuredState newState) {
+            hasReloaded = true;
             state = newState;
             application.stateReplaced(state);
         }
@@ -106,6 +108,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     private final List<ExecutedCommand> log = new ArrayList<>();
     private final List<Config> versions = new ArrayList<>();
     private Optional<Integer> fixedBucketCount = Optional.empty();
+    private boolean hasReloaded;
     private Server n1;
     private Server n2;
 
@@ -261,7 +264,8 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         require(
                 result.isRecorded() || CommandRules.isAlwaysInvalid(nBuckets, command),
                 Property.EXACTLY_ONCE,
-                () -> Text.of("config.reply-not-recorded", description));
+                () -> Text.of("config.reply-not-recorded", description)
+                        .breaking(reply.getError() == ErrorCode.OK ? "3B.2" : "3B.12"));
         Config before = versions.get(versions.size() - 1);
         Optional<Text> whyInvalid = isCommand && bucketsOfReceiver != nBuckets
                 ? Optional.of(Text.of("config.count-is-fixed", nBuckets))
@@ -269,7 +273,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         if (whyInvalid.isPresent()) {
             expectRefused(description, whyInvalid.get(), reply, isCommand ? bucketsOfReceiver : nBuckets);
         } else {
-            expectNewVersion(command, description, reply, before);
+            expectNewVersion(command, description, reply);
         }
         expectLatest(n1, Text.of("config.wrong-after-command", n1.name, description));
     }
@@ -298,7 +302,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         summary.accept(Text.of("config.executed-moves", n1.name, version));
     }
 
-    /** Rules 4 and 6 of step 3C: a server must stop if the first command has a different number of buckets. */
+    /** Rules 3C.4 and 3C.5: a server must stop if the first command has a different number of buckets. */
     private void expectStop(ConfigCommand command, Text description) {
         Server server = new Server("n3");
         try {
@@ -327,20 +331,37 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
                 () -> Text.of("config.reason-without-counts", nBuckets, bucketsOfReceiver, reply.getMessage()));
     }
 
-    private void expectNewVersion(ConfigCommand command, Text description, ConfigReply reply, Config before) {
+    private void expectNewVersion(ConfigCommand command, Text description, ConfigReply reply) {
         long version = versions.size();
-        String key = reply.getError() == ErrorCode.OK ? "config.wrong-new-version" : "config.no-new-version";
         require(
-                reply.getError() == ErrorCode.OK && reply.getVersion() == version,
-                reply.getError() == ErrorCode.OK ? Property.CONFIG_HISTORY : Property.PROTOCOL,
-                () -> Text.of(key, description, version, describe(reply)));
+                reply.getError() == ErrorCode.OK,
+                Property.PROTOCOL,
+                () -> Text.of("config.no-new-version", description, version, describe(reply))
+                        .breaking(rulesOfRefusal(command)));
+        require(
+                reply.getVersion() == version,
+                Property.CONFIG_HISTORY,
+                () -> VersionRules.of(hasReloaded)
+                        .ofNumber(Text.of("config.wrong-new-version", description, version, describe(reply))));
         Config after = ConfigReplies.configIn(n1.query(ConfigCommands.LATEST));
         require(
                 after.version() == version,
                 Property.CONFIG_HISTORY,
                 () -> Text.of("config.reply-and-latest-differ", description, version, after.version()));
-        ConfigHistoryChecker.checkTransition(before, command, after);
+        TransitionChecker.check(versions, command, after);
         versions.add(after);
+    }
+
+    /** The rules that the refusal of a valid command breaks. The server may have judged it by an earlier version. */
+    private String[] rulesOfRefusal(ConfigCommand command) {
+        if (hasReloaded) {
+            return new String[] {"3B.10", "3C.2"};
+        }
+        boolean joinsAgain = command.hasJoin()
+                && versions.stream()
+                        .anyMatch(earlier ->
+                                CommandRules.whyInvalid(earlier, command).isPresent());
+        return joinsAgain ? new String[] {"3B.9", "3B.10"} : new String[] {"3B.10"};
     }
 
     /**
@@ -358,10 +379,11 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
                     reply.equals(next.reply()),
                     Property.DETERMINISM,
                     () -> Text.of(
-                            "config.replies-differ",
-                            describe(reply),
-                            CommandRules.describe(next.command()),
-                            describe(next.reply())));
+                                    "config.replies-differ",
+                                    describe(reply),
+                                    CommandRules.describe(next.command()),
+                                    describe(next.reply()))
+                            .breaking(hasReloaded ? "3C.2" : "3B.1"));
         }
         if (n2.executedCount == n1.executedCount) {
             expectLatest(n2, Text.of("config.wrong-after-catch-up", n2.name));
@@ -384,7 +406,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
                 () -> Text.sentences(cause, Text.of("config.wrong-latest", ConfigJson.write(latest), describe(reply))));
     }
 
-    /** Queries a version and checks the reply (rule 6 of step 3B, and rule 1 of step 3C). */
+    /** Queries a version and checks the reply. */
     private void query(Server server, long version) {
         ConfigReply reply = server.query(version);
         boolean exists = version >= -1 && version < versions.size();
@@ -393,12 +415,15 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
             require(
                     reply.hasConfig() && ConfigReplies.configIn(reply).equals(expected),
                     Property.CONFIG_HISTORY,
-                    () -> Text.of(
-                            "config.wrong-version-content",
-                            expected.version(),
-                            ConfigJson.write(expected),
-                            server.name,
-                            describe(reply)));
+                    () -> VersionRules.of(queriesAllVersions)
+                            .ofQuery(
+                                    version,
+                                    Text.of(
+                                            "config.wrong-version-content",
+                                            expected.version(),
+                                            ConfigJson.write(expected),
+                                            server.name,
+                                            describe(reply))));
         } else {
             require(
                     reply.getError() == ErrorCode.NO_SUCH_VERSION

@@ -302,15 +302,19 @@ final class Lab3HistoryTests {
         ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, count);
         server.execute(ByteString.copyFromUtf8("no-command")); // it has no number of buckets, so it must fix none
         long version = server.execute(first).getError() == ErrorCode.OK ? 1 : 0;
-        expectStops(count, other, Text.of("config.loads-state"), () -> server.restartedWith(other));
+        // the test has tried a valid command first, so only the storing can be wrong for an invalid one
+        String[] rules = version == 0 ? new String[] {"3C.4"} : new String[] {"3C.5", "3C.4"};
+        expectStops(count, other, rules, Text.of("config.loads-state"), () -> server.restartedWith(other));
         expectStops(
                 count,
                 other,
+                rules,
                 Text.of("config.receives-snapshot"),
                 () -> ApplicationUnderTest.withEmptyState(trial, other).installSnapshotOf(server));
         expectStops(
                 count,
                 other,
+                rules,
                 Text.of("config.applies-first-command"),
                 () -> ApplicationUnderTest.withEmptyState(trial, other).execute(first, count));
         ConfigReply reply = server.execute(ConfigCommands.join(groups(3)), other);
@@ -330,7 +334,7 @@ final class Lab3HistoryTests {
         return message.contains(Integer.toString(count)) && message.contains(Integer.toString(other));
     }
 
-    private static void expectStops(int count, int other, Text action, Runnable runnable) {
+    private static void expectStops(int count, int other, String[] rules, Text action, Runnable runnable) {
         try {
             runnable.run();
         } catch (IllegalArgumentException e) {
@@ -341,7 +345,9 @@ final class Lab3HistoryTests {
                     () -> Text.of("config.stop-without-counts", other, action, count, message));
             return;
         }
-        throw new Violation(Property.CONFIG_HISTORY, Text.of("config.server-continued", other, action, count));
+        throw new Violation(
+                Property.CONFIG_HISTORY,
+                Text.of("config.server-continued", other, action, count).breaking(rules));
     }
 
     @Graded(

@@ -6,6 +6,7 @@ import static io.multiraft.grader.check.Violation.require;
 import io.multiraft.config.Config;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.BalanceChecker;
 import io.multiraft.grader.lab3.campaign.ConfigDimensions;
@@ -29,6 +30,9 @@ import java.util.stream.LongStream;
 
 /** Tests the rebalancer, a pure function of two arguments: the owner of each bucket, and the set of groups. */
 final class Lab3RebalanceTests {
+    private static final Limit MANY_BUCKETS = new Limit("3A.6", Config.MAX_BUCKETS);
+    private static final Limit MANY_GROUPS = new Limit("3A.6", 1_000);
+
     /** So many consecutive runs share the {@link SmallRebalancerInputs}. */
     private static final int ASSIGNMENT_RUNS = 200;
 
@@ -235,9 +239,11 @@ final class Lab3RebalanceTests {
     @Graded(step = "3A", points = 5, rules = "3A.1 3A.6", runs = 1)
     void manyBucketsAreBalancedOverManyGroups(ConfigTrial trial) {
         Rebalancer rebalancer = trial.rebalancer();
-        List<Long> owners = rebalanceAndCheck(
-                rebalancer, unassignedBuckets(Config.MAX_BUCKETS), gids(1, 999), Text.of("config.groups-join", 999));
-        owners = rebalanceAndCheck(rebalancer, owners, gids(1, 1_000), Text.of("config.group-joins", 1_000));
-        rebalanceAndCheck(rebalancer, owners, gids(501, 500), Text.of("config.groups-leave", 500));
+        int groups = (int) MANY_GROUPS.value();
+        List<Long> owners = unassignedBuckets((int) MANY_BUCKETS.value());
+        owners = rebalanceAndCheck(rebalancer, owners, gids(1, groups - 1), Text.of("config.groups-join", groups - 1));
+        owners = rebalanceAndCheck(rebalancer, owners, gids(1, groups), Text.of("config.group-joins", groups));
+        rebalanceAndCheck(
+                rebalancer, owners, gids(groups / 2 + 1, groups / 2), Text.of("config.groups-leave", groups / 2));
     }
 }
