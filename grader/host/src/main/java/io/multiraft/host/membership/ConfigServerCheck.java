@@ -109,7 +109,11 @@ final class ConfigServerCheck {
         return answers.keySet().containsAll(servers);
     }
 
-    /** Only the leader sees a configuration, and only once. Clients must find a changed group even if it has crashed then. */
+    /**
+     * Whether this server's group may have joined. If so, its greeting claims its place: it asks the config servers to store
+     * the id of its directory. Only the leader sees the configuration with the Join, and only once, so the stored identity
+     * counts, too. Clients must find a group whose members have changed, even if that leader has crashed since.
+     */
     private boolean mayHaveJoined() {
         Identity identity = member.identity();
         return link.hasJoined()

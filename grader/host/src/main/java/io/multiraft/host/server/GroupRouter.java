@@ -16,6 +16,7 @@ import io.multiraft.raft.Members;
 import io.multiraft.raft.rpc.MemberList;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -105,16 +106,21 @@ final class GroupRouter extends ForwardingNodeContext {
             return leader.filter(voters::contains).orElse(voters.contains(peer) ? peer : voters.get(0));
         }
 
-        /**
-         * Decides between two groups that both know {@code address}. Another cluster may have taken over the address of a
-         * former member. Among equals, a present member wins over a former one.
-         */
-        int claimOn(Address address) {
-            if (known.getDirectoriesCount() == 0) {
-                return 0;
-            }
-            return (isOfOwnCluster ? 4 : 0) + (hasChanged() ? 2 : 0) + (voters().contains(address) ? 2 : 1);
+        /** Whether the router knows the servers of this group, and not only the addresses that a configuration lists. */
+        boolean isIdentified() {
+            return known.getDirectoriesCount() > 0;
         }
+    }
+
+    /**
+     * Orders the groups that know {@code address} by their right to it, the strongest last. Another cluster may have taken
+     * over the address of a former member. Among equals, a present member wins over a former one.
+     */
+    private static Comparator<Group> byRightTo(Address address) {
+        return Comparator.comparing(Group::isIdentified)
+                .thenComparing(group -> group.isIdentified() && group.isOfOwnCluster)
+                .thenComparing(group -> group.isIdentified() && group.hasChanged())
+                .thenComparing(group -> group.isIdentified() && group.voters().contains(address));
     }
 
     /**
@@ -252,7 +258,7 @@ final class GroupRouter extends ForwardingNodeContext {
         Group previous = groups.getOrDefault(address, group);
         if (group.equals(previous)
                 || KnownGroups.isLost(previous.known, group.known.getGeneration())
-                || group.claimOn(address) >= previous.claimOn(address)) {
+                || byRightTo(address).compare(group, previous) >= 0) {
             groups.put(address, group);
             group.inUseUntilMicros = Math.max(group.inUseUntilMicros, previous.inUseUntilMicros);
             if (isInUse(group)) {
