@@ -16,6 +16,7 @@ import io.multiraft.grader.mutants.MutantReport.MutantResult;
 import io.multiraft.grader.mutants.PatchFile;
 import io.multiraft.grader.mutants.PatchRepository;
 import io.multiraft.grader.mutants.PatchRunner;
+import io.multiraft.grader.mutants.RuleTable;
 import io.multiraft.grader.mutants.TaskEvaluation;
 import io.multiraft.grader.mutants.VariantEvaluation;
 import io.multiraft.grader.mutants.VariantReport;
@@ -25,6 +26,7 @@ import io.multiraft.grader.mutants.generated.GeneratedMutants;
 import io.multiraft.grader.options.Part;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.report.StorySize;
+import io.multiraft.grader.run.TestCatalogue;
 import io.multiraft.grader.text.Quantity;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -51,6 +53,9 @@ final class MutantsCommand extends Subcommand {
 
     @Option(names = "--list")
     private boolean list;
+
+    @Option(names = "--rules")
+    private boolean rules;
 
     @Option(names = "--variants")
     private boolean variants;
@@ -100,10 +105,14 @@ final class MutantsCommand extends Subcommand {
         if (pages != null && !hints) {
             throw new IllegalArgumentException("--pages needs --hints");
         }
+        if (part != null && !generated) {
+            throw new IllegalArgumentException("--part needs --generated");
+        }
+        if (rules) {
+            return printRules();
+        }
         if (generated) {
             return evaluateGenerated();
-        } else if (part != null) {
-            throw new IllegalArgumentException("--part needs --generated");
         }
         List<PatchRepository.Entry> entries = patchesIn(folder, variants).select(targets);
         if (list) {
@@ -159,6 +168,17 @@ final class MutantsCommand extends Subcommand {
     }
 
     // ---- list -----------------------------------------------------------------------------------------------------
+
+    private int printRules() {
+        if (list || variants || hints || tasks || generated || json != null || !targets.equals(List.of("all"))) {
+            throw new IllegalArgumentException(
+                    "--rules prints one page for all labs: leave out the targets, and all options except --dir and --lang");
+        }
+        new RuleTable(new TestCatalogue().all(), patchesIn(folder, false).select(targets))
+                .lines()
+                .forEach(this::printLine);
+        return ExitCode.OK;
+    }
 
     private int listPatches(List<PatchRepository.Entry> entries) {
         Map<PatchRepository.Entry, PatchFile> patches = new LinkedHashMap<>();
