@@ -4,7 +4,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { build } from "vitepress";
-import { copyExamples, writeExamples } from "./examples.mjs";
+import { copyExamples, writeExamples, writeRules } from "./examples.mjs";
 import { writePages } from "./pages.mjs";
 import { EXAMPLES, OUTPUT, PAGES, SITE, SOURCE_URL, STAGES } from "./settings.mjs";
 import { readStages } from "./stages.mjs";
@@ -22,6 +22,7 @@ try {
   }
   const stages = SOURCE_URL ? [] : readStages();
   writePages(stages);
+  writeRules();
   if (stages.length > 0) {
     await writeSteps(stages);
   }

@@ -10,16 +10,30 @@ const LANGUAGES = ["en", "zh"];
 /** The mutant whose failure is shown: a server that forgets its vote in a crash. */
 const MUTANT = "lab1/rp-01-votedfor-not-persisted";
 
-/** @param {string[]} parameters */
-export function lab(parameters) {
+/**
+ * Runs a command of the grader.
+ * @param {string[]} parameters
+ * @param {"inherit" | "pipe"} output with "pipe", the output is returned instead of shown
+ */
+export function lab(parameters, output = "inherit") {
   console.log(`./lab ${parameters.join(" ")}`);
   const launcher = process.platform === "win32" ? ["cmd", "/c", ".\\lab.cmd"] : ["./lab"];
-  const { status, error } = spawnSync(launcher[0], [...launcher.slice(1), ...parameters], {
+  const { status, stdout, error } = spawnSync(launcher[0], [...launcher.slice(1), ...parameters], {
     cwd: HOME,
-    stdio: "inherit",
+    stdio: ["inherit", output, "inherit"],
+    encoding: "utf8",
   });
   if (status !== 0) {
     throw new Error(`./lab ${parameters[0]} has failed: ${error?.message ?? "see its message above"}`);
+  }
+  return stdout;
+}
+
+/** Writes the table of the rules among the pages. It only quotes the handouts, so the search leaves it out. */
+export function writeRules() {
+  for (const language of LANGUAGES) {
+    const table = lab(["mutants", "--rules", "--lang", language], "pipe");
+    fs.writeFileSync(path.join(PAGES, language === "zh" ? "zh" : "", "rules.md"), `---\nsearch: false\n---\n\n${table}`);
   }
 }
 

@@ -8,6 +8,9 @@ import { locate } from "./stages.mjs";
 
 export const REFERENCE = "solutions/src/main/java/io/multiraft/solutions/";
 
+/** A Markdown file that consists of code of the reference. It becomes a page only if the site contains the reference. */
+const PLAIN_RAFT = "solutions/RaftNode.md";
+
 const FENCED = /(^```[^]*?^```$)/m;
 const LINK = /(!?)\[((?:[^\]`]|`[^`]*`)*)\]\(([^)\s]+)\)/g;
 const ENGLISH_ONLY = "---\nsearch: false\n---\n\n::: info 本页只有英文版。\n:::\n\n";
@@ -94,7 +97,7 @@ function writePage(file, chinese, stages) {
     if (!fs.existsSync(path.join(HOME, target))) {
       throw new Error(`${file} links to ${target}, which does not exist`);
     }
-    if (target.endsWith(".md")) {
+    if (target.endsWith(".md") && !(SOURCE_URL && target === PLAIN_RAFT)) {
       linked.push(target);
       return `[${text}](${relative(pageOf(target, chinese))}${anchor ?? ""})`;
     }

@@ -130,6 +130,14 @@ for (const folder of ["", "zh/"]) {
     );
   });
 
+  test(`the navigation in /${folder} leads to the rules, each with its words, tests and mutants`, async () => {
+    await open(folder);
+    await page.click(`.VPNavBarMenu a[href$="/${folder}rules.html"]`);
+    const row = await page.locator(".vp-doc tr", { hasText: /^\s*1A\.9\b/ }).innerText();
+    assert.match(row, folder ? /^1A\.9.*投/ : /^1A\.9.*vote/);
+    assert.match(row, /aServerVotesForAtMostOneCandidateInATerm[^]*\bre-\d/);
+  });
+
   for (const words of ["选举", "snapshot", ...(folder ? ["选举定时器"] : [])]) {
     test(`a search for ${words} in /${folder} finds the handout of lab 1`, async () => {
       await open(folder);
@@ -156,7 +164,7 @@ test("the example of a failure shows code only if the site contains the referenc
 if (SOURCE_URL) {
   test("the site has no copy of the reference", () => {
     assert.deepEqual(
-      ["source", "steps", "zh/steps"].filter((folder) => fs.existsSync(path.join(OUTPUT, folder))),
+      ["source", "steps", "zh/steps", "solutions/RaftNode.html", "zh/solutions/RaftNode.html"].filter((name) => fs.existsSync(path.join(OUTPUT, name))),
       [],
     );
   });

@@ -59,14 +59,15 @@ function configureMarkdown(markdown) {
 
 /**
  * @param {"en" | "zh"} language
- * @param {[string, string, string, string]} labels
+ * @param {[string, string, string, string, string]} labels
  */
-function navigation(language, [contents, steps, failure, scale]) {
+function navigation(language, [contents, rules, steps, failure, scale]) {
   const folder = language === "zh" ? "zh/" : "";
   return {
     sidebar: sidebar(folder),
     nav: [
       { text: contents, link: `/${folder}contents` },
+      { text: rules, link: `/${folder}rules` },
       ...(SOURCE_URL ? [] : [{ text: steps, link: `/${folder}steps/1A.html`, target: "_self" }]),
       { text: failure, link: `/examples/failure-${language}.html`, target: "_self" },
       { text: scale, link: `/examples/scale-${language}.html`, target: "_self" },
@@ -123,7 +124,7 @@ export default {
       lang: "en",
       title: "Multi-Raft labs",
       description: "Build a sharded, replicated key-value store in Java",
-      themeConfig: navigation("en", ["All pages", "Code by step", "A failed test", "Scaling charts"]),
+      themeConfig: navigation("en", ["All pages", "Rules", "Code by step", "A failed test", "Scaling charts"]),
     },
     zh: {
       label: "简体中文",
@@ -131,7 +132,7 @@ export default {
       title: "Multi-Raft 实验",
       description: "用 Java 构建带复制的分片键值存储",
       themeConfig: {
-        ...navigation("zh", ["全部页面", "各步骤的代码", "失败页面示例", "扩展性图表"]),
+        ...navigation("zh", ["全部页面", "规则", "各步骤的代码", "失败页面示例", "扩展性图表"]),
         outline: { level: [2, 3], label: "本页内容" },
         docFooter: { prev: "上一页", next: "下一页" },
         langMenuLabel: "切换语言",

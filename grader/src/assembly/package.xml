@@ -49,7 +49,7 @@
         <include>lab?-*/pom.xml</include>
         <include>lab?-*/skeleton.sha256</include>
         <include>lab?-*/src/main/**</include>
-        <include>solutions/README*.md</include>
+        <include>solutions/*.md</include>
         <include>solutions/src/main/**</include>
         <include>grader/README*.md</include>
         <include>grader/host/pom.xml</include>

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example in docs/histories.md that records and checks a history. */
+/** The example in docs/live.md that records and checks a history. */
 class HistoryExampleTest {
     @TempDir
     private Path folder;

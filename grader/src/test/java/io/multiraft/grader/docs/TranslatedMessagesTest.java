@@ -126,7 +126,8 @@ class TranslatedMessagesTest {
                 .flatMap(home -> SourceMethods.unwrittenMethods(home).stream())
                 .map(method -> "todo." + method.name() + " = " + method.instruction() + "\n")
                 .distinct()
-                .collect(Collectors.joining("", "# Generated from the reference; see docs/changing-labs.md.\n", ""));
+                .collect(
+                        Collectors.joining("", "# Generated from the reference; see docs/dev/changing-labs.md.\n", ""));
         if ("update".equals(System.getProperty("handouts"))) {
             Files.writeString(file, generated);
         }

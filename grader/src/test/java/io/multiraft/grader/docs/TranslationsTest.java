@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The Chinese pages agree with the English ones. {@code -Dhandouts=update} copies the code blocks and marks outdated
- * sections; {@code -Dtranslated=PAGE#ANCHOR,…} confirms sections. See docs/writing-docs.md.
+ * sections; {@code -Dtranslated=PAGE#ANCHOR,…} confirms sections. See docs/dev/building.md.
  */
 class TranslationsTest {
     private static final Path HOME = GraderSources.HOME;

@@ -34,7 +34,7 @@ class DesignSourcesTest {
     /** The site contains a copy of each file to which a page links. */
     @Test
     void noPageLinksToADesign() {
-        Stream<Path> pages = Stream.of("", "docs", "docs/zh", "docs/adr", "lab4-shardkv")
+        Stream<Path> pages = Stream.of("", "docs", "docs/zh", "docs/adr", "docs/dev", "lab4-shardkv")
                 .flatMap(folder -> FileAccess.list(PatchFixture.home().resolve(folder)).stream())
                 .filter(file -> file.toString().endsWith(".md"));
 
