@@ -33,7 +33,10 @@ export function lab(parameters, output = "inherit") {
 export function writeRules() {
   for (const language of LANGUAGES) {
     const table = lab(["mutants", "--rules", "--lang", language], "pipe");
-    fs.writeFileSync(path.join(PAGES, language === "zh" ? "zh" : "", "rules.md"), `---\nsearch: false\n---\n\n${table}`);
+    fs.writeFileSync(
+      path.join(PAGES, language === "zh" ? "zh" : "", "rules.md"),
+      `---\nsearch: false\n---\n\n${table}`,
+    );
   }
 }
 

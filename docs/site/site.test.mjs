@@ -164,7 +164,9 @@ test("the example of a failure shows code only if the site contains the referenc
 if (SOURCE_URL) {
   test("the site has no copy of the reference", () => {
     assert.deepEqual(
-      ["source", "steps", "zh/steps", "solutions/RaftNode.html", "zh/solutions/RaftNode.html"].filter((name) => fs.existsSync(path.join(OUTPUT, name))),
+      ["source", "steps", "zh/steps", "solutions/RaftNode.html", "zh/solutions/RaftNode.html"].filter((name) =>
+        fs.existsSync(path.join(OUTPUT, name)),
+      ),
       [],
     );
   });
