@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.check.Limit;
 import java.util.Arrays;
 
 /**
@@ -15,7 +16,8 @@ import java.util.Arrays;
 record Timeouts(long eventMillis, long blockedMillis, long requestMillis) {
     private static final String PROPERTY = "lab.timeouts";
     private static final long NO_LIMIT_MILLIS = 1_000_000_000;
-    private static final Timeouts DEFAULT = new Timeouts(10_000, 20_000, 120_000);
+    private static final Limit CALL_TIME = new Limit("general.returns", 10, Limit.Unit.SECONDS);
+    private static final Timeouts DEFAULT = new Timeouts(CALL_TIME.value() / 1_000, 20_000, 120_000);
 
     /** Practically no limits: a debugger may pause the code for hours. */
     static final Timeouts NONE = new Timeouts(NO_LIMIT_MILLIS, NO_LIMIT_MILLIS, NO_LIMIT_MILLIS);
