@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.multiraft.config.rpc.Query;
+import io.multiraft.grader.check.history.ValueExcerpt;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import io.multiraft.storage.Keys;
@@ -81,7 +82,7 @@ public final class FieldText {
 
     /**
      * Describes bytes: as quoted text if the first {@link #MAX_SHOWN} are printable ASCII, otherwise by their length
-     * and the printable strings that they contain.
+     * and the printable strings that they contain. Of a long text, it quotes a {@link ValueExcerpt}.
      */
     public static Text describe(ByteString bytes) {
         return describe(bytes, MAX_SHOWN);
@@ -97,8 +98,12 @@ public final class FieldText {
                     ? Text.of("sim.bytes", bytes.size())
                     : Text.of("result.bytes-with", bytes.size(), Text.list(texts));
         }
-        String quoted = "\"" + shown.toStringUtf8() + "\"";
-        return shown.size() < bytes.size() ? Text.of("result.long-bytes", quoted, bytes.size()) : Text.verbatim(quoted);
+        if (shown.size() == bytes.size()) {
+            return Text.verbatim('"' + bytes.toStringUtf8() + '"');
+        }
+        String excerpt =
+                isPrintable(bytes) ? ValueExcerpt.of(bytes.toStringUtf8(), maxShown) : shown.toStringUtf8() + "…";
+        return Text.of("result.long-bytes", '"' + excerpt + '"', bytes.size());
     }
 
     /** The words of {@link #describe(ByteString)}. */

@@ -17,6 +17,13 @@ import org.junit.jupiter.api.Test;
 class FieldTextTest {
 
     @Test
+    void aLongValueKeepsItsEndAndATokenThatItHasTwice() {
+        ByteString value = ByteString.copyFromUtf8("1.1;1.2;1.3;1.4;1.5;1.6;1.7;1.7;1.8;1.9;2.1;2.2;2.3;2.4;2.5;");
+
+        assertThat(FieldText.of(value)).isEqualTo("\"…1.7;1.7;…2.2;2.3;2.4;2.5;\" (60 bytes)");
+    }
+
+    @Test
     void fieldsInWhichZeroIsMeaningfulAreAlwaysShown() {
         assertThat(FieldText.of(PullRequest.newBuilder().setGid(2).setVersion(3).build()))
                 .isEqualTo("gid=2 bucket=0 version=3");

@@ -110,8 +110,7 @@ final class ProtocolTextTest {
                 .build();
         assertThat(exchange(KvServiceGrpc.getDoCommandMethod(), request, KvReply.getDefaultInstance()))
                 .containsExactly(
-                        "DoCommand n1 -> n2 client_id=7 sequence=1 command={operation=PUT key=\"k\" value=\""
-                                + "v".repeat(24) + "\"… (100 bytes)}",
+                        "DoCommand n1 -> n2 client_id=7 sequence=1 command={operation=PUT key=\"k\" value=\"v…\" (100 bytes)}",
                         "DoCommand reply n2 -> n1 error=OK");
     }
 

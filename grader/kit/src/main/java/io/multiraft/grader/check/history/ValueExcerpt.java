@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 
 /** Shortens a value of a client, and keeps what tells it from other values. An ellipsis stands for each gap. */
 public final class ValueExcerpt {
-    /** Tests make a value long by repeating one character. */
-    private static final Pattern PADDING = Pattern.compile("(.)\\1{7,}+", Pattern.DOTALL);
+    /** Tests make a value long by repeating one character. A gap may interrupt the repetition. */
+    private static final Pattern PADDING = Pattern.compile("(.)\\1{7,}+(?:…\\1*+)?", Pattern.DOTALL);
 
     /** What one append has added. */
     private static final Pattern TOKEN = Pattern.compile("[^;]++;?");
@@ -26,7 +26,7 @@ public final class ValueExcerpt {
      * @param named tokens, each with its semicolon
      */
     public static String of(String value, int limit, String... named) {
-        String text = value.length() <= limit ? value : PADDING.matcher(value).replaceAll("$1…");
+        String text = value.length() <= limit ? value : withoutPadding(value);
         if (text.length() <= limit) {
             return text;
         }
@@ -38,6 +38,11 @@ public final class ValueExcerpt {
         int nextToken = text.indexOf(';', end - 1) + 1;
         kept.set(nextToken > 0 && nextToken < text.length() ? nextToken : end, text.length());
         return withGaps(text, kept);
+    }
+
+    /** The {@code text} with one character and an ellipsis in place of each long repetition of this character. */
+    public static String withoutPadding(String text) {
+        return PADDING.matcher(text).replaceAll("$1…");
     }
 
     private static BitSet tokensThatMatter(String text, List<String> named, int maxLength) {

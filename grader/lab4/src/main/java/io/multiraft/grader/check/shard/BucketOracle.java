@@ -11,6 +11,7 @@ import static io.multiraft.grader.check.Violation.require;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.history.ValueExcerpt;
 import io.multiraft.grader.lab4.harness.ExecutedWrite;
 import io.multiraft.grader.lab4.harness.ExecutedWrite.StoredValue;
 import io.multiraft.grader.lab4.harness.TrackedKeys;
@@ -390,10 +391,8 @@ public final class BucketOracle implements Observer {
     }
 
     private static Text text(ByteString bytes) {
-        ByteString head = bytes.substring(0, Math.min(24, bytes.size()));
-        Text text = head.isValidUtf8()
-                ? Text.verbatim('"' + head.toStringUtf8().strip() + '"')
+        return bytes.isValidUtf8()
+                ? Text.verbatim('"' + ValueExcerpt.of(bytes.toStringUtf8(), 24) + '"')
                 : Text.of("shard.bytes", bytes.size());
-        return head.size() < bytes.size() ? Text.of("shard.beginning", text) : text;
     }
 }
