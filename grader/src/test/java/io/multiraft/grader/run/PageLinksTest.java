@@ -3,6 +3,8 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.multiraft.grader.course.Rule;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.testing.Browser;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +65,38 @@ class PageLinksTest {
         assertThat(browser.text(".event.crash .label")).contains("throws", "UnsupportedOperationException");
         browser.fill("#search", "UnsupportedOperation");
         assertThat(browser.text("#matches")).isEqualTo("1 of 1");
+    }
+
+    @Test
+    void inLab2AWrongValueDoesNotMakeACorrectReplyRed() throws Exception {
+        followLinks(
+                "eachCommandTakesEffectOnceInEveryOrderOfDuplicates",
+                "Sessions",
+                "sequence > session",
+                "sequence >= session");
+
+        assertThat(browser.text("#heading h1")).contains("but a Get finds");
+        assertThat(browser.texts(".event.key .label")).anyMatch(row -> row.contains("a copy of"));
+        assertThat(browser.texts(".event.wrong")).isEmpty();
+        assertThat(browser.text("#panel .marks")).contains("applies entr");
+    }
+
+    @Test
+    void aPageQuotesTheRulesOfTheReportExceptInAHunt() throws Exception {
+        PlantedBug bug = new PlantedBug(
+                        home, "aPreviousOwnerSendsItsFrozenCopy", "Chunks", "\\.setCursor\\(cursor\\);", ";")
+                .analyse(ReportBudget.PRIMARY);
+        browser.open(home.resolve(bug.failure.picture()).toUri());
+        List<String> quotations = Rule.findAll(bug.failure.brokenRules()).stream()
+                .map(Rule::quotation)
+                .toList();
+
+        assertThat(quotations).isNotEmpty().isSubsetOf(browser.texts("#heading dd"));
+        TestCase test = RunFixture.test("aPreviousOwnerSendsItsFrozenCopy");
+        assertThat(FailureReporter.heading(test, bug.outcome, Purpose.HUNT, List.of(), null)
+                        .evidence()
+                        .rules())
+                .isEmpty();
     }
 
     @Test

@@ -155,7 +155,7 @@ class RecordedRunsTest {
         Path file = home.resolve("run.html");
         TimelinePage.writeFromData(
                 file,
-                FailureReporter.heading(test, outcome, List.of(), null),
+                FailureReporter.heading(test, outcome, Purpose.PRACTICE, List.of(), null),
                 FailureReporter.timelineFileFor(trace()));
         String page = FileAccess.read(file);
         String own = String.join("", referenceSources(Layer.KV).values());

@@ -110,15 +110,18 @@ final class DirectRequestRecorder {
         messages.add(message);
     }
 
-    /** The request that the first sentence of {@code facts} names; else the latest copy of one that a later one names. */
+    /** The request that the first sentence of {@code facts} names. Later sentences only explain that one. */
     Optional<Object> blamedIn(Text facts) {
+        return namedIn(facts.parts().findFirst().orElse(Text.EMPTY)).stream().findFirst();
+    }
+
+    /** The latest copy of a request that {@code facts} name. */
+    Optional<Object> latestCopyOfNamed(Text facts) {
         Set<Text> named =
                 namedIn(facts).stream().map(id -> requests.get(id).command()).collect(Collectors.toSet());
-        return namedIn(facts.parts().findFirst().orElse(Text.EMPTY)).stream()
-                .findFirst()
-                .or(() -> Streams.findLast(requests.values().stream()
-                        .filter(sent -> sent.command().parts().skip(1).anyMatch(named::contains))
-                        .map(Sent::id)));
+        return Streams.findLast(requests.values().stream()
+                .filter(sent -> sent.command().parts().skip(1).anyMatch(named::contains))
+                .map(Sent::id));
     }
 
     /** The ids of the requests that {@code facts} name, in this order. Of equal requests, it is the latest. */

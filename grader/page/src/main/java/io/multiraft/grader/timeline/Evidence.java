@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The data of a finding, from which the page chooses what to show.
  *
  * @param values what a page without a diagram shows
- * @param rules each rule that the code may have broken, in words
+ * @param rules the rules of which the code has broken at least one, in the words of the handout
  */
 public record Evidence(List<Argument> arguments, List<Value> values, List<String> rules) {
     private static final int MAX_ARGUMENTS = 100;
@@ -26,8 +26,8 @@ public record Evidence(List<Argument> arguments, List<Value> values, List<String
      */
     record Value(String name, String words) {}
 
-    /** The data of {@code finding}. */
-    public static Evidence of(Finding finding) {
+    /** The data of {@code finding}, with the ids of the {@code rules} that the report names. */
+    public static Evidence of(Finding finding, List<String> rules) {
         List<Value> values = new ArrayList<>();
         addValues(finding.facts(), values);
         return new Evidence(
@@ -36,7 +36,7 @@ public record Evidence(List<Argument> arguments, List<Value> values, List<String
                         .limit(MAX_ARGUMENTS)
                         .toList(),
                 values.stream().distinct().limit(MAX_ARGUMENTS).toList(),
-                Rule.findAll(finding.rules()).stream().map(Rule::quotation).toList());
+                Rule.findAll(rules).stream().map(Rule::quotation).toList());
     }
 
     private static void addValues(Text text, List<Value> values) {

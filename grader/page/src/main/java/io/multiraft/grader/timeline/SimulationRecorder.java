@@ -676,10 +676,20 @@ final class SimulationRecorder implements RunRecorder {
             found.addAll(wrong.callAndReturn());
         });
         if (blamed.isEmpty() && !scriptedRequests.isEmpty()) { // the test has inspected the server after its last event
+            scriptedRequests
+                    .latestCopyOfNamed(finding.facts())
+                    .filter(operations::has)
+                    .map(operations::get)
+                    .ifPresent(copy -> found.add(copy.from()));
             finding.valuesOf(Argument.Type.SERVER)
                     .findFirst()
                     .flatMap(server -> events.lastOf(laneNumbers.get(new Address(server.toString()))))
-                    .ifPresent(found::add);
+                    .ifPresent(last -> {
+                        // the page opens at the last marked event, and the replies of this event are not at fault
+                        found.removeIf(index -> last.equals(events.all().get(index).cause)
+                                && events.all().get(index).kind == EventKind.MESSAGE);
+                        found.add(last);
+                    });
         }
         return List.copyOf(found);
     }

@@ -198,8 +198,10 @@ function showHeading() {
   const isCut = [title, ...details.slice(0, SHOWN_DETAILS), facts[0]].some((text) => short(text) !== text);
   const sentences = (lines) => (lines.length ? lines.map((each) => html('div', {}, each)) : undefined);
   const shown = [...line('details', sentences(details.slice(0, SHOWN_DETAILS).map(short))), ...line('later', mistake && short(facts[0])), ...line('stuck', sentences(run.story?.question?.split('\n') ?? [])), ...line('note', run.listing?.problem), ...line('note', run.omission)];
+  const rules = hasDiagram ? (heading.evidence?.rules ?? []) : []; // otherwise, the table of values has them
+  const violated = rules.length ? rules.flatMap((rule, position) => line(position ? 'or-rule' : 'rule', rule)) : line('violated', heading.meaning);
   const hasMoreDetails = isCut || details.length > SHOWN_DETAILS || (mistake && facts.length > 1);
-  const more = [...line('details', sentences(isCut ? [title, ...details] : details.slice(SHOWN_DETAILS))), ...line('later', mistake && sentences(facts.slice(isCut ? 0 : 1))), ...line('violated', heading.meaning), ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', list), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)];
+  const more = [...line('details', sentences(isCut ? [title, ...details] : details.slice(SHOWN_DETAILS))), ...line('later', mistake && sentences(facts.slice(isCut ? 0 : 1))), ...violated, ...line('hint', heading.hint), ...line('test', test), ...line(hasEvents ? 'events' : 'faults', list), ...line('note', earlier), ...line('replay', heading.replay ? html('code', {}, heading.replay) : undefined)];
   byId('heading').replaceChildren(
     html('button', { id: 'fold-heading', hidden: hasDiagram ? undefined : '', title: `${say('fold-heading')} (h)`, 'aria-label': say('fold-heading'), onclick: toggleHeading }),
     html('h1', { class: heading.failed ? 'failed' : 'passed', title: heading.meaning }, heading.property ?? say(heading.failed ? 'failed' : 'passed'), html('span', { class: 'facts' }, short(title))),

@@ -47,8 +47,18 @@ function counterpart(value, values) {
 }
 
 /**
- * The table. The input begins with the steps of the test. Where the finding has no value for a row, the row says the
- * same in words.
+ * @param {Value} value
+ * @param {Value[]} values
+ */
+function valueLine(value, values) {
+  const { label } = placeOf(value);
+  const words = html('code', {}, ...withDifferences(value.words, counterpart(value, values)));
+  return html('div', {}, label && html('var', {}, `${label} = `), words);
+}
+
+/**
+ * The table. The input is what the test has done, and the expected result ends with the rules. Where the finding has
+ * nothing for a row, the row says the same in words.
  *
  * @param {import('./evidence.js').Heading} heading
  */
@@ -56,26 +66,17 @@ export function valueTable(heading) {
   const note = html('p', {}, say('no-network'));
   if (!heading.failed) return note;
   const { values = [], rules = [] } = heading.evidence ?? {};
-  /** @type {Record<string, (string | undefined)[]>} */
-  const words = {
-    input: [heading.title],
-    expected: rules.length ? rules : [heading.meaning],
-    actual: (heading.facts ?? '').split('\n'),
+  const linesOf = (/** @type {(string | undefined)[]} */ sentences) => sentences.map((line) => html('div', {}, line));
+  const valuesOf = (/** @type {string} */ row) =>
+    values.filter((value) => placeOf(value).row === row).map((value) => valueLine(value, values));
+  const choices = {
+    input: [linesOf(heading.story ?? []), valuesOf('input'), linesOf([heading.title])],
+    expected: [[...valuesOf('expected'), ...linesOf(rules)], linesOf([heading.meaning])],
+    actual: [valuesOf('actual'), linesOf((heading.facts ?? '').split('\n'))],
   };
-  const rows = Object.keys(words).map((row) => {
-    const steps = row === 'input' ? (heading.story ?? []).map((line) => html('div', {}, line)) : [];
-    const own = values
-      .filter((value) => placeOf(value).row === row)
-      .map((value) =>
-        html(
-          'div',
-          {},
-          placeOf(value).label && html('var', {}, `${placeOf(value).label} = `),
-          html('code', {}, ...withDifferences(value.words, counterpart(value, values))),
-        ),
-      );
-    const lines = steps.length + own.length ? [...steps, ...own] : words[row].map((line) => html('div', {}, line));
-    return html('tr', { class: row }, html('th', {}, say(`row-${row}`)), html('td', {}, ...lines));
+  const rows = Object.entries(choices).map(([row, contents]) => {
+    const content = contents.find((lines) => lines.length);
+    return html('tr', { class: row }, html('th', {}, say(`row-${row}`)), html('td', {}, content));
   });
   return html('section', {}, note, html('table', {}, ...rows));
 }

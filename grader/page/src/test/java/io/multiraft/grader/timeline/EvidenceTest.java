@@ -15,7 +15,7 @@ class EvidenceTest {
         Text facts =
                 Text.of("page.serves-buckets", 3, Text.list(List.of(7, 7, 8))).asSentence();
 
-        assertThat(Evidence.of(new Finding(Property.HANDOVER, facts)).values())
+        assertThat(Evidence.of(new Finding(Property.HANDOVER, facts), List.of()).values())
                 .containsExactly(new Evidence.Value("count", "3"), new Evidence.Value("buckets", "7, 7, 8"));
     }
 }

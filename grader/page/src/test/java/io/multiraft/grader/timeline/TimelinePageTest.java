@@ -39,6 +39,8 @@ class TimelinePageTest {
 
     private final List<Argument> arguments = new ArrayList<>();
     private final List<Evidence.Value> values = new ArrayList<>();
+    private final List<String> rules = new ArrayList<>();
+    private final List<String> story = new ArrayList<>();
     private final List<Timeline.BucketChange> buckets = new ArrayList<>();
     private final List<Timeline.Owner> owners = new ArrayList<>();
 
@@ -97,11 +99,11 @@ class TimelinePageTest {
                         "VOTE_ONCE",
                         "meaning",
                         facts,
-                        new Evidence(arguments, values, List.of()),
+                        new Evidence(arguments, values, rules),
                         "hint",
                         "1A",
                         "a test",
-                        List.of(),
+                        story,
                         false,
                         "cmd"),
                 timeline);
@@ -256,6 +258,20 @@ class TimelinePageTest {
         assertThat(textsOf("#values td")).isEqualTo("groups = 1, 2|owners = <b>[1, 1, 2]|owners = <b>[1, 7, 2]");
         assertThat(textsOf("#values mark")).isEqualTo("1|7");
         assertNothingWasLoadedOrReported();
+    }
+
+    @Test
+    void theInputOfADirectCallIsWhatTheTestHasDoneAndTheRuleIsQuotedOnce() throws IOException, InterruptedException {
+        story.add("The test calls rebalance.");
+        rules.add("3A.2: Few buckets move.");
+        values.add(new Evidence.Value("largestGroup", "1"));
+        values.add(new Evidence.Value("expectedMoves", "0"));
+
+        open(List.of(), "facts");
+
+        assertThat(textsOf("#values .input td")).isEqualTo(story.get(0));
+        assertThat(textsOf("#values .expected div")).isEqualTo("moves = 0|" + rules.get(0));
+        assertThat(textsOf("#heading dd")).doesNotContain("3A.2");
     }
 
     @Test

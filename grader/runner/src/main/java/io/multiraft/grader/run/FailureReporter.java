@@ -125,7 +125,7 @@ final class FailureReporter {
             return Failure.Run.NONE;
         }
         RunOutcome.LastRun run = stopped.run();
-        TimelinePage.writeFromData(page, heading(test, failed, storyOf(run), null), timelineFileFor(trace));
+        TimelinePage.writeFromData(page, heading(test, failed, purpose, storyOf(run), null), timelineFileFor(trace));
         CodeOfPage.write(page, planned);
         return new Failure.Run(
                 run.micros(), run.events(), run.endedByEvent(), List.of(), null, null, relativePath(page), null);
@@ -168,7 +168,8 @@ final class FailureReporter {
             List<Text> storyOfPage = story.stream()
                     .map(line -> line.replace(original, Text.EMPTY))
                     .toList();
-            TimelinePage.writeFromData(page, heading(test, explained, storyOfPage, replay), timelineFileFor(trace));
+            TimelinePage.writeFromData(
+                    page, heading(test, explained, purpose, storyOfPage, replay), timelineFileFor(trace));
             CodeOfPage.write(page, planned);
         }
         Failure.Run run = new Failure.Run(
@@ -187,15 +188,19 @@ final class FailureReporter {
                 run);
     }
 
-    /** The heading of the page that shows a run. */
-    static TimelinePage.Heading heading(TestCase test, RunOutcome outcome, List<Text> story, String replay) {
+    /** The heading of the page that shows a run. It names the same rules as the report, and so none in a hunt. */
+    static TimelinePage.Heading heading(
+            TestCase test, RunOutcome outcome, Purpose purpose, List<Text> story, String replay) {
         Property property = outcome.property();
+        List<String> rules = property != null && purpose.namesPlaces()
+                ? describe(test, outcome, null, Failure.Run.NONE).brokenRules()
+                : List.of();
         return new TimelinePage.Heading(
                 !outcome.hasPassed(),
                 property == null ? null : property.name(),
                 property == null ? null : property.meaning(),
                 outcome.hasPassed() ? null : String.join("\n", FailureText.lines(outcome.facts())),
-                Evidence.of(outcome.finding()),
+                Evidence.of(outcome.finding(), rules),
                 property == null ? null : hint(test, outcome).shown(),
                 test.step(),
                 test.shownTitle(),

@@ -18,6 +18,7 @@ public final class Replay {
     public static final String NO_TIMEOUTS = Timeouts.NONE.jvmOption();
 
     private final PlannedTest planned;
+    private final Purpose purpose;
 
     /**
      * Plans the only test of {@code request}. This may grade earlier labs.
@@ -27,6 +28,7 @@ public final class Replay {
     public Replay(GradingRequest request) {
         planned = new TestPlanner(request, GradingProgress.NONE)
                 .plan(Iterables.getOnlyElement(request.selection().tests()));
+        purpose = request.purpose();
     }
 
     /** The replay of {@code test} for a learner who works in the folder {@code home}. */
@@ -86,7 +88,7 @@ public final class Replay {
         }
         List<Text> story = outcome.lastRun().map(FailureReporter::storyOf).orElse(List.of());
         TimelinePage.writeFromData(
-                page, FailureReporter.heading(planned.test(), outcome, story, replayCommand), timeline);
+                page, FailureReporter.heading(planned.test(), outcome, purpose, story, replayCommand), timeline);
         return true;
     }
 }
