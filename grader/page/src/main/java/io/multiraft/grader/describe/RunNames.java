@@ -62,10 +62,15 @@ public final class RunNames {
     /** A shorter encoding could be in an entry by chance. */
     private static final int MIN_SEARCHED_BYTES = 3;
 
-    /** A client with the highest sequence number that it has used. */
-    record Client(String name, long sequence, boolean isCoordinator) {}
+    /**
+     * A client with the highest sequence number that it has used.
+     *
+     * @param sharesName whether an earlier client ID has the same name, for example before a restart
+     */
+    record Client(String name, long sequence, boolean isCoordinator, boolean sharesName) {}
 
     private final Map<Long, Client> clients = new LinkedHashMap<>();
+    private final Map<String, Long> firstClientIds = new HashMap<>();
 
     /** For the first keys of the run, the ends of the values that were written to them. */
     private final SetMultimap<ByteString, ByteString> written = LinkedHashMultimap.create();
@@ -123,9 +128,10 @@ public final class RunNames {
         Optional<TxnRequest> transaction = TxnRequestText.requestIn(command);
         // a test can play several clients at one address
         String name = sender.text().equals("client") ? Text.format("page.client", clientId) : sender.text();
+        boolean sharesName = firstClientIds.computeIfAbsent(name, first -> clientId) != clientId;
         clients.merge(
                 clientId,
-                new Client(name, sequence, transaction.isPresent()),
+                new Client(name, sequence, transaction.isPresent(), sharesName),
                 (old, next) -> old.sequence > sequence ? old : next);
         remember(command);
         if (transaction.isPresent()) {

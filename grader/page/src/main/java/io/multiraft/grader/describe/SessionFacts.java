@@ -28,7 +28,10 @@ final class SessionFacts {
                 : FieldText.ofKey(session.key());
         String id = "session:" + bucket + ":"
                 + HexFormat.of().formatHex(session.key().toByteArray());
-        return Optional.of(new Fact(Fact.Kind.SESSION, id, bucket, Text.format("describe.session", owner)));
+        String words = client.filter(RunNames.Client::sharesName).isPresent()
+                ? Text.format("describe.further-session", owner)
+                : Text.format("describe.session", owner);
+        return Optional.of(new Fact(Fact.Kind.SESSION, id, bucket, words));
     }
 
     private static Optional<RunNames.Client> clientOf(StoredRecord session, RunNames names) {

@@ -99,6 +99,21 @@ class ServerFactsTest {
     }
 
     @Test
+    void aClientThatHasRestartedDoesNotSeemToHaveTwoSessionsForOneId() {
+        names.observe(
+                new Address("c1"),
+                KvRequest.newBuilder()
+                        .setClientId(78)
+                        .setSequence(1)
+                        .setCommand(PUT)
+                        .build());
+        store("sessions", "77", Keys.ofLong(3));
+        store("sessions", "78", Keys.ofLong(1));
+
+        assertThat(update()).containsExactly("stores session c1 #3", "stores session c1 #1 (another ID)");
+    }
+
+    @Test
     void aSequenceNumberIsNotGuessed() {
         store("sessions", "77", Keys.ofText("reply, then 3"));
 
