@@ -106,7 +106,7 @@ function rectangleBetween({ x, y }, to) {
 
 /** @param {SimNode} node */
 function hasLinksOutsideGroup(node) {
-  return !isInShardedSystem(node) || node.scripted || node.state.role === 'leader';
+  return !isInShardedSystem(node) || node.scripted || (node.up && node.state.role === 'leader');
 }
 
 /**

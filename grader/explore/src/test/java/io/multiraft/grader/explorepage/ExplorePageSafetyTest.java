@@ -251,6 +251,16 @@ class ExplorePageSafetyTest {
     }
 
     @Test
+    void aLeaderThatHasCrashedHasNoLinksOutsideItsGroup() throws Exception {
+        open("system sharded 1;join admin 1 2;run 1000;crash g1-1", 1280);
+        int afterCrash = tab.texts("path.link").size();
+
+        click(UNDO);
+
+        assertThat(tab.texts("path.link")).hasSizeGreaterThan(afterCrash);
+    }
+
+    @Test
     void theClientsCanBeReachedWhenAllKeysOfABucketAreShown() throws Exception {
         String puts = IntStream.range(0, 40)
                 .mapToObj(key -> ";put c1 k" + key + " v;run 100")
