@@ -33,21 +33,21 @@ public record PageLinks(Tab tab) {
         tab.open(page.toUri());
         JsonNode timeline = Json.parse(tab.text("#timeline"), JsonNode.class);
         JsonNode events = timeline.path("events");
-        JsonNode focus = events.path(timeline.path("focus").asInt());
+        int focus = timeline.path("focus").asInt();
         if (timeline.at("/story/mistake").isObject()) {
-            assertThat(focus.path("number")).isEqualTo(timeline.at("/story/mistake/event"));
+            assertThat(events.path(focus).path("number")).isEqualTo(timeline.at("/story/mistake/event"));
         }
         if (!tab.texts("body.empty").isEmpty()) {
             followCalls();
             return List.of();
         }
-        assertShows(focus, "the opened page");
+        assertShows(events, focus, "the opened page");
         List<String> labels = new ArrayList<>();
         for (JsonNode index : timeline.path("keyEvents")) {
             String button = "[data-marked='" + index + "']";
             JsonNode event = events.get(index.asInt());
             tab.click(button);
-            assertShows(event, button);
+            assertShows(events, index.asInt(), button);
             for (String link : visible("#code button.of-read, #panel .link")) {
                 String words = tab.text(link);
                 if (link.startsWith("#panel") || !labels.contains(words)) {
@@ -58,11 +58,11 @@ public record PageLinks(Tab tab) {
             }
             if (event.has("cause")) {
                 tab.click("#panel .steps button");
-                assertShows(events.get(event.path("cause").asInt()), "the cause of " + button);
+                assertShows(events, event.path("cause").asInt(), "the cause of " + button);
             }
         }
         tab.press("v");
-        assertShows(focus, "the key v");
+        assertShows(events, focus, "the key v");
         return labels.stream().filter(NUMBER.asPredicate()).toList();
     }
 
@@ -88,8 +88,12 @@ public record PageLinks(Tab tab) {
         }
     }
 
-    private void assertShows(JsonNode event, String link) throws IOException, InterruptedException {
-        assertThat(tab.text("#panel .when")).as(link).endsWith(", event " + event.path("number"));
+    /** In a test in which no time passes, all events have the same number, so the selected row is checked, too. */
+    private void assertShows(JsonNode events, int index, String link) throws IOException, InterruptedException {
+        assertThat(tab.text("#panel .when"))
+                .as(link)
+                .endsWith(", event " + events.get(index).path("number"));
+        tab.await(".event[aria-current][data-event='" + index + "']");
     }
 
     private List<String> visible(String selector) throws IOException, InterruptedException {

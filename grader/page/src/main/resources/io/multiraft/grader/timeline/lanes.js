@@ -427,7 +427,7 @@ export class Lanes {
     if (this.rowHeight >= 14) {
       content.push(svg('text', { class: 'time', x: 4, y: y + 4 }, time), this.#drawLabel(index, y));
     }
-    return svg('g', { class: classes.join(' '), 'data-event': index, onclick: () => this.actions.select(index) }, ...content);
+    return svg('g', { class: classes.join(' '), 'data-event': index, 'aria-current': index === this.selected, onclick: () => this.actions.select(index) }, ...content);
   }
 
   /** The labels have a column of their own, so that no arrow runs through them. */

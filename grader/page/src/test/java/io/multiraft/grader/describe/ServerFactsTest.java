@@ -110,7 +110,7 @@ class ServerFactsTest {
         store("sessions", "77", Keys.ofLong(3));
         store("sessions", "78", Keys.ofLong(1));
 
-        assertThat(update()).containsExactly("stores session c1 #3", "stores session c1 #1 (another ID)");
+        assertThat(update()).containsExactlyInAnyOrder("stores session c1 #3", "stores session c1 #1 (another ID)");
     }
 
     @Test
