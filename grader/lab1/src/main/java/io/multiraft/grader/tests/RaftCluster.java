@@ -4,8 +4,8 @@ package io.multiraft.grader.tests;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.harness.RaftHarness;
-import io.multiraft.grader.lab1.campaign.RaftDimensions;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -191,16 +191,16 @@ public class RaftCluster extends ServerGroup {
     public void expectFewRequestsWhileIdle() {
         awaitLeader();
         run(Duration.ofSeconds(2));
-        long limit = RaftDimensions.IDLE_REQUESTS_PER_SECOND;
+
         for (int node : reachable()) {
             long term = highestTerm();
             long before = requestsSentTo(node);
             run(Duration.ofSeconds(1));
             long count = requestsSentTo(node) - before;
             require(
-                    count <= limit || highestTerm() != term,
+                    highestTerm() != term || RaftLimits.IDLE_REQUESTS.admits("lab1.cost.idle-requests", count),
                     Property.RPC_BUDGET,
-                    Text.of("raft.no-rest", address(node), count, limit));
+                    Text.of("raft.no-rest", address(node), count, RaftLimits.IDLE_REQUESTS.value()));
         }
     }
 

@@ -15,6 +15,7 @@ import io.grpc.MethodDescriptor;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.RaftHarness;
@@ -27,6 +28,8 @@ import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.ServerRole;
+import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.RaftConfig;
@@ -53,8 +56,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -64,7 +67,7 @@ import java.util.stream.IntStream;
  */
 public final class RaftNodeUnderTest extends SystemUnderTest {
     /** 1B 7: how long a server may take to apply an entry that it could commit. */
-    public static final Duration APPLY_TIMEOUT = Duration.ofMillis(200);
+    public static final Duration APPLY_TIMEOUT = RaftLimits.timeOf(RaftLimits.APPLY_DELAY);
 
     private static final Address NODE = RaftHarness.address(1);
     private static final long REPLY_TIMEOUT_MICROS = 500_000;
@@ -177,12 +180,13 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                     .inTerm(term)
                     .entries(Arrays.copyOfRange(entries, start, end))
                     .after(start, prevLogTerm));
+            Text mustAppend = Text.of("raft.must-append");
             Text facts = Text.of("raft.rejected-entry", start + 1, "n" + leader, term);
-            require(reply.getSuccess(), Text.of("raft.must-append"), facts);
+            require(reply.getSuccess(), start == 0 ? mustAppend.breaking("1B.4") : mustAppend, facts);
         }
     }
 
-    /** A request has entries of one term, and keeps the limit of rule 1B.leader-sends. */
+    /** A request has entries of one term, and keeps the limit of rule 1B.16. */
     private static int endOfRequest(LogEntry[] entries, int start) {
         int end = start + 1;
         long bytes = entries[start].getSerializedSize();
@@ -274,14 +278,28 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * Waits for a vote request to {@code n<peer>} that belongs to the most recently awaited election or to a later one.
      */
     public Incoming<RequestVoteRequest> awaitVoteRequest(int peer) {
-        Supplier<Text> expected = () -> leaderTerm() > 0 && leaderTerm() >= electionTerm - 1
-                ? Text.of("raft.awaited-election-of-leader", electionTerm)
-                : Text.of("raft.awaited-election", electionTerm);
+        Text expected = Text.of("raft.awaited-election", electionTerm);
         Predicate<RequestVoteRequest> isCurrent = vote -> vote.getTerm() >= electionTerm;
-        Incoming<RequestVoteRequest> request =
-                await(peer, RaftServiceGrpc.getRequestVoteMethod(), isCurrent, VOTE_REQUEST_TIMEOUT_MICROS, expected);
+        Incoming<RequestVoteRequest> request = await(
+                peer,
+                RaftServiceGrpc.getRequestVoteMethod(),
+                isCurrent,
+                VOTE_REQUEST_TIMEOUT_MICROS,
+                expected,
+                this::ruleOfElection);
         electionTerm = request.request().getTerm();
         return request;
+    }
+
+    /** The rule that a node with this status has broken, if it has not asked for a vote in {@link #electionTerm}. */
+    private String ruleOfElection(StatusReply status) {
+        boolean hasLed = leaderTerm() > 0 && leaderTerm() >= electionTerm - 1;
+        if (status.getRole() == ServerRole.LEADER) {
+            return hasLed ? "1A.6" : "1A.12";
+        } else if (status.getRole() == ServerRole.CANDIDATE) {
+            return lastCandidateTerm > 0 && lastCandidateTerm < electionTerm ? "1A.3" : "1A.2";
+        }
+        return leaderTerm() > 0 ? "1A.13" : "1A.2";
     }
 
     /** The node receives the vote that it has requested. */
@@ -323,7 +341,12 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                 return electionTerm;
             }
         }
-        throw new Violation(Property.PROTOCOL, Text.of("raft.never-leads", members.size()));
+        throw new Violation(
+                Property.PROTOCOL,
+                monitor.narrow(
+                        NODE,
+                        Text.of("raft.never-leads", members.size()),
+                        status -> status.getRole() == ServerRole.LEADER ? "1A.12" : "1A.4"));
     }
 
     /** Whether the node has become the leader of {@code term} or a higher one, or does so within {@code timeout}. */
@@ -338,7 +361,13 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      */
     public Incoming<AppendEntriesRequest> awaitAppendEntries(
             int peer, Text description, Predicate<AppendEntriesRequest> filter) {
-        return await(peer, RaftServiceGrpc.getAppendEntriesMethod(), filter, 1_000_000, () -> description);
+        return await(
+                peer,
+                RaftServiceGrpc.getAppendEntriesMethod(),
+                filter,
+                1_000_000,
+                description,
+                status -> status.getRole() == ServerRole.CANDIDATE ? "1A.leader-election" : "1A.12");
     }
 
     /** Like {@link #awaitAppendEntries(int, Text, Predicate)}, with words that are not in the catalogue. */
@@ -378,7 +407,12 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     }
 
     private <Q> Incoming<Q> await(
-            int peer, MethodDescriptor<Q, ?> rpc, Predicate<Q> filter, long timeoutMicros, Supplier<Text> description) {
+            int peer,
+            MethodDescriptor<Q, ?> rpc,
+            Predicate<Q> filter,
+            long timeoutMicros,
+            Text description,
+            Function<StatusReply, String> rule) {
         List<Incoming<Q>> received = new ArrayList<>();
         Deque<Q> others = new ArrayDeque<>();
         Predicate<Q> recordingFilter = request -> {
@@ -399,17 +433,19 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
                             others.getLast()));
             throw new Violation(
                     Property.PROTOCOL,
-                    Text.of("raft.not-sent", timeoutMicros / 1_000, "n" + peer, description.get(), instead));
+                    Text.of(
+                            "raft.not-sent",
+                            timeoutMicros / 1_000,
+                            "n" + peer,
+                            monitor.narrow(NODE, description, rule),
+                            instead));
         }
         return received.get(0);
     }
 
     /** The node receives the reply that the follower's log matched and now has the entries of {@code request}. */
     public void receiveSuccess(Incoming<AppendEntriesRequest> request) {
-        long term = request.request().getTerm();
-        receiveReply(
-                request,
-                AppendEntriesReply.newBuilder().setTerm(term).setSuccess(true).build());
+        receiveReply(request, Replies.appendEntries(request.request().getTerm(), true));
     }
 
     /**
@@ -417,13 +453,7 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
      * {@code conflictTerm} and {@code conflictIndex} are both 0.
      */
     public void receiveRejection(Incoming<AppendEntriesRequest> request, long conflictTerm, long conflictIndex) {
-        receiveReply(
-                request,
-                AppendEntriesReply.newBuilder()
-                        .setTerm(request.request().getTerm())
-                        .setConflictTerm(conflictTerm)
-                        .setConflictIndex(conflictIndex)
-                        .build());
+        receiveReply(request, Replies.appendEntriesConflict(request.request().getTerm(), conflictTerm, conflictIndex));
     }
 
     /** The node receives {@code reply} to its request. */
@@ -503,19 +533,6 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
         return monitor.logHistory(NODE).rules(usual);
     }
 
-    /** The rules for a reply to a request of {@code term}. A node with a higher term has started a needless election. */
-    public static String[] rulesOfReply(long replyTerm, long term, String usual) {
-        if (replyTerm == term) {
-            return new String[] {usual};
-        }
-        return replyTerm < term ? new String[] {"1A.6", "1A.7"} : new String[] {"1A.11", usual};
-    }
-
-    /** The highest commit index that the latest leader has sent. */
-    public long announcedIndex() {
-        return monitor.announcedIndex();
-    }
-
     /** The highest term in which the node was leader. */
     public long leaderTerm() {
         return monitor.leaderTerm();
@@ -535,6 +552,11 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     /** Like {@link #require(boolean, Text, Text)}, for violations of another property than {@code PROTOCOL}. */
     public void require(boolean holds, Property property, Text rule, Text facts) {
         Violation.require(holds, property, () -> describeFailure(rule, facts));
+    }
+
+    /** The same if several rules can lead to the failure. {@code choice} picks one of them by the status of the node. */
+    public void require(boolean holds, Property property, Text rule, Text facts, Function<StatusReply, String> choice) {
+        Violation.require(holds, property, () -> monitor.narrow(NODE, describeFailure(rule, facts), choice));
     }
 
     /** The same for a mistake that only wastes work, see {@link Efficiency#require}. */

@@ -3,6 +3,7 @@ package io.multiraft.grader.tests;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.lab1.campaign.ReplicaGroup;
 import io.multiraft.grader.sim.Effect;
@@ -25,7 +26,7 @@ import java.util.stream.IntStream;
  */
 public class ServerGroup extends SystemUnderTest {
     /** Within this time a leader must be elected, or a command must be committed. */
-    static final long TIMEOUT_MICROS = 10_000_000;
+    static final long TIMEOUT_MICROS = RaftLimits.CATCH_UP.value();
 
     /** A leader is established if no election starts for this time, which is longer than a heartbeat interval. */
     private static final Duration STABLE_TIME = Duration.ofMillis(100);
@@ -132,6 +133,8 @@ public class ServerGroup extends SystemUnderTest {
     public void expectStableLeader(Duration time, Text why) {
         int leader = awaitLeader();
         long term = termLedBy(leader);
+        List<Long> requestsBefore =
+                IntStream.rangeClosed(1, size()).mapToObj(this::requestsSentTo).toList();
         run(time);
         require(
                 highestReachableTerm() == term,
@@ -148,7 +151,11 @@ public class ServerGroup extends SystemUnderTest {
             Text facts = replyTerm == 0
                     ? Text.of("raft.follower-silent", address(node), address(leader), term)
                     : Text.of("raft.follower-in-other-term", address(node), address(leader), term, replyTerm);
-            require(node == leader || replyTerm == term, Property.LIVENESS, facts);
+            boolean hasGotRequests = requestsSentTo(node) > requestsBefore.get(node - 1);
+            require(
+                    node == leader || replyTerm == term,
+                    Property.LIVENESS,
+                    facts.breaking(hasGotRequests ? "1A.7" : "1A.12"));
         }
     }
 

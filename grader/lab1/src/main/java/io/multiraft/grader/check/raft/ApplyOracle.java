@@ -48,9 +48,11 @@ final class ApplyOracle extends RaftOracle {
     private final Map<Address, String> ruleOfNextIndex = new HashMap<>();
 
     private final Simulation simulation;
+    private final ObservedGroup group;
     private int snapshotsInstalled;
 
-    ApplyOracle(Simulation simulation) {
+    ApplyOracle(Simulation simulation, ObservedGroup group) {
+        this.group = group;
         this.simulation = simulation;
     }
 
@@ -96,7 +98,7 @@ final class ApplyOracle extends RaftOracle {
             Violation.require(
                     !RaftHarness.WRONG_STATE.equals(detail),
                     Property.STATE_MACHINE_SAFETY,
-                    () -> Text.of("raft.wrong-state-installed", node, number));
+                    () -> wrongStateInstalled(node.address(), number));
             appliedIndex.put(node.address(), number);
             ruleOfNextIndex.put(node.address(), "1D.7");
             checkRestoredState(node.address(), true, number, detail);
@@ -123,8 +125,14 @@ final class ApplyOracle extends RaftOracle {
                 state.hash().equals(expected),
                 Property.STATE_MACHINE_SAFETY,
                 () -> state.isSnapshot()
-                        ? Text.of("raft.wrong-state-installed", state.node(), index)
+                        ? wrongStateInstalled(state.node(), index)
                         : Text.of("raft.wrong-state-loaded", state.node(), index));
+    }
+
+    /** A scripted leader sends the right records. In a real group, the sender can be at fault as well as the receiver. */
+    private Text wrongStateInstalled(Address node, long index) {
+        Text facts = Text.of("raft.wrong-state-installed", node, index);
+        return group.hasScriptedMembers() ? facts.breaking("1D.6", "1D.5") : facts.breaking("general.same-state");
     }
 
     /** The command that {@code slot} of the state machine in {@code RaftHarness} contains after {@code index}. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -55,6 +58,10 @@ final class CommitOracle extends RaftOracle {
     private final Simulation simulation;
     private final ObservedGroup group;
     private final LogMatchingOracle logs;
+    private final ReportedStatus status;
+
+    /** By leader: the followers that have replied to it, in any term and with any result. */
+    private final SetMultimap<Address, Address> repliers = HashMultimap.create();
     /** By term and follower: the highest index that the follower has confirmed to the leader of this term. */
     private final Map<Long, Map<Address, Long>> matchIndices = new HashMap<>();
 
@@ -71,7 +78,8 @@ final class CommitOracle extends RaftOracle {
     /** By term: the last entry that the leader of this term has committed. */
     private final TreeMap<Long, Commit> lastCommitOfTerm = new TreeMap<>();
 
-    CommitOracle(Simulation simulation, ObservedGroup group, LogMatchingOracle logs) {
+    CommitOracle(Simulation simulation, ObservedGroup group, LogMatchingOracle logs, ReportedStatus status) {
+        this.status = status;
         this.simulation = simulation;
         this.group = group;
         this.logs = logs;
@@ -85,6 +93,7 @@ final class CommitOracle extends RaftOracle {
 
     @Override
     void onDelivered(Message message, AppendEntriesRequest request, AppendEntriesReply reply) {
+        repliers.put(message.to(), message.from());
         if (reply.getSuccess() && reply.getTerm() == request.getTerm()) {
             recordMatch(message, request.getTerm(), request.getPrevLogIndex() + request.getEntriesCount());
         }
@@ -160,14 +169,15 @@ final class CommitOracle extends RaftOracle {
                 commit.term() >= leaderTerm || commit.entryTerm() == 0 || commit.entryTerm() == entryTerm,
                 Property.LEADER_COMPLETENESS,
                 () -> Text.of(
-                        "raft.leader-replaces-committed",
-                        message.from(),
-                        leaderTerm,
-                        entry(index, entryTerm),
-                        commit.leader(),
-                        entry(index, commit.entryTerm()),
-                        commit.term(),
-                        commit.event()));
+                                "raft.leader-replaces-committed",
+                                message.from(),
+                                leaderTerm,
+                                entry(index, entryTerm),
+                                commit.leader(),
+                                entry(index, commit.entryTerm()),
+                                commit.term(),
+                                commit.event())
+                        .breaking(group.logHistory(message.from()).rules("1B.1", "1B.leader-sends")));
     }
 
     /**
@@ -188,11 +198,12 @@ final class CommitOracle extends RaftOracle {
                             Text.list(holders),
                             Text.list(members.voters())))
                     .orElseGet(() -> Text.of(
-                            "raft.commit-without-majority",
-                            commit,
-                            Text.list(holders),
-                            group.size(),
-                            group.majority()));
+                                    "raft.commit-without-majority",
+                                    commit,
+                                    Text.list(holders),
+                                    group.size(),
+                                    group.majority())
+                            .breaking(rulesOfMajority(leader, holders)));
             throw new Violation(Property.LEADER_COMPLETENESS, alsoViolated, facts);
         }
         long entryTerm = logs.entryTermInLogOf(term, index).orElse(term);
@@ -202,6 +213,13 @@ final class CommitOracle extends RaftOracle {
             throw new Violation(Property.LEADER_COMPLETENESS, alsoViolated, facts);
         }
         recordCommits(leader, term, index);
+    }
+
+    /** A leader can only have misread replies if enough followers for a majority have sent it any. */
+    private String[] rulesOfMajority(Address leader, Set<Address> holders) {
+        return Sets.union(holders, repliers.get(leader)).size() >= group.majority()
+                ? new String[] {"1B.11", "1B.9"}
+                : new String[] {"1B.9"};
     }
 
     /** Whether the leader may commit an entry at {@code index} or after it. It need not apply or announce all at once. */
@@ -343,9 +361,12 @@ final class CommitOracle extends RaftOracle {
         return followers.of(node);
     }
 
-    /** What a follower may treat as committed. */
-    private String[] rulesOfFollower(Address node) {
-        return new String[] {"1B.6", simulation.node(node).incarnation() > 1 ? "1C.6" : "1B.7"};
+    /** Names the rule by which a follower may not apply {@code index}. */
+    private Text withRuleOfFollower(Text facts, Address node, long index) {
+        if (simulation.node(node).incarnation() > 1) {
+            return facts.breaking("1C.6", "1B.6");
+        }
+        return status.narrow(node, facts, reported -> reported.getCommitIndex() >= index ? "1B.6" : "1B.7");
     }
 
     private void checkApplied(Address node, long index) {
@@ -362,11 +383,17 @@ final class CommitOracle extends RaftOracle {
         Violation.require(
                 group.size() == 1,
                 Property.STATE_MACHINE_SAFETY,
-                () -> follower.leaderCommit < index
-                        ? Text.of("raft.applied-beyond-leader-commit", node, index, follower.leaderCommit)
-                                .breaking(rulesOfFollower(node))
-                        : Text.of("raft.applied-beyond-match", node, index, follower.leaderTerm, follower.matchedIndex)
-                                .breaking(rulesOfFollower(node)));
+                () -> withRuleOfFollower(
+                        follower.leaderCommit < index
+                                ? Text.of("raft.applied-beyond-leader-commit", node, index, follower.leaderCommit)
+                                : Text.of(
+                                        "raft.applied-beyond-match",
+                                        node,
+                                        index,
+                                        follower.leaderTerm,
+                                        follower.matchedIndex),
+                        node,
+                        index));
         if (index > committedIndex()) {
             recordCommits(node, term == null ? 0 : term, index);
         }

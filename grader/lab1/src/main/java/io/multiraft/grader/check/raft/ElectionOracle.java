@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.ServerRole;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import io.multiraft.raft.rpc.RequestVoteReply;
@@ -22,13 +25,18 @@ import java.util.function.Supplier;
 final class ElectionOracle extends RaftOracle {
 
     private final ObservedGroup group;
+    private final ReportedStatus status;
 
     /** By term: the first request of its leader. */
     private final Map<Long, Message> leaders = new HashMap<>();
 
     private final Map<Candidacy, Set<Address>> votes = new HashMap<>();
 
-    ElectionOracle(ObservedGroup group) {
+    /** The votes that each server has received, including duplicates and those of older terms. */
+    private final Multiset<Address> receivedVotes = HashMultiset.create();
+
+    ElectionOracle(ObservedGroup group, ReportedStatus status) {
+        this.status = status;
         this.group = group;
     }
 
@@ -40,6 +48,7 @@ final class ElectionOracle extends RaftOracle {
     @Override
     void onDelivered(Message message, RequestVoteRequest request, RequestVoteReply reply) {
         if (reply.getVoteGranted() && reply.getTerm() == request.getTerm()) {
+            receivedVotes.add(message.to());
             votes.computeIfAbsent(new Candidacy(message.to(), request.getTerm()), key -> new TreeSet<>())
                     .add(message.from());
         }
@@ -52,8 +61,8 @@ final class ElectionOracle extends RaftOracle {
         if (other != null && leader.equals(other.from())) {
             return;
         }
-        Supplier<Text> twoLeaders = () -> Text.of("raft.two-leaders", leader, term, other.from(), other.sentEvent())
-                .breaking(rulesOfLeadership(leader, term));
+        Supplier<Text> twoLeaders = () ->
+                withRule(Text.of("raft.two-leaders", leader, term, other.from(), other.sentEvent()), leader, term);
         Violation.require(other == null, Property.ELECTION_SAFETY, twoLeaders);
         Set<Address> voters = new TreeSet<>(votes.getOrDefault(new Candidacy(leader, term), Set.of()));
         voters.add(leader);
@@ -68,22 +77,20 @@ final class ElectionOracle extends RaftOracle {
                             "raft-optional.elected-by-others", leader, term, Text.list(voters), Text.list(entitled)));
         } else if (voters.size() < group.majority()) {
             Text facts = Text.of(
-                            "raft.leader-without-majority",
-                            leader,
-                            term,
-                            Text.list(voters),
-                            group.size(),
-                            group.majority())
-                    .breaking(rulesOfLeadership(leader, term));
-            throw new Violation(Property.ELECTION_SAFETY, Text.sentences(facts, earlierVotes(leader, term, voters)));
+                    "raft.leader-without-majority", leader, term, Text.list(voters), group.size(), group.majority());
+            throw new Violation(
+                    Property.ELECTION_SAFETY,
+                    Text.sentences(withRule(facts, leader, term), earlierVotes(leader, term, voters)));
         }
     }
 
-    /** A server that has not asked for votes in {@code term} has adopted that term without stepping down. */
-    private String[] rulesOfLeadership(Address leader, long term) {
-        return votes.containsKey(new Candidacy(leader, term))
-                ? new String[] {"1A.4", "1A.5"}
-                : new String[] {"1A.6", "1A.13"};
+    /** Names the rule by which {@code leader} may not lead {@code term}. Unless it was a candidate then, it leads an older term. */
+    private Text withRule(Text facts, Address leader, long term) {
+        if (!votes.containsKey(new Candidacy(leader, term))) {
+            return status.narrow(leader, facts, reported -> reported.getRole() == ServerRole.LEADER ? "1A.6" : "1A.13");
+        }
+        boolean mayHaveMiscounted = 1 + receivedVotes.count(leader) >= group.majority();
+        return mayHaveMiscounted ? facts.breaking("1A.5", "1A.4") : facts.breaking("1A.4");
     }
 
     /**

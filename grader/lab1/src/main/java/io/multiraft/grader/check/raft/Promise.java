@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.raft;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.check.Diagnosis.Action;
@@ -9,7 +8,6 @@ import io.multiraft.grader.check.Diagnosis.WrongAction;
 import io.multiraft.grader.check.HandledEvent;
 import io.multiraft.grader.check.Inspection;
 import io.multiraft.grader.harness.RaftHarness;
-import io.multiraft.grader.harness.RaftStatusTask;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.StatusReply;
@@ -26,7 +24,6 @@ import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.MemoryStorage;
 import io.multiraft.storage.MemoryStorage.Image;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -41,7 +38,6 @@ import java.util.stream.IntStream;
 record Promise(
         HandledEvent event, ByteString message, String candidate, long index, StatusReply status, Image storage) {
 
-    private static final NodeEvent STATUS = new NodeEvent.Task(-1, RaftStatusTask.NAME, ByteString.EMPTY);
     private static final String REQUEST_VOTE =
             RaftServiceGrpc.getRequestVoteMethod().getFullMethodName();
 
@@ -91,14 +87,9 @@ record Promise(
     private static Optional<Promise> of(
             HandledEvent event, ByteString message, String candidate, long index, long nowMicros)
             throws InvalidProtocolBufferException {
-        StatusReply status = statusIn(event.node().query(STATUS, nowMicros));
+        StatusReply status = ReportedStatus.in(event.node().query(ReportedStatus.TASK, nowMicros));
         return Optional.of(new Promise(
                 event, message, candidate, index, status, event.node().currentImage()));
-    }
-
-    private static StatusReply statusIn(List<NodeEffect> effects) throws InvalidProtocolBufferException {
-        return StatusReply.parseFrom(Iterables.getLast(Iterables.filter(effects, NodeEffect.TaskResult.class))
-                .result());
     }
 
     boolean isVote() {
@@ -112,7 +103,7 @@ record Promise(
                 && status.getLastIndex() == other.status.getLastIndex();
     }
 
-    WrongAction wrong(Text facts) {
+    private WrongAction wrong(Text facts) {
         return new WrongAction(event, Action.sending(message), facts);
     }
 
@@ -123,20 +114,64 @@ record Promise(
             NodeRuntime copy = new NodeRuntime(
                     node.address(), node.nodeFactory(), new MemoryStorage(storage), node.randomForCopy(0));
             copy.deliver(new NodeEvent.Start(), 0);
-            StatusReply restarted = statusIn(copy.deliver(STATUS, 0));
-            return (isVote() ? checkVote(copy, restarted.getTerm()) : checkLog(restarted.getLastIndex()))
+            StatusReply restarted = ReportedStatus.in(copy.deliver(ReportedStatus.TASK, 0));
+            return (isVote()
+                            ? checkVote(copy, restarted.getTerm()).map(this::withRuleOfVote)
+                            : checkLog(restarted.getLastIndex()))
                     .map(this::wrong);
         });
     }
 
+    /** The finding for a server whose log ends before the entries that it has confirmed, now or {@code earlier}. */
+    WrongAction lacksEntries(long earlier) {
+        long lastIndex = status.getLastIndex();
+        long confirmed = Math.max(earlier, index);
+        if (lastIndex < earlier) {
+            Text facts = Text.of("raft-mistake.removes-confirmed", event.node(), lastIndex, confirmed);
+            return wrong(facts.breaking(isOfSnapshot() ? "1D.7" : "1B.3"));
+        }
+        Text facts = Text.of("raft-mistake.confirms-missing", event.node(), lastIndex, confirmed);
+        return wrong(
+                isOfSnapshot()
+                        ? facts.breaking(hasInstalled() ? "1D.7" : "1D.5")
+                        : facts.breaking(prevIndex() > lastIndex ? "1B.2" : "1B.4"));
+    }
+
+    private boolean isOfSnapshot() {
+        return event.message()
+                .filter(request -> request.methodName().equals("InstallSnapshot"))
+                .isPresent();
+    }
+
+    private boolean hasInstalled() {
+        return event.effects().stream()
+                .anyMatch(effect -> effect instanceof NodeEffect.Report report
+                        && report.kind().equals("installed"));
+    }
+
+    private long prevIndex() {
+        return event.message()
+                .map(request -> request.parse(AppendEntriesRequest.parser()).getPrevLogIndex())
+                .orElse(0L);
+    }
+
     private Optional<Text> checkLog(long restoredIndex) {
         if (restoredIndex > status.getLastIndex()) {
-            return Optional.of(
-                    Text.of("raft-mistake.removal-not-restored", event.node(), status.getLastIndex(), restoredIndex));
+            Text facts =
+                    Text.of("raft-mistake.removal-not-restored", event.node(), status.getLastIndex(), restoredIndex);
+            return Optional.of(facts.breaking(isOfSnapshot() ? "1D.7" : "1C.4"));
         }
+        String ruleOfEntries = status.getFirstIndex() > 1 ? "1D.2" : "1C.3";
+        Text facts = Text.of("raft-mistake.entries-not-restored", event.node(), index, restoredIndex);
         return restoredIndex < index
-                ? Optional.of(Text.of("raft-mistake.entries-not-restored", event.node(), index, restoredIndex))
+                ? Optional.of(facts.breaking(isOfSnapshot() ? "1D.7" : ruleOfEntries))
                 : Optional.empty();
+    }
+
+    /** If the event has written nothing, the vote was not saved. Otherwise the write or the restart can be wrong. */
+    private Text withRuleOfVote(Text facts) {
+        boolean hasWritten = event.effects().stream().anyMatch(NodeEffect.Write.class::isInstance);
+        return hasWritten ? facts : facts.breaking("1C.1");
     }
 
     private Optional<Text> checkVote(NodeRuntime copy, long restoredTerm) throws InvalidProtocolBufferException {

@@ -13,7 +13,6 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Argument;
-import io.multiraft.grader.text.Text;
 import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.node.port.NodeEvent;
 import java.util.ArrayList;
@@ -69,11 +68,7 @@ public final class RaftAnalyzer implements RunAnalyzer {
         server.term = status.getTerm();
         server.confirmedIndex = Math.max(earlier, promise.index());
         if (server.missingEntry.isEmpty() && !promise.isVote() && status.getLastIndex() < server.confirmedIndex) {
-            String key = status.getLastIndex() < earlier
-                    ? "raft-mistake.removes-confirmed"
-                    : "raft-mistake.confirms-missing";
-            server.missingEntry = Optional.of(
-                    promise.wrong(Text.of(key, promise.event().node(), status.getLastIndex(), server.confirmedIndex)));
+            server.missingEntry = Optional.of(promise.lacksEntries(earlier));
         }
         // of a series of heartbeats, the first and the last one are enough
         int size = server.promises.size();

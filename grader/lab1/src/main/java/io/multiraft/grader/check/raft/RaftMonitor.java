@@ -8,6 +8,7 @@ import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.rpc.AppendEntriesReply;
@@ -18,6 +19,7 @@ import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -32,6 +34,7 @@ public final class RaftMonitor implements Observer {
 
     private final Simulation simulation;
     private final ObservedGroup group;
+    private final ReportedStatus status;
     private final CommitOracle commits;
     private final ApplyOracle applies;
     private final LogMatchingOracle logs;
@@ -56,17 +59,18 @@ public final class RaftMonitor implements Observer {
     public RaftMonitor(Simulation simulation, int members, boolean checkDurability) {
         this.simulation = simulation;
         group = new ObservedGroup(members);
+        status = new ReportedStatus(simulation, group);
         logs = new LogMatchingOracle(group);
         followerLogs = new FollowerLogOracle(group);
         acknowledgements = new AcknowledgementOracle(group, logs);
-        commits = new CommitOracle(simulation, group, logs);
-        applies = new ApplyOracle(simulation);
+        commits = new CommitOracle(simulation, group, logs, status);
+        applies = new ApplyOracle(simulation, group);
         recovery = new RecoveryOracle(acknowledgements, group);
         votes = new VoteOracle();
-        terms = new TermOracle(group);
+        terms = new TermOracle(group, status);
         snapshots = new SnapshotOracle(applies);
         Predicate<RaftOracle> isEnabled = oracle -> checkDurability || !(oracle instanceof RecoveryOracle);
-        elections = new ElectionOracle(group);
+        elections = new ElectionOracle(group, status);
         triggers = new RaftTriggerEvents(simulation, group);
         this.checkDurability = checkDurability;
         oracles = Stream.of(
@@ -163,6 +167,15 @@ public final class RaftMonitor implements Observer {
     /** What {@code server} has done to its log so far. */
     public LogHistory logHistory(Address server) {
         return group.logHistory(server);
+    }
+
+    /**
+     * Returns {@code finding} with only the rule that {@code choice} derives from the status of {@code server}. A rule of
+     * step 1B comes with that of the {@link #logHistory}. The finding stays as it is if it does not list the chosen rule, or if
+     * the server reports no status.
+     */
+    public Text narrow(Address server, Text finding, Function<StatusReply, String> choice) {
+        return status.narrow(server, finding, choice);
     }
 
     /** Number of snapshots that servers have installed. */

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 /** Checks the terms of all servers, and that stale requests are rejected. */
 final class TermOracle extends RaftOracle {
     private final ObservedGroup group;
+    private final ReportedStatus status;
     private final PerServer<Server> servers = new PerServer<>(Server::new);
 
     private static final class Server {
@@ -41,7 +42,8 @@ final class TermOracle extends RaftOracle {
     /** The leader of {@code term}, to which a server has replied in this term. */
     private record FollowedLeader(long term, String leader, long event) {}
 
-    TermOracle(ObservedGroup group) {
+    TermOracle(ObservedGroup group, ReportedStatus status) {
+        this.status = status;
         this.group = group;
     }
 
@@ -103,8 +105,10 @@ final class TermOracle extends RaftOracle {
 
     private void checkReply(Message message, long requestTerm, long replyTerm, boolean accepted) {
         recordTerm(message, replyTerm);
-        Supplier<Text> termNotAdopted =
-                () -> Text.of("raft.term-not-adopted", message.from(), message.methodName(), requestTerm, replyTerm);
+        Supplier<Text> termNotAdopted = () -> status.narrow(
+                message.from(),
+                Text.of("raft.term-not-adopted", message.from(), message.methodName(), requestTerm, replyTerm),
+                reported -> reported.getTerm() < requestTerm ? "1A.6" : "1A.7");
         Violation.require(replyTerm >= requestTerm, Property.MONOTONICITY, termNotAdopted);
         Supplier<Text> acceptsOlderTerm =
                 () -> Text.of("raft.accepts-older-term", message.from(), replyTerm, message.methodName(), requestTerm)
@@ -121,11 +125,14 @@ final class TermOracle extends RaftOracle {
             Text action = message.isReply()
                     ? Text.of("raft.replies-with-term", node, term)
                     : Text.of("raft.sends-in-term", node, message.methodName(), term);
+            String ruleOfMessage = message.isReply() ? "1A.7" : "1A.13";
             throw new Violation(
                     Property.MONOTONICITY,
                     last.senderIncarnation() == message.senderIncarnation()
-                            ? Text.of("raft.term-decreased", action, before, last.sentEvent())
-                                    .breaking("1A.8", message.isReply() ? "1A.7" : "1A.13")
+                            ? status.narrow(
+                                    node,
+                                    Text.of("raft.term-decreased", action, before, last.sentEvent()),
+                                    reported -> reported.getTerm() < before ? "1A.8" : ruleOfMessage)
                             : Text.of("raft.term-lost", action, before, last.sentEvent()));
         }
         server.lastMessage = message;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.campaign;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
 import io.multiraft.grader.sim.Schedule;
@@ -27,9 +28,9 @@ public final class LastingFaults {
     static final int MIN_SERVERS = 3;
 
     /** Longer than the heartbeat interval of any run, and well below its election timeout. */
-    private static final long SLOW_REPLY_MILLIS = 110;
+    private static final Limit SLOW_REPLY = new Limit("1B.9", 110, Limit.Unit.MILLIS);
 
-    private static final long SLOW_SYNC_MILLIS = 25;
+    private static final Limit SLOW_SYNC = new Limit("1B.9", 25, Limit.Unit.MILLIS);
 
     /** For so long before the lasting faults, one server misses entries. The majority may then need this server. */
     private static final long LAG_MICROS = 2_000_000;
@@ -135,9 +136,8 @@ public final class LastingFaults {
         List<String> all = names(split.group().servers());
         return switch (setback) {
             case SLOW_REPLIES ->
-                Effect.Delay.ofReplies(
-                        majority, majority, "AppendEntries", Integer.MAX_VALUE, SLOW_REPLY_MILLIS * FaultGenerator.MS);
-            case SLOW_DISKS -> new Effect.SlowDisk(majority, SLOW_SYNC_MILLIS * FaultGenerator.MS);
+                Effect.Delay.ofReplies(majority, majority, "AppendEntries", Integer.MAX_VALUE, SLOW_REPLY.value());
+            case SLOW_DISKS -> new Effect.SlowDisk(majority, SLOW_SYNC.value());
             case NO_MAJORITY -> Effect.Cut.oneWay(all, all);
         };
     }
@@ -169,8 +169,8 @@ public final class LastingFaults {
             return Text.of("raft.lasting.majority", failed, working);
         }
         return switch (setback.get()) {
-            case SLOW_REPLIES -> Text.of("raft.lasting.slow-replies", failed, working, SLOW_REPLY_MILLIS);
-            case SLOW_DISKS -> Text.of("raft.lasting.slow-disks", failed, working, SLOW_SYNC_MILLIS);
+            case SLOW_REPLIES -> Text.of("raft.lasting.slow-replies", failed, working, SLOW_REPLY.amount());
+            case SLOW_DISKS -> Text.of("raft.lasting.slow-disks", failed, working, SLOW_SYNC.amount());
             case NO_MAJORITY -> Text.of("raft.lasting.no-majority", failed);
         };
     }

@@ -5,6 +5,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
@@ -47,10 +48,10 @@ final class RaftBudgets implements Observer {
         for (Address server : group.servers()) {
             int count = requestsTo.count(server);
             Efficiency.require(
-                    count <= RaftDimensions.IDLE_REQUESTS_PER_SECOND
-                            || group.monitor().highestTerm() != term,
+                    group.monitor().highestTerm() != term
+                            || RaftLimits.IDLE_REQUESTS.admits("lab1.cost.idle-requests", count),
                     Property.RPC_BUDGET,
-                    () -> Text.of("raft.no-rest", server, count, RaftDimensions.IDLE_REQUESTS_PER_SECOND));
+                    () -> Text.of("raft.no-rest", server, count, RaftLimits.IDLE_REQUESTS.value()));
         }
         if (entriesPerCompaction > 0) {
             checkLogs(entriesPerCompaction, commandBytes);

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.multiraft.grader.campaign.Dimension;
 import io.multiraft.grader.campaign.Dimensions;
+import io.multiraft.grader.check.raft.RaftLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,10 +17,7 @@ import java.util.List;
  */
 public final class RaftDimensions {
     /** 1D 1: how many entries a server may keep although it was asked to compact them. */
-    public static final int TRAILING_ENTRIES = 16;
-
-    /** 1A 14: how many requests a server may send to each other server while there is nothing to replicate. */
-    public static final long IDLE_REQUESTS_PER_SECOND = 60;
+    public static final int TRAILING_ENTRIES = (int) RaftLimits.KEPT_ENTRIES.value();
 
     /** Numbers at which a byte, a varint, a decimal place, a short or an int rolls over. */
     public static final List<Long> BOUNDARIES =

@@ -80,6 +80,7 @@ final class InspectedServer implements Node {
     private long mustBeCompactedUpTo;
     private long bytesWritten;
     private int openSnapshots;
+    private boolean hasReads;
 
     /**
      * A server that has not started yet.
@@ -152,6 +153,7 @@ final class InspectedServer implements Node {
      * @param followUp creates a second read, which is started from within the callback if the first read succeeds
      */
     void addRead(ReadJudge.Read read, Optional<Supplier<ReadJudge.Read>> followUp) {
+        hasReads = true;
         reads.add(() -> requestReadIndex(read, followUp));
     }
 
@@ -230,6 +232,11 @@ final class InspectedServer implements Node {
         long taken = bytesWritten;
         bytesWritten = 0;
         return taken;
+    }
+
+    /** Whether the service has requested a read index. */
+    boolean hasReads() {
+        return hasReads;
     }
 
     /** Number of snapshots that are not closed. */

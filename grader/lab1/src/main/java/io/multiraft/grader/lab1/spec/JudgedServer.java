@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.LogHistory;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.check.raft.RelaxedWrites;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
@@ -23,8 +24,8 @@ public final class JudgedServer {
     /** One millisecond. All times are in microseconds. */
     static final long MILLI = 1_000;
 
-    /** Heartbeats and elections may be late by this much. */
-    static final long TOLERANCE = 25 * MILLI;
+    /** How long a server may take for what it must do at once. */
+    static final long TOLERANCE = RaftLimits.HEARTBEAT_DELAY.value();
 
     /**
      * How the server's reply to a request will be checked.
@@ -73,6 +74,11 @@ public final class JudgedServer {
     /** The server is about to handle a message, after which {@code rule} decides its role and its term. */
     void handlesMessageOf(String rule) {
         ruleOfMessage = Optional.of(rule);
+    }
+
+    /** Whether the server has ever had to remove entries after a conflict. */
+    boolean hasRemovedEntries() {
+        return hasRemovedEntries;
     }
 
     /** The status after the latest event has been checked. */

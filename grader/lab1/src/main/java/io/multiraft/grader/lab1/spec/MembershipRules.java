@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.JudgedServer.requireEfficiency;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.NEVER;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
 
 import com.google.common.collect.HashMultiset;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
@@ -37,7 +38,10 @@ import java.util.function.Supplier;
 /** The rules of step 1G for the server n1. The oracles check that it counts majorities among the right voters. */
 final class MembershipRules implements Observer {
     /** After this time, a leader must have stopped serving a server whose removal is committed. */
-    private static final long REMOVAL_GRACE_MICROS = 1_000_000;
+    private static final Limit REMOVAL_GRACE = new Limit("1G.5", 1, Limit.Unit.SECONDS);
+
+    /** In maximum election timeouts: how long a leader may stay after its own removal is committed. */
+    private static final Limit LEAVING_TIMEOUTS = new Limit("1G.9", 2);
 
     private final ScriptedServer n1;
 
@@ -127,10 +131,11 @@ final class MembershipRules implements Observer {
             require(
                     result != null && allowed.contains(result),
                     () -> Text.of(
-                            "raft-optional.wrong-change-result",
-                            name,
-                            String.valueOf(result),
-                            Text.join("text.join.or", allowed)));
+                                    "raft-optional.wrong-change-result",
+                                    name,
+                                    String.valueOf(result),
+                                    Text.join("text.join.or", allowed))
+                            .breaking(ruleOfRefusal(result, objections)));
             require(
                     !isStuck || n1.termAt(n1.log.size()) == n1.ledTerm || !n1.isLeader(),
                     Property.LIVENESS,
@@ -169,6 +174,14 @@ final class MembershipRules implements Observer {
                     ChangeResult.NOT_CAUGHT_UP, Text.of("raft-optional.learner-lags", change.server(), confirmed, due));
         }
         return objections;
+    }
+
+    /** The rule that a wrong refusal breaks: that of the reason which n1 had to give, or else that of the one which it gave. */
+    private static String ruleOfRefusal(ChangeResult result, Map<ChangeResult, Text> objections) {
+        return objections.values().stream()
+                .map(objection -> objection.rules().get(0))
+                .findFirst()
+                .orElse(result == ChangeResult.NOT_CAUGHT_UP ? "1G.8" : "1G.6");
     }
 
     // ---- messages ---------------------------------------------------------------------------------------------------
@@ -239,7 +252,7 @@ final class MembershipRules implements Observer {
     private void checkReceiver(Address follower) {
         sentAt.put(follower, n1.now());
         requireEfficiency(
-                n1.members().all().contains(follower) || !isSettledFor(REMOVAL_GRACE_MICROS),
+                n1.members().all().contains(follower) || !isSettledFor(REMOVAL_GRACE.value()),
                 Property.RPC_BUDGET,
                 () -> Text.of("raft-optional.removed-server-served", follower));
     }
@@ -247,14 +260,15 @@ final class MembershipRules implements Observer {
     // ---- state ------------------------------------------------------------------------------------------------------
 
     /** Checks that n1 reports the members of its log. */
-    void checkMembers(boolean hasRestarted) {
+    void checkMembers(boolean hasRestarted, boolean isAfterSnapshot) {
         Members expected = n1.members();
         Members reported = n1.reportedMembers().orElse(Members.initial(List.of()));
         require(
                 isSame(reported, expected),
                 () -> hasRestarted
                         ? Text.of("raft-optional.members-lost", describe(reported), describe(expected))
-                        : Text.of("raft-optional.wrong-members", describe(reported), describe(expected)));
+                        : Text.of("raft-optional.wrong-members", describe(reported), describe(expected))
+                                .breaking(isAfterSnapshot ? "1G.3" : "1G.1"));
     }
 
     /** Checks what is due by now. */
@@ -264,7 +278,7 @@ final class MembershipRules implements Observer {
             commitIndexAt.put(n1.now(), commitIndex);
         }
         require(
-                n1.isVoter() || !isSettledFor(2 * n1.maxTimeout + SLACK),
+                n1.isVoter() || !isSettledFor(LEAVING_TIMEOUTS.value() * n1.maxTimeout + SLACK),
                 Property.LIVENESS,
                 () -> Text.of("raft-optional.removed-leader-stays", n1.members().index()));
     }
@@ -309,7 +323,7 @@ final class MembershipRules implements Observer {
                 .count();
         requireEfficiency(
                 openSnapshots <= mayNeedOne
-                        || micros < REMOVAL_GRACE_MICROS + n1.maxTimeout
+                        || micros < REMOVAL_GRACE.value() + n1.maxTimeout
                         || !isSettledFor(micros - n1.heartbeat),
                 Property.SIZE_BUDGET,
                 () -> Text.of("raft-optional.snapshot-stays-open", openSnapshots, mayNeedOne));

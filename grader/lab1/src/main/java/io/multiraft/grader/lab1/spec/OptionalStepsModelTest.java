@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.raft.RaftMonitor;
@@ -116,7 +116,7 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
         run(MOMENT);
         preVote.checkTerm(transfer::hasRequested);
         if (hasChanges()) {
-            membership.checkMembers(next instanceof ScriptStep.Restart);
+            membership.checkMembers(next instanceof ScriptStep.Restart, requests.hasLastSentSnapshot());
         }
     }
 
@@ -269,9 +269,10 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
                 () -> requests.isAfterStaleTimeoutNow()
                         ? Text.of("raft-optional.stale-timeout-now-obeyed", term)
                         : Text.of(
-                                "raft-optional.election-without-pre-votes",
-                                term,
-                                Text.list(n1.members().voters())));
+                                        "raft-optional.election-without-pre-votes",
+                                        term,
+                                        Text.list(n1.members().voters()))
+                                .breaking(preVote.rulesOfEarlyElection()));
         boolean isMarked = request.getLeadershipTransfer();
         require(
                 isMarked == isRequested,

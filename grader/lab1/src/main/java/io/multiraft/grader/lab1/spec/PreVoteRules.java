@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.NEVER;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.sim.Message;
@@ -32,6 +33,11 @@ final class PreVoteRules implements Observer {
     /** A pre-vote for {@code term} that n1 has received, in reply to the request that it sent at {@code askedAt}. */
     private record Grant(Address voter, long term, long askedAt) {}
 
+    private static final Limit ELECTION_DELAY = new Limit("1E.2", 25, Limit.Unit.MILLIS);
+
+    /** In maximum election timeouts: how long a leader may stay without replies from a majority. */
+    private static final Limit QUORUM_TIMEOUTS = new Limit("1E.6", 3);
+
     private final ScriptedServer n1;
     private final List<Grant> grants = new ArrayList<>();
     private final Map<Address, Long> lastAskedAt = new HashMap<>();
@@ -49,6 +55,11 @@ final class PreVoteRules implements Observer {
     private long campaignedAt = NEVER;
     private boolean hasGrantedPreVote;
 
+    /** When n1 last answered a PreVote, and when it last received a reply to one of its own. */
+    private long answeredAt = NEVER;
+
+    private long replyReceivedAt = NEVER;
+
     /** The term for which n1 has the pre-votes of a majority, and when it must have started that election. */
     private long supportedTerm;
 
@@ -65,6 +76,11 @@ final class PreVoteRules implements Observer {
     /** Whether n1 has the pre-votes that it needs to start the election of {@code term}. */
     boolean isSupported(long term) {
         return term == supportedTerm || n1.isSoleVoter();
+    }
+
+    /** The rules that an election without enough pre-votes breaks: a reply has started it, or else the timer. */
+    String[] rulesOfEarlyElection() {
+        return n1.rulesAboutMajority(n1.now() - replyReceivedAt <= SLACK ? "1E.2" : "1E.1");
     }
 
     /** The term of n1's latest election in which it has asked for votes. */
@@ -101,10 +117,11 @@ final class PreVoteRules implements Observer {
         boolean isUpToDate = request.getLastLogIndex() >= before.lastIndex();
         long quietSince = Math.max(Math.max(leaderAnsweredAt, n1.bootedAt), Math.max(n1.roleChangedAt, votedAt));
         boolean hasNoLeader = before.role() != Role.LEADER && sentAt - quietSince > n1.maxTimeout;
-        boolean involvesNonVoter = !n1.isVoter() || !n1.members().voters().contains(new Address(candidate));
+
         if (ballot == Script.Ballot.PRE_VOTE) {
             checkPreVoteReply(request, reply, before, isUpToDate);
             hasGrantedPreVote |= isGranted;
+            answeredAt = n1.now();
         } else if (isGranted) {
             require(
                     isUpToDate,
@@ -126,7 +143,7 @@ final class PreVoteRules implements Observer {
                 || (ballot == Script.Ballot.VOTE && term == before.term() && term > Math.max(usedTerm, n1.ledTerm));
         boolean mustGrant = isUpToDate && isFree && (hasNoLeader || ballot == Script.Ballot.VOTE_FOR_TRANSFER);
         require(isGranted || !mustGrant || n1.isSoleVoter(), () -> {
-            if (involvesNonVoter) {
+            if (n1.involvesNonVoter(new Address(candidate))) {
                 return Text.of(
                         "raft-optional.non-voter-rejected",
                         candidate,
@@ -230,6 +247,7 @@ final class PreVoteRules implements Observer {
                 || !message.methodName().equals("PreVote")) {
             return;
         }
+        replyReceivedAt = n1.now();
         long term = message.request().parse(RequestVoteRequest.parser()).getTerm();
         if (!message.parse(RequestVoteReply.parser()).getVoteGranted()) {
             return;
@@ -241,7 +259,7 @@ final class PreVoteRules implements Observer {
             supportedTerm = term;
         }
         if (term == n1.status().term() + 1 && isMajority(term, grant -> isCurrent(grant.voter(), grant.askedAt()))) {
-            electionDueAt = OptionalLong.of(n1.now() + SLACK);
+            electionDueAt = OptionalLong.of(n1.now() + ELECTION_DELAY.value());
         }
     }
 
@@ -264,7 +282,10 @@ final class PreVoteRules implements Observer {
     void checkTerm(LongPredicate isRequested) {
         long term = n1.status().term();
         boolean hasReason = isSupported(term) || isRequested.test(term) || term == n1.ledTerm || term == electionTerm;
-        require(term <= knownTerm || hasReason, () -> Text.of("raft-optional.term-raised", term, knownTerm));
+        require(
+                term <= knownTerm || hasReason,
+                () -> Text.of("raft-optional.term-raised", term, knownTerm)
+                        .breaking(n1.ledTerm > 0 && term == n1.ledTerm + 1 ? "1E.6" : "1E.1"));
         knownTerm = Math.max(knownTerm, term);
     }
 
@@ -290,19 +311,21 @@ final class PreVoteRules implements Observer {
                 Property.LIVENESS,
                 () -> n1.members().index() == 0
                         ? Text.of("raft-optional.no-pre-vote", millis, n1.maxTimeout / 1_000)
+                                .breaking(answeredAt > since ? new String[] {"1E.3", "1E.1"} : new String[] {"1E.1"})
                         : Text.of(
                                 "raft-optional.needed-server-waits",
                                 millis,
                                 Text.list(n1.members().voters())));
-        long limit = 3 * n1.maxTimeout;
+        long limit = QUORUM_TIMEOUTS.value() * n1.maxTimeout;
         require(
                 !n1.isLeader() || n1.now() - n1.membersChangedAt <= limit || hasHeardFromMajority(n1.members(), limit),
                 Property.LIVENESS,
                 () -> Text.of(
-                        "raft-optional.leader-without-quorum",
-                        n1.ledTerm,
-                        limit / 1_000,
-                        Text.list(n1.members().voters())));
+                                "raft-optional.leader-without-quorum",
+                                n1.ledTerm,
+                                limit / 1_000,
+                                Text.list(n1.members().voters()))
+                        .breaking(n1.rulesAboutMajority("1E.6")));
     }
 
     /** Whether check-quorum can explain that n1 has just stepped down. */

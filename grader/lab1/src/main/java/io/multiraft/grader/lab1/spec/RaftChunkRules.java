@@ -43,6 +43,7 @@ final class RaftChunkRules {
     private long newestTerm;
     private long nextOffset;
     private long installedIndex;
+    private boolean hasCrashedWithChunks;
 
     /** The committed entries that are covered by the snapshot of the next incoming chunk. */
     private LogModel committedLog = LogModel.EMPTY;
@@ -54,6 +55,7 @@ final class RaftChunkRules {
     }
 
     void onCrash() {
+        hasCrashedWithChunks |= previous != null;
         previous = null;
     }
 
@@ -120,7 +122,10 @@ final class RaftChunkRules {
             require(
                     hasEntries || arrived >= transfer.size,
                     () -> Text.of("raft-spec.done-without-snapshot", index, arrived)
-                            .breaking(rulesOf(chunk)));
+                            .breaking(
+                                    index <= n1.log().lastIndex()
+                                            ? new String[] {"1D.4", "1D.5"}
+                                            : rulesOfCollecting()));
             install(chunk, hasEntries);
         } else {
             long asked = reply.getNextOffset();
@@ -144,10 +149,12 @@ final class RaftChunkRules {
 
     /** The rules that decide the reply to {@code chunk}. */
     private String[] rulesOf(InstallSnapshotRequest chunk) {
-        if (chunk.getLastIncludedIndex() <= n1.commitIndex()) {
-            return new String[] {"1D.4"};
-        }
-        return new String[] {"1D.5", transfers.size() > 1 || previous == null ? "1D.6" : "1D.4"};
+        return chunk.getLastIncludedIndex() <= n1.commitIndex() ? new String[] {"1D.4"} : rulesOfCollecting();
+    }
+
+    /** The rules that decide which records the server has. It can only mix snapshots if it has had chunks of another transfer. */
+    String[] rulesOfCollecting() {
+        return transfers.size() > 1 || hasCrashedWithChunks ? new String[] {"1D.6", "1D.5"} : new String[] {"1D.5"};
     }
 
     /** Whether this is the chunk that the server needs, and nothing has happened for which it may have changed its mind. */

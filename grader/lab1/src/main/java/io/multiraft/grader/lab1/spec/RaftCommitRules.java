@@ -5,7 +5,9 @@ import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
@@ -15,6 +17,8 @@ import java.util.function.Supplier;
 
 /** The rules for which entries the server may commit, and how it must apply them. */
 final class RaftCommitRules {
+    private static final Limit APPLY_INTERVALS = new Limit("1B.7", 4);
+
     private final JudgedServer n1;
     private final RaftLeaderRules leaderRules;
 
@@ -49,7 +53,7 @@ final class RaftCommitRules {
     RaftCommitRules(JudgedServer n1, RaftLeaderRules leaderRules) {
         this.n1 = n1;
         this.leaderRules = leaderRules;
-        this.applyDelay = Math.max(200 * MILLI, 4 * n1.heartbeatInterval());
+        this.applyDelay = Math.max(RaftLimits.APPLY_DELAY.value(), APPLY_INTERVALS.value() * n1.heartbeatInterval());
     }
 
     void onCrash() {
@@ -83,9 +87,16 @@ final class RaftCommitRules {
         }
     }
 
-    /** A damaged state machine is the cause of whatever else looks wrong in the same event. */
-    void checkStateMachine() {
-        Optional<Text> mistake = n1.server().mistake();
+    /**
+     * Checks that the server has not damaged its state machine. This comes first, because such damage is the cause of whatever
+     * else looks wrong in the same event.
+     *
+     * @param rulesOfChunks the rules that a snapshot with the wrong records breaks
+     */
+    void checkStateMachine(String[] rulesOfChunks) {
+        Optional<Text> mistake = n1.server()
+                .mistake()
+                .map(facts -> facts.rules().contains("1D.6") ? facts.breaking(rulesOfChunks) : facts);
         require(mistake.isEmpty(), Property.STATE_MACHINE_SAFETY, mistake::orElseThrow);
     }
 
@@ -121,9 +132,10 @@ final class RaftCommitRules {
         long followers = leaderRules.matchIndices().stream()
                 .filter(match -> match >= index)
                 .count();
-        return index <= n1.log().lastIndex() && 1 + followers >= n1.majority()
-                ? new String[] {"1B.10"}
-                : new String[] {"1B.9", "1B.11"};
+        if (index <= n1.log().lastIndex() && 1 + followers >= n1.majority()) {
+            return new String[] {"1B.10"};
+        }
+        return leaderRules.hasRepliesOfMajority() ? new String[] {"1B.11", "1B.9"} : new String[] {"1B.9"};
     }
 
     private String ruleOfChunkOr(String ofChunk, String usual) {
@@ -163,8 +175,11 @@ final class RaftCommitRules {
                     Text.of("raft-spec.applies-late", dueIndex, waited / MILLI, applyDelay / MILLI, applied, n1.role());
             if (commitIndex >= dueIndex) {
                 return facts.breaking("1B.7");
+            } else if (n1.role() != Role.LEADER) {
+                return facts.breaking("1B.6");
             }
-            return n1.role() == Role.LEADER ? facts.breaking("1B.9", "1B.11") : facts.breaking("1B.6");
+            boolean waitsAtOlderEntry = !n1.log().matches(commitIndex + 1, n1.term());
+            return waitsAtOlderEntry ? facts.breaking("1B.10", "1B.9") : facts.breaking("1B.9", "1B.11");
         });
     }
 }

@@ -40,6 +40,9 @@ final class RaftElectionRules {
     private final long electionTimeoutMax;
     private final Set<Long> termsAsCandidate = new HashSet<>();
     private final Set<String> votes = new HashSet<>();
+    /** The votes of peers that the server has received, including duplicates and those of older terms. */
+    private int receivedVotes;
+
     private final Set<String> refusals = new HashSet<>();
 
     /** The leaders that the server has known, by term. It may count one as its vote, and remember it after a restart. */
@@ -152,8 +155,10 @@ final class RaftElectionRules {
             resetElectionTimer("1A.1");
         }
         if (n1.role() == Role.CANDIDATE && status.role() == Role.LEADER && status.term() == n1.term()) {
-            Supplier<Text> leaderWithoutMajority = () ->
-                    Text.of("raft-spec.leader-without-majority", n1.term(), votes.size(), groupSize, n1.majority());
+            Supplier<Text> leaderWithoutMajority = () -> Text.of(
+                            "raft-spec.leader-without-majority", n1.term(), votes.size(), groupSize, n1.majority())
+                    .breaking(
+                            1 + receivedVotes >= n1.majority() ? new String[] {"1A.5", "1A.4"} : new String[] {"1A.4"});
             require(votes.size() >= n1.majority(), Property.ELECTION_SAFETY, leaderWithoutMajority);
             n1.become(n1.state().as(Role.LEADER, Optional.of("n1")));
             leaderRules.onElected();
@@ -258,17 +263,19 @@ final class RaftElectionRules {
         if (n1.role() != Role.LEADER) {
             long waited = (now - mayResetAt) / MILLI;
             Supplier<Text> facts = () -> Text.of("raft-spec.election-overdue", waited, electionTimeoutMax / MILLI)
-                    .breaking(ruleOfElection(), receivedAt > mayResetAt ? "1A.11" : "1A.1");
+                    .breaking(rulesOfLateElection());
             require(now <= mayResetAt + electionTimeoutMax + tick, Property.LIVENESS, facts);
         }
     }
 
-    /** The rule by which the server must start its next election. */
-    private String ruleOfElection() {
-        if (n1.role() == Role.CANDIDATE) {
-            return "1A.3";
+    /** An election that is late cannot be told from one that never starts, so there are two rules. */
+    private String[] rulesOfLateElection() {
+        if (n1.role() == Role.FOLLOWER && ruleOfReset.equals("1A.13")) {
+            return new String[] {"1A.13", "1A.1"};
+        } else if (receivedAt > mayResetAt) {
+            return new String[] {"1A.11", "1A.1"};
         }
-        return ruleOfReset.equals("1A.13") ? "1A.13" : "1A.2";
+        return new String[] {"1A.1", n1.role() == Role.CANDIDATE ? "1A.3" : "1A.2"};
     }
 
     // ==== Votes ======================================================================================================
@@ -376,6 +383,7 @@ final class RaftElectionRules {
 
     void receiveVote(String voter, long term, RequestVoteReply reply) {
         adoptTerm(reply.getTerm());
+        receivedVotes += reply.getVoteGranted() ? 1 : 0;
         if (reply.getVoteGranted() && term == n1.term() && n1.role() == Role.CANDIDATE) {
             countVote(voter);
         } else if (!reply.getVoteGranted() && reply.getTerm() == n1.term()) {
@@ -393,7 +401,10 @@ final class RaftElectionRules {
             long term = request.getLastLogTerm();
             Supplier<Text> facts =
                     () -> Text.of("raft-spec.wrong-last-entry", n1.log().describeEnd(), index, term)
-                            .breaking(n1.logHistory().rules("1B.1", "1B.3"));
+                            .breaking(
+                                    n1.hasRemovedEntries()
+                                            ? n1.logHistory().rules("1B.3", "1B.1")
+                                            : n1.logHistory().rules("1B.1"));
             require(index == n1.log().lastIndex() && term == n1.log().lastTerm(), facts);
         }
     }

@@ -7,6 +7,7 @@ import static io.multiraft.grader.lab1.spec.JudgedServer.requireEfficiency;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.lab1.spec.RaftStep.CommandSize;
 import io.multiraft.grader.lab1.spec.RaftStep.Wait;
 import io.multiraft.grader.spec.Pick;
@@ -31,14 +32,11 @@ record RaftFinalChecks(
         List<ScriptedRaftPeer> peers,
         ScriptedRaftLeaders leaders,
         ScriptedRaftFollowers scriptedFollowers) {
-    private static final long RECOVERY_SECONDS = 10;
+    private static final long RECOVERY_SECONDS = RaftLimits.CATCH_UP.amount();
     private static final long RECOVERY_TIMEOUT = RECOVERY_SECONDS * 1_000 * MILLI;
 
     /** How long the test waits for a leader to start sending a snapshot to a follower that needs one. */
     private static final long SNAPSHOT_START_TIMEOUT = 200 * MILLI;
-
-    /** How long a server may keep a snapshot open that it does not need any more. */
-    private static final long CLEANUP_TIMEOUT = 1_100 * MILLI;
 
     /** In microseconds; shorter than the time until a reply arrives. */
     private static final long READ_INTERVAL = 300;
@@ -219,9 +217,14 @@ record RaftFinalChecks(
 
     /** A server must soon close all snapshots when it does not send them any more. */
     private void expectSnapshotsClosed(Text reason) {
-        test.runUntil(CLEANUP_TIMEOUT, () -> n1.server().openSnapshots() == 0);
+        long start = n1.nowMicros();
+        test.runUntil(RaftLimits.SNAPSHOT_CLOSING.value(), () -> n1.server().openSnapshots() == 0);
         int open = n1.server().openSnapshots();
-        Supplier<Text> facts = () -> Text.of("raft-spec.snapshots-open", reason, CLEANUP_TIMEOUT / MILLI, open);
-        requireEfficiency(open == 0, Property.SIZE_BUDGET, facts);
+        Supplier<Text> facts =
+                () -> Text.of("raft-spec.snapshots-open", reason, RaftLimits.SNAPSHOT_CLOSING.amount(), open);
+        requireEfficiency(
+                open == 0 && RaftLimits.SNAPSHOT_CLOSING.admits("lab1.cost.open-snapshot", n1.nowMicros() - start),
+                Property.SIZE_BUDGET,
+                facts);
     }
 }

@@ -131,7 +131,7 @@ final class RaftJudge implements Observer {
         RaftStatus status = current.get();
         onStatus.accept(status);
         electionRules.checkStatus(status);
-        commitRules.checkStateMachine();
+        commitRules.checkStateMachine(chunkRules.rulesOfCollecting());
         logRules.checkStatus(status, chunkRules.installedIndex());
         commitRules.checkCommitIndex(status);
         commitRules.checkApplied(status);
@@ -180,8 +180,12 @@ final class RaftJudge implements Observer {
                 AppendEntriesReply reply = message.parse(AppendEntriesReply.parser());
                 AppendEntriesRequest request = message.request().parse(AppendEntriesRequest.parser());
                 electionRules.adoptTerm(reply.getTerm());
-                if (leaderRules.acceptReply(message, request.getTerm()) && reply.getSuccess()) {
-                    leaderRules.recordMatch(sender, request.getPrevLogIndex() + request.getEntriesCount());
+                if (leaderRules.acceptReply(message, request.getTerm())) {
+                    if (reply.getSuccess()) {
+                        leaderRules.recordMatch(sender, request.getPrevLogIndex() + request.getEntriesCount());
+                    } else {
+                        leaderRules.recordRejection(sender);
+                    }
                 }
             }
             default ->

@@ -2,12 +2,13 @@
 package io.multiraft.grader.lab1.spec;
 
 import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
-import static io.multiraft.grader.lab1.spec.JudgedServer.TOLERANCE;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.JudgedServer.requireEfficiency;
 import static io.multiraft.grader.lab1.spec.JudgedServer.violation;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.Role;
@@ -25,6 +26,8 @@ import java.util.stream.IntStream;
 
 /** The rules for what a leader sends: heartbeats and entries. Tracks what its followers have acknowledged. */
 final class RaftLeaderRules {
+    private static final Limit QUORUM_INTERVALS = new Limit("1A.13", 2);
+
     private final JudgedServer n1;
 
     /** A leader may step down unless a majority has answered requests that are younger than this. */
@@ -45,11 +48,17 @@ final class RaftLeaderRules {
     private final Map<String, Long> lastReachedAt = new HashMap<>();
     private final Map<String, Long> lastRequestAt = new HashMap<>();
 
+    /** The followers that have replied to the server, in any term and with any result. */
+    private final Set<String> repliers = new HashSet<>();
+
+    /** The followers whose latest reply to an AppendEntries of the current term is a rejection. */
+    private final Set<String> rejecting = new HashSet<>();
+
     private long electedAt;
 
     RaftLeaderRules(JudgedServer n1) {
         this.n1 = n1;
-        this.quorumTimeout = 2 * n1.heartbeatInterval();
+        this.quorumTimeout = QUORUM_INTERVALS.value() * n1.heartbeatInterval();
     }
 
     void onElected() {
@@ -57,6 +66,7 @@ final class RaftLeaderRules {
         electedAt = n1.nowMicros();
         matchIndex.clear();
         lastMatchAt.clear();
+        rejecting.clear();
         for (String peer : n1.peers()) {
             matchIndex.put(peer, 0L);
             lastReachedAt.put(peer, n1.nowMicros());
@@ -83,6 +93,7 @@ final class RaftLeaderRules {
      * shows only that the follower could be reached when the request was sent.
      */
     boolean acceptReply(Message reply, long term) {
+        repliers.add(reply.from().text());
         boolean isCurrent = term == n1.term() && n1.role() == Role.LEADER;
         if (isCurrent) {
             lastReachedAt.merge(reply.from().text(), reply.request().sentMicros(), Math::max);
@@ -90,7 +101,17 @@ final class RaftLeaderRules {
         return isCurrent;
     }
 
+    /** Whether so many followers have replied that the server can have mistaken them for a majority. */
+    boolean hasRepliesOfMajority() {
+        return 1 + repliers.size() >= n1.majority();
+    }
+
+    void recordRejection(String follower) {
+        rejecting.add(follower);
+    }
+
     void recordMatch(String follower, long index) {
+        rejecting.remove(follower);
         if (lastMatchAt.getOrDefault(follower, -1L) < n1.nowMicros()) {
             lastMatchAt.put(follower, n1.nowMicros());
             matchIndexBefore.put(follower, matchIndex.get(follower));
@@ -116,7 +137,7 @@ final class RaftLeaderRules {
 
     void checkHeartbeats() {
         for (String peer : n1.peers()) {
-            long dueAt = lastRequestAt.get(peer) + n1.heartbeatInterval() + TOLERANCE;
+            long dueAt = lastRequestAt.get(peer) + n1.heartbeatInterval() + RaftLimits.HEARTBEAT_DELAY.value();
             long since = Math.max(lastRequestAt.get(peer), electedAt);
             require(
                     n1.nowMicros() <= dueAt,
@@ -131,15 +152,18 @@ final class RaftLeaderRules {
         }
     }
 
-    boolean isFromCurrentLeader(long term, String rpc) {
-        Supplier<Text> facts = () -> Text.of("raft-spec.sends-without-leadership", rpc, term)
-                .breaking(termsAsLeader.isEmpty() ? "1A.4" : "1A.13", "1B.8");
-        require(termsAsLeader.contains(term), Property.ELECTION_SAFETY, facts);
+    /** Checks that the server has led {@code term}, and returns whether it still does. */
+    boolean isFromCurrentLeader(long term, String rpc, boolean hasEntries) {
+        require(termsAsLeader.contains(term), Property.ELECTION_SAFETY, () -> {
+            Text facts = Text.of("raft-spec.sends-without-leadership", rpc, term);
+            String ruleOfRole = termsAsLeader.isEmpty() ? "1A.4" : "1A.13";
+            return hasEntries ? facts.breaking("1B.8", ruleOfRole) : facts.breaking(ruleOfRole);
+        });
         return term == n1.term() && n1.role() == Role.LEADER;
     }
 
     void checkSentAppendEntries(String follower, AppendEntriesRequest request) {
-        if (!isFromCurrentLeader(request.getTerm(), "AppendEntries")) {
+        if (!isFromCurrentLeader(request.getTerm(), "AppendEntries", request.getEntriesCount() > 0)) {
             return;
         }
         require(matchIndex.containsKey(follower), () -> Text.of("raft-spec.not-a-follower", follower));
@@ -207,7 +231,11 @@ final class RaftLeaderRules {
         boolean hasJustAcknowledged = lastMatchAt.getOrDefault(follower, -1L) == n1.nowMicros();
         long acknowledged = hasJustAcknowledged ? matchIndexBefore.get(follower) : matchIndex.get(follower);
         Supplier<Text> facts = () -> Text.of(
-                "raft-spec.resends-acknowledged", follower, n1.log().describeEntries(prev + 1, last), acknowledged);
+                        "raft-spec.resends-acknowledged",
+                        follower,
+                        n1.log().describeEntries(prev + 1, last),
+                        acknowledged)
+                .breaking(rejecting.contains(follower) ? new String[] {"1B.15"} : new String[] {"1B.11", "1B.15"});
         requireEfficiency(last == prev || prev >= acknowledged, Property.RPC_BUDGET, facts);
     }
 }

@@ -7,6 +7,7 @@ import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.JudgedServer.requireEfficiency;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.raft.LogHistory;
 import io.multiraft.grader.lab1.spec.InspectedServer.Proposed;
@@ -28,11 +29,10 @@ import java.util.function.Supplier;
 
 /** The rules for the server's own log: proposals, incoming AppendEntries, compaction, and the bytes that it writes. */
 final class RaftLogRules {
-    /** A server may write this many bytes in addition to twice the size of its new entries. */
-    private static final long WRITE_ALLOWANCE = 4_000;
-
-    /** And this many for the key of each new entry. */
-    private static final long KEY_ALLOWANCE = 100;
+    // An event may write a multiple of its new entries, some bytes for the key of each, and some bytes for other state.
+    private static final Limit WRITE_FACTOR = new Limit("1C.7", 2);
+    private static final Limit KEY_BYTES = new Limit("1C.7", 100);
+    private static final Limit OTHER_BYTES = new Limit("1C.7", 4_000);
 
     private final JudgedServer n1;
     private final RaftElectionRules electionRules;
@@ -123,7 +123,10 @@ final class RaftLogRules {
     /** A leader needs at most one no-op in its term, see 2D 1. */
     private void appendNoOp() {
         requireEfficiency(
-                termsWithNoOp.add(n1.term()), Property.SIZE_BUDGET, () -> Text.of("raft-spec.second-no-op", n1.term()));
+                termsWithNoOp.add(n1.term()),
+                Property.SIZE_BUDGET,
+                () -> Text.of("raft-spec.second-no-op", n1.term())
+                        .breaking(n1.server().hasReads() ? "2D.1" : "1B.8"));
         n1.become(n1.state().withNewEntry(ByteString.EMPTY));
     }
 
@@ -144,7 +147,8 @@ final class RaftLogRules {
                 Math.min(installedIndex, n1.server().appliedCommands().size()));
         require(
                 n1.isRestarting() || status.firstIndex() <= Math.max(removable, previousCompactedIndex) + 1,
-                () -> Text.of("raft-spec.compacted-too-much", removable, status.firstIndex()));
+                () -> Text.of("raft-spec.compacted-too-much", removable, status.firstIndex())
+                        .breaking(hasReceivedChunk ? "1D.4" : "1D.1"));
         long mustBeRemoved = n1.server().mustBeCompactedUpTo();
         Supplier<Text> notCompacted = () -> Text.of("raft-spec.not-compacted", mustBeRemoved, status.firstIndex());
         requireEfficiency(status.firstIndex() > mustBeRemoved, Property.SIZE_BUDGET, notCompacted);
@@ -171,16 +175,21 @@ final class RaftLogRules {
     /** An append must write the new entries, and not the whole log. */
     private void checkWrites(boolean isExempt) {
         long written = n1.server().takeBytesWritten();
-        if (checksWrites && !isExempt && !n1.isRestarting() && written > WRITE_ALLOWANCE) {
+        if (checksWrites && !isExempt && !n1.isRestarting() && written > 0) {
             long known = n1.log().commonPrefix(savedLog);
-            long appended = n1.log().entries().stream()
-                    .skip(known)
+            long appended = n1
+                    .log()
+                    .entries()
+                    .subList((int) known, (int) n1.log().lastIndex())
+                    .stream()
                     .mapToLong(LogEntry::getSerializedSize)
                     .sum();
             Supplier<Text> facts =
                     () -> Text.of("raft-spec.writes-too-much", n1.log().lastIndex() - known, appended, written);
-            long allowed = 2 * appended + KEY_ALLOWANCE * (n1.log().lastIndex() - known) + WRITE_ALLOWANCE;
-            requireEfficiency(written <= allowed, Property.SIZE_BUDGET, facts);
+            long allowed = WRITE_FACTOR.value() * appended
+                    + KEY_BYTES.value() * (n1.log().lastIndex() - known)
+                    + OTHER_BYTES.value();
+            requireEfficiency(OTHER_BYTES.admits("lab1.cost.written", written, allowed), Property.SIZE_BUDGET, facts);
         }
         savedLog = n1.log();
     }

@@ -5,6 +5,7 @@ import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.Role;
@@ -23,7 +24,7 @@ record RaftProgressCheck(
     /** Shorter than a heartbeat interval. */
     private static final long PAUSE_MILLIS = 30;
 
-    private static final long TIMEOUT_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = RaftLimits.CATCH_UP.amount();
 
     void execute(RaftStep.FinishWork step) {
         if (n1.role() != Role.LEADER) {
@@ -65,19 +66,33 @@ record RaftProgressCheck(
                 return Optional.of(
                         peer.log().lastIndex() < n1.compactedIndex()
                                 ? snapshotRules.describeStarved(peer.name(), TIMEOUT_SECONDS)
-                                : Text.of("raft-spec.follower-starved", peer.name(), index, TIMEOUT_SECONDS));
+                                : Text.of("raft-spec.follower-starved", peer.name(), index, TIMEOUT_SECONDS)
+                                        .breaking(
+                                                peer.isRejecting()
+                                                        ? new String[] {"1B.14", "1B.13"}
+                                                        : new String[] {"1B.14"}));
             }
         }
         boolean isCommitted = n1.server().appliedCommands().size() >= index
                 && running.stream().allMatch(peer -> peer.state().commitIndex() >= index);
         return isCommitted
                 ? Optional.empty()
-                : Optional.of(Text.of("raft-spec.commit-starved", index, TIMEOUT_SECONDS));
+                : Optional.of(Text.of("raft-spec.commit-starved", index, TIMEOUT_SECONDS)
+                        .breaking(ruleOfCommit(index)));
+    }
+
+    /** The leader must commit the entry, apply it, and tell its followers. */
+    private String ruleOfCommit(long index) {
+        if (n1.server().appliedCommands().size() >= index) {
+            return "1B.leader-sends";
+        }
+        return n1.server().status().orElseThrow().commitIndex() >= index ? "1B.7" : "1B.9";
     }
 
     private Optional<Text> otherWorkLeft(List<ReadJudge.Read> reads, boolean closesSnapshots) {
         if (reads.stream().anyMatch(readJudge::isPending)) {
-            return Optional.of(Text.of("raft-spec.read-waits-for-ever", TIMEOUT_SECONDS));
+            return Optional.of(Text.of("raft-spec.read-waits-for-ever", TIMEOUT_SECONDS)
+                    .breaking(readJudge.ruleOfWaiting("2D.3")));
         }
         return closesSnapshots && n1.server().openSnapshots() > 0
                 ? Optional.of(Text.of("raft-spec.snapshot-open-under-traffic", TIMEOUT_SECONDS))

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
-import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.JudgedServer.violation;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
@@ -17,8 +17,8 @@ import java.util.Map;
 
 /** The rules for the snapshots that the server sends (step 1D). */
 final class RaftSnapshotRules {
-    /** A leader may abandon a snapshot transfer if the follower has not replied to a chunk for this long. */
-    private static final long CHUNK_TIMEOUT = 1_000 * MILLI;
+    /** A leader may begin a transfer again if it has sent no chunk for this long. */
+    private static final Limit CHUNK_TIMEOUT = new Limit("1D.9", 1, Limit.Unit.SECONDS);
 
     /**
      * A chunk that the server has sent.
@@ -78,14 +78,15 @@ final class RaftSnapshotRules {
     Text describeStarved(String follower, long seconds) {
         Long olderIndex = lateConfirmations.get(follower);
         if (olderIndex == null || n1.server().openSnapshots() > 0) {
-            return Text.of("raft-spec.snapshot-starved", follower, seconds);
+            return Text.of("raft-spec.snapshot-starved", follower, seconds)
+                    .breaking(lastChunks.containsKey(follower) ? "1D.9" : "1D.8");
         }
         long index = lastChunks.get(follower).request().getLastIncludedIndex();
         return Text.of("raft-spec.transfer-ends-after-late-reply", follower, olderIndex, index, seconds);
     }
 
     void checkSentChunk(String follower, InstallSnapshotRequest chunk) {
-        if (!leaderRules.isFromCurrentLeader(chunk.getTerm(), "InstallSnapshot")) {
+        if (!leaderRules.isFromCurrentLeader(chunk.getTerm(), "InstallSnapshot", /* hasEntries= */ false)) {
             return;
         }
         long index = chunk.getLastIncludedIndex();
@@ -113,9 +114,11 @@ final class RaftSnapshotRules {
             Text problem = endsCorrectly
                     ? Text.of("raft-spec.other-records")
                     : Text.of("raft-spec.size-of-state", records.size());
+            Text facts =
+                    Text.of("raft-spec.wrong-chunk", index, chunk.getOffset(), chunk.getRecordsCount(), done, problem);
             throw violation(
                     Property.PROTOCOL,
-                    Text.of("raft-spec.wrong-chunk", index, chunk.getOffset(), chunk.getRecordsCount(), done, problem));
+                    chunk.getOffset() == 0 ? facts.breaking("1D.8") : facts.breaking("1D.9", "1D.8"));
         }
     }
 
@@ -128,7 +131,7 @@ final class RaftSnapshotRules {
         boolean continues = last != null
                 && last.isOfSameSnapshot(chunk)
                 && last.compactedUpTo() == compactedUpTo
-                && now - last.sentAt() <= CHUNK_TIMEOUT;
+                && now - last.sentAt() <= CHUNK_TIMEOUT.value();
         require(
                 !continues || chunk.getOffset() >= Math.min(last.request().getOffset(), last.nextOffset()),
                 () -> Text.of("raft-spec.earlier-chunk-resent", follower, chunk.getOffset(), last.nextOffset()));

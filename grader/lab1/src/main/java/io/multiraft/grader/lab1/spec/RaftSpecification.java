@@ -2,6 +2,7 @@
 package io.multiraft.grader.lab1.spec;
 
 import com.google.common.primitives.Longs;
+import io.multiraft.raft.Replies;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -34,10 +35,7 @@ final class RaftSpecification {
         boolean granted = grantsVote(next, request);
         return new Transition<>(
                 granted ? next.withVote(request.getCandidate()) : next,
-                RequestVoteReply.newBuilder()
-                        .setTerm(next.term())
-                        .setVoteGranted(granted)
-                        .build(),
+                Replies.requestVote(next.term(), granted),
                 ruleOfVote(next, request));
     }
 
@@ -75,15 +73,16 @@ final class RaftSpecification {
     static Transition<AppendEntriesReply> appendEntries(ServerState server, AppendEntriesRequest request) {
         // AppendEntries 1
         if (request.getTerm() < server.term()) {
-            return new Transition<>(server, appendReply(server, false), "1A.8");
+            return new Transition<>(server, Replies.appendEntries(server.term(), false), "1A.8");
         }
         ServerState follower = followLeader(server, request.getTerm(), request.getLeader());
         // AppendEntries 2
         if (!follower.log().matches(request.getPrevLogIndex(), request.getPrevLogTerm())) {
-            return new Transition<>(follower, appendReply(follower, false), "1B.2");
+            return new Transition<>(follower, Replies.appendEntries(follower.term(), false), "1B.2");
         }
         ServerState next = storeEntries(follower, request);
-        return new Transition<>(next, appendReply(follower, true), ruleOfAcceptance(follower.log(), next.log()));
+        return new Transition<>(
+                next, Replies.appendEntries(follower.term(), true), ruleOfAcceptance(follower.log(), next.log()));
     }
 
     /** Without any entries, a request only shows who the leader is. */
@@ -92,13 +91,6 @@ final class RaftSpecification {
             return "1A.10";
         }
         return after.startsWith(before) ? "1B.4" : "1B.3";
-    }
-
-    private static AppendEntriesReply appendReply(ServerState server, boolean success) {
-        return AppendEntriesReply.newBuilder()
-                .setTerm(server.term())
-                .setSuccess(success)
-                .build();
     }
 
     /**

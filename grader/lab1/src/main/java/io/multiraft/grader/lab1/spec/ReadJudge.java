@@ -3,6 +3,7 @@ package io.multiraft.grader.lab1.spec;
 
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.ResultText;
@@ -33,7 +34,7 @@ import java.util.function.Supplier;
 final class ReadJudge implements Observer {
 
     /** How long a server that is not the leader may take to reject a read. */
-    private static final long MAX_REJECTION_DELAY_MICROS = 20 * JudgedServer.MILLI;
+    private static final Limit REJECTION_DELAY = new Limit("2D.4", 20, Limit.Unit.MILLIS);
 
     /** A read, with its result if there is one. */
     static final class Read {
@@ -60,8 +61,13 @@ final class ReadJudge implements Observer {
         /** Records the result of {@code readIndex}, and the server's status at this time. */
         void complete(ReadIndex newResult, RaftStatus status) {
             if (result != null) {
+                boolean hasFailed = result instanceof ReadIndex.NotLeader || newResult instanceof ReadIndex.NotLeader;
                 throw CallbackFailure.of(Text.of(
-                        "raft-spec.read-completed-twice", number, ResultText.of(result), ResultText.of(newResult)));
+                                "raft-spec.read-completed-twice",
+                                number,
+                                ResultText.of(result),
+                                ResultText.of(newResult))
+                        .breaking(hasFailed ? "2D.4" : "2D.3"));
             }
             result = newResult;
             statusAtResult = status;
@@ -179,7 +185,7 @@ final class ReadJudge implements Observer {
             require(
                     read.result != null
                             || hasBeenLeaderSinceArrival
-                            || n1.nowMicros() - read.mustRejectSinceMicros.getAsLong() <= MAX_REJECTION_DELAY_MICROS,
+                            || n1.nowMicros() - read.mustRejectSinceMicros.getAsLong() <= REJECTION_DELAY.value(),
                     Property.LIVENESS,
                     facts);
             if (read.result instanceof ReadIndex.Ready ready) {
@@ -218,7 +224,11 @@ final class ReadJudge implements Observer {
                 .count();
         long lowestAllowedIndex = Math.max(atArrival.commitIndex(), lastIndexOfEarlierTerms);
         if (index < lowestAllowedIndex) {
-            throw wrongIndex(read, index, Text.of("raft-spec.read-index-too-low", lowestAllowedIndex));
+            throw wrongIndex(
+                    read,
+                    index,
+                    Text.of("raft-spec.read-index-too-low", lowestAllowedIndex)
+                            .breaking(index < atArrival.commitIndex() ? "2D.2" : "2D.1"));
         } else if (index > log.lastIndex()) {
             throw wrongIndex(read, index, Text.of("raft-spec.read-index-too-high", log.lastIndex()));
         }
@@ -230,9 +240,10 @@ final class ReadJudge implements Observer {
                 Property.LINEARIZABILITY, Text.of("raft-spec.wrong-read-index", index, read.number, problem));
     }
 
-    private static void judgeNotLeader(Read read, ReadIndex.NotLeader result, boolean hasBeenLeaderSinceArrival) {
+    private void judgeNotLeader(Read read, ReadIndex.NotLeader result, boolean hasBeenLeaderSinceArrival) {
         Supplier<Text> leaderRejectsRead =
-                () -> Text.of("raft-spec.leader-rejects-read", read.number, read.stateAtArrival.term());
+                () -> Text.of("raft-spec.leader-rejects-read", read.number, read.stateAtArrival.term())
+                        .breaking(ruleOfWaiting("2D.4"));
         require(!hasBeenLeaderSinceArrival, Property.LIVENESS, leaderRejectsRead);
         Optional<String> namedLeader = result.leaderHint().map(Object::toString);
         Supplier<Text> readNamesItself = () -> Text.of("raft-spec.read-names-itself", read.number);
@@ -252,8 +263,14 @@ final class ReadJudge implements Observer {
      * answering its requests.
      */
     Text describeUnansweredRead() {
-        return n1.majority() == 1
+        Text facts = n1.majority() == 1
                 ? Text.of("raft-spec.read-unanswered-alone", pending.get(0).number)
                 : Text.of("raft-spec.read-unanswered", pending.get(0).number);
+        return facts.breaking(ruleOfWaiting("2D.3"));
+    }
+
+    /** The rule for a leader that returns no read index: 2D.1 until it has an entry of its term, and then the {@code usual} one. */
+    String ruleOfWaiting(String usual) {
+        return n1.log().lastTerm() == n1.term() ? usual : "2D.1";
     }
 }

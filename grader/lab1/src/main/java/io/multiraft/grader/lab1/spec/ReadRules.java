@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.NEVER;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
@@ -64,9 +64,10 @@ final class ReadRules implements Observer {
                 readChecks.add(() -> require(
                         isConfirmed || !(result instanceof ReadIndex.Ready),
                         () -> Text.of(
-                                "raft-optional.read-confirmed-by-others",
-                                Text.list(confirming),
-                                Text.list(n1.members().voters()))));
+                                        "raft-optional.read-confirmed-by-others",
+                                        Text.list(confirming),
+                                        Text.list(n1.members().voters()))
+                                .breaking(n1.rulesAboutMajority("2D.3"))));
             });
         } catch (TodoException e) {
             if (!e.step().equals("2D")) {
@@ -112,8 +113,9 @@ final class ReadRules implements Observer {
                 !isDue || !isPendingFor(micros, n1.electedAt),
                 Property.LIVENESS,
                 () -> Text.of(
-                        "raft-optional.read-waits",
-                        micros / 1_000,
-                        Text.list(n1.members().voters())));
+                                "raft-optional.read-waits",
+                                micros / 1_000,
+                                Text.list(n1.members().voters()))
+                        .breaking(n1.rulesAboutMajority("2D.3")));
     }
 }

@@ -83,15 +83,18 @@ final class ScriptedRaftFollowers implements Observer {
     @Override
     public void onSend(Message message) {
         if (!message.isReply()) {
-            peer(message.to()).requests().add(message);
+            receiverOf(message).requests().add(message);
         }
     }
 
-    private ScriptedRaftPeer peer(Address address) {
+    private ScriptedRaftPeer receiverOf(Message request) {
+        String rule = request.methodName().equals("RequestVote") ? "1A.2" : "1A.12";
         return peers.stream()
-                .filter(peer -> peer.endpoint().address().equals(address))
+                .filter(peer -> peer.endpoint().address().equals(request.to()))
                 .findFirst()
-                .orElseThrow(() -> new Violation(Property.PROTOCOL, Text.of("raft-spec.request-to-stranger", address)));
+                .orElseThrow(() -> new Violation(
+                        Property.PROTOCOL,
+                        Text.of("raft-spec.request-to-stranger", request.to()).breaking(rule)));
     }
 
     /**

@@ -4,6 +4,7 @@ package io.multiraft.grader.lab1.spec;
 import com.google.protobuf.MessageLite;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.ScriptedPeer;
+import io.multiraft.raft.Replies;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
@@ -79,6 +80,11 @@ final class ScriptedRaftPeer {
         return state.role() == Role.LEADER;
     }
 
+    /** Whether the peer has rejected a request since it last accepted one. */
+    boolean isRejecting() {
+        return !rejectedIndices.isEmpty();
+    }
+
     List<Message> requests() {
         return requests;
     }
@@ -152,10 +158,7 @@ final class ScriptedRaftPeer {
             return reply;
         }
         RaftSpecification.Hint hint = RaftSpecification.hint(state.log(), request.getPrevLogIndex());
-        return reply.toBuilder()
-                .setConflictTerm(hint.conflictTerm())
-                .setConflictIndex(hint.conflictIndex())
-                .build();
+        return Replies.appendEntriesConflict(reply.getTerm(), hint.conflictTerm(), hint.conflictIndex());
     }
 
     private InstallSnapshotReply installSnapshot(InstallSnapshotRequest chunk, LogModel sendersLog) {
@@ -181,10 +184,6 @@ final class ScriptedRaftPeer {
     }
 
     private InstallSnapshotReply reply(boolean done) {
-        return InstallSnapshotReply.newBuilder()
-                .setTerm(state.term())
-                .setDone(done)
-                .setNextOffset(done ? 0 : snapshotRecords)
-                .build();
+        return Replies.installSnapshot(state.term(), done ? 0 : snapshotRecords, done);
     }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.OptionalStepsModelTest.MOMENT;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.RaftHarness;
@@ -90,7 +90,9 @@ final class ScriptedReplies {
                 n1.isLeader(),
                 Property.LIVENESS,
                 () -> Text.of(
-                        "raft-optional.never-elected", Text.list(n1.members().voters())));
+                                "raft-optional.never-elected",
+                                Text.list(n1.members().voters()))
+                        .breaking(n1.rulesAboutMajority("1E.2")));
         peers.follow(n1.members(), n1.log.size());
         test.run(n1.heartbeat + MOMENT);
     }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
@@ -34,6 +35,8 @@ import java.util.Optional;
 
 /** The steps of a {@link Script} in which a peer calls n1: as a candidate, or as a leader. */
 final class ScriptedRequests {
+    private static final Limit ELECTION_DELAY = new Limit("1F.6", 25, Limit.Unit.MILLIS);
+
     private final OptionalStepsModelTest test;
     private final Simulation simulation;
     private final ScriptedServer n1;
@@ -48,6 +51,7 @@ final class ScriptedRequests {
     private int leaderLastIndex;
 
     private boolean isAfterStaleTimeoutNow;
+    private boolean hasLastSentSnapshot;
 
     /** A heartbeat of the first scripted leader; null until there is one. */
     private AppendEntriesRequest firstHeartbeat;
@@ -70,6 +74,11 @@ final class ScriptedRequests {
     /** Whether n1 has just received a TimeoutNow of an earlier term. */
     boolean isAfterStaleTimeoutNow() {
         return isAfterStaleTimeoutNow;
+    }
+
+    /** Whether the latest request of a scripted leader was a snapshot. */
+    boolean hasLastSentSnapshot() {
+        return hasLastSentSnapshot;
     }
 
     void ask(Peer.CandidateRequest ask) {
@@ -132,10 +141,14 @@ final class ScriptedRequests {
         long commitIndex = lead.commits() ? leaderLastIndex : after.isPresent() ? before.index() : 0;
         Text news = Text.concat(describe(missed, committed), describe(lead.change(), after));
         long sentAt = n1.now();
-        boolean isAccepted = (lead.isSnapshot() && leaderLastIndex > test.committedIndex())
+        hasLastSentSnapshot = lead.isSnapshot() && leaderLastIndex > test.committedIndex();
+        boolean isAccepted = hasLastSentSnapshot
                 ? sendSnapshot(entries.isEmpty() ? n1.termAt(prevIndex) : leaderTerm, after.orElse(before), news)
                 : sendEntries(prevIndex, entries, commitIndex, news);
-        require(isAccepted, () -> Text.of("raft-optional.leader-rejected", leader, leaderTerm));
+        require(
+                isAccepted,
+                () -> Text.of("raft-optional.leader-rejected", leader, leaderTerm)
+                        .breaking(rulesOfRequest(leader, hasLastSentSnapshot ? "1D.5" : "1B.4")));
         if (!entries.isEmpty()) {
             n1.log.subList(prevIndex, n1.log.size()).clear();
             n1.log.addAll(entries);
@@ -233,7 +246,7 @@ final class ScriptedRequests {
                 .setLeader(sender.text())
                 .build();
         call(sender, RaftServiceGrpc.getTimeoutNowMethod(), request, TimeoutNowReply.parser(), FieldText.of(request));
-        boolean hasCampaigned = test.run(SLACK, () -> preVote.electionTerm() > term && !isStale);
+        boolean hasCampaigned = test.run(ELECTION_DELAY.value(), () -> preVote.electionTerm() > term && !isStale);
         isAfterStaleTimeoutNow = false;
         require(
                 hasCampaigned || isStale || !n1.isVoter(),
@@ -241,6 +254,11 @@ final class ScriptedRequests {
         if (!hasCampaigned && !isStale) {
             transfer.forgetTimeoutNow();
         }
+    }
+
+    /** The rules for a request that n1 has not handled. It may have looked at its members, which it must not do. */
+    private String[] rulesOfRequest(Address sender, String usual) {
+        return n1.involvesNonVoter(sender) ? new String[] {"1G.11", usual} : new String[] {usual};
     }
 
     private <Q extends MessageLite, R extends MessageLite> R call(
@@ -251,7 +269,14 @@ final class ScriptedRequests {
         // the rules about time pause, because they do not know about this request yet
         simulation.runUntil(n1.now() + 2 * SLACK, () -> call.reply(parser).isPresent());
         R reply = call.reply(parser).orElse(null);
-        require(reply != null, () -> Text.of("raft-optional.no-reply", method, peer));
+        String rule = switch (method) {
+            case "PreVote" -> "1E.3";
+            case "TimeoutNow" -> "1F.6";
+            default -> "1A.7";
+        };
+        require(
+                reply != null,
+                () -> Text.of("raft-optional.no-reply", method, peer).breaking(rulesOfRequest(peer, rule)));
         test.recordResult(Text.of("raft-optional.replies", FieldText.of((com.google.protobuf.Message) reply)));
         return reply;
     }

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.Members;
 import io.multiraft.raft.Raft;
@@ -27,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -42,7 +38,7 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
     static final long NEVER = Long.MIN_VALUE / 2;
 
     /** How long a server may take for what it must do at once, and how much it may err about a time. */
-    static final long SLACK = 25_000;
+    static final long SLACK = JudgedServer.TOLERANCE;
 
     /** Far more than a script can cause; protects against a wrong status. */
     private static final long MAX_ENTRIES = 10_000;
@@ -162,6 +158,16 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
         return members().isMajority(Set.of(SELF));
     }
 
+    /** The rules for a result that needs a majority. After a change of the members, n1 may also count the wrong servers. */
+    String[] rulesAboutMajority(String usual) {
+        return members().index() > 0 ? new String[] {"1G.4", usual} : new String[] {usual};
+    }
+
+    /** Whether n1 or {@code peer} is not among the voters that n1 knows. */
+    boolean involvesNonVoter(Address peer) {
+        return !isVoter() || !members().voters().contains(peer);
+    }
+
     /** n1, and the followers that {@code condition} accepts. */
     static Set<Address> selfAnd(Predicate<Address> condition) {
         return IntStream.rangeClosed(1, Script.SERVERS)
@@ -223,15 +229,5 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
             boolean isOutdated = reply.sentMicros() <= wipedAt.getOrDefault(reply.from(), NEVER);
             confirmed.merge(reply.from(), isOutdated ? 0 : index, Math::max);
         }
-    }
-
-    /** Fails the run unless {@code holds}. */
-    static void require(boolean holds, Supplier<Text> facts) {
-        require(holds, Property.PROTOCOL, facts);
-    }
-
-    /** Fails the run with a violation of {@code property} unless {@code holds}. */
-    static void require(boolean holds, Property property, Supplier<Text> facts) {
-        Violation.require(holds, property, () -> Text.concat(facts.get(), Text.of("raft.about-server", SELF)));
     }
 }

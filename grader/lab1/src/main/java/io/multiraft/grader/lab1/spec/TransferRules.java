@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.NEVER;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
@@ -31,6 +32,12 @@ public final class TransferRules implements Observer {
      */
     private record Attempt(Address target, long term, long beganAt, long repeatedAt, long lastIndex) {}
 
+    /** In maximum election timeouts: how long a transfer may last. */
+    private static final Limit TRANSFER_TIMEOUTS = new Limit("1F.5", 2);
+
+    /** In heartbeat intervals: how long a target that is ready may have to wait for the next TimeoutNow. */
+    private static final Limit TIMEOUT_NOW_INTERVALS = new Limit("1F.3", 2);
+
     private final ScriptedServer n1;
     private Optional<Attempt> attempt = Optional.empty();
 
@@ -38,6 +45,7 @@ public final class TransferRules implements Observer {
     private long waitingSince = NEVER;
 
     private boolean hasSentTimeoutNow;
+    private boolean hasRefusedTransfer;
 
     /** Whether n1 has accepted a command since its latest transfer, which shows that the transfer has ended. */
     private boolean hasAcceptedCommand;
@@ -51,7 +59,7 @@ public final class TransferRules implements Observer {
 
     /** Whether a transfer can still be in progress. */
     boolean mayBeInProgress() {
-        return isYoungerThan(Attempt::repeatedAt, 2 * n1.maxTimeout + SLACK);
+        return isYoungerThan(Attempt::repeatedAt, TRANSFER_TIMEOUTS.value() * n1.maxTimeout + SLACK);
     }
 
     /** Whether n1 must not have given up its transfer yet. */
@@ -107,6 +115,8 @@ public final class TransferRules implements Observer {
         ChangeResult result = raft.transferLeadership(target);
         if (result == ChangeResult.ACCEPTED) {
             beginOrRepeat(target);
+        } else {
+            hasRefusedTransfer = true;
         }
         return () -> require(
                 result != null && allowed.contains(result),
@@ -149,7 +159,8 @@ public final class TransferRules implements Observer {
                 Property.LIVENESS,
                 () -> attempt.isPresent()
                         ? Text.of("raft-optional.transfer-never-ends", n1.ledTerm, millis)
-                        : Text.of("raft-optional.command-refused", n1.ledTerm));
+                        : Text.of("raft-optional.command-refused", n1.ledTerm)
+                                .breaking(hasRefusedTransfer ? "1F.1" : "1B.8"));
     }
 
     @Override
@@ -161,11 +172,13 @@ public final class TransferRules implements Observer {
         }
         Address follower = message.to();
         long term = message.parse(TimeoutNowRequest.parser()).getTerm();
-        boolean isTarget = mayBeInProgress() && attempt.orElseThrow().target().equals(follower);
+        boolean wasTarget = attempt.map(Attempt::target).equals(Optional.of(follower));
+        boolean isTarget = wasTarget && mayBeInProgress();
         boolean isSuccessor = !n1.isVoter() && n1.members().voters().contains(follower);
         require(
                 term == n1.ledTerm && (isTarget || isSuccessor),
-                () -> Text.of("raft-optional.timeout-now-without-transfer", follower, term));
+                () -> Text.of("raft-optional.timeout-now-without-transfer", follower, term)
+                        .breaking(wasTarget ? "1F.5" : "1F.3"));
         if (isTarget) {
             long confirmed = n1.confirmed.getOrDefault(follower, 0L);
             long lastIndex = attempt.orElseThrow().lastIndex();
@@ -187,7 +200,7 @@ public final class TransferRules implements Observer {
         } else {
             long millis = (n1.now() - waitingSince) / 1_000;
             require(
-                    n1.now() - waitingSince <= 2 * n1.heartbeat + SLACK,
+                    n1.now() - waitingSince <= TIMEOUT_NOW_INTERVALS.value() * n1.heartbeat + SLACK,
                     Property.LIVENESS,
                     () -> hasSentTimeoutNow
                             ? Text.of("raft-optional.timeout-now-not-repeated", target.get(), millis)

@@ -4,10 +4,12 @@ package io.multiraft.grader.tests.lab1;
 import static io.multiraft.grader.lab1.spec.Peer.N2;
 import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
-import static io.multiraft.grader.tests.lab1.Lab1PaperLeaderTests.commit;
-import static io.multiraft.grader.tests.lab1.Lab1PaperLeaderTests.propose;
-import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.checkFollowerCompacts;
-import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.nodeWithCompaction;
+import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.checkFollowerCompacts;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.nodeWithCompaction;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.CATCH_UP_TIME;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.commit;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.propose;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
@@ -25,7 +27,6 @@ import org.junit.jupiter.api.Order;
  */
 @Order(6)
 final class Lab1PaperBasicTests {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Graded(step = "1B", points = 0, rules = "1B.8 1B.9")
     void aSingleServerCommitsItsCommandsAlone(RaftTrial trial) {
@@ -48,9 +49,9 @@ final class Lab1PaperBasicTests {
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         for (ScriptedFollower follower : List.of(n2, n3)) {
             boolean hasEntry = ScriptedFollower.respondUntil(
-                    n1, TIMEOUT, () -> follower.has(/* index= */ 1, entry.term()), n2, n3);
+                    n1, CATCH_UP_TIME, () -> follower.has(/* index= */ 1, entry.term()), n2, n3);
             Text facts = Text.of(
-                    "raft-tests.new-entry-not-sent", entry.index(), "n" + follower.number(), TIMEOUT.toSeconds());
+                    "raft-tests.new-entry-not-sent", entry.index(), "n" + follower.number(), CATCH_UP_TIME.toSeconds());
             n1.require(hasEntry, Property.LIVENESS, Text.of("raft-tests.must-send-new-entries"), facts);
         }
     }
@@ -66,7 +67,7 @@ final class Lab1PaperBasicTests {
         // n2 stores one more entry, but its replies are lost; a later term commits this entry with its own
         n2.holdReplies(request -> request.getTerm() == term && request.getEntriesCount() > 0);
         long index = propose(n1, "fourth").index();
-        ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n2.has(index, term), n2);
+        ScriptedFollower.respondUntil(n1, CATCH_UP_TIME, () -> n2.has(index, term), n2);
         n1.receive(peer(N3).inTerm(term + 1).heartbeat());
         n1.becomeLeader();
         commit(n1, "fifth", n2);

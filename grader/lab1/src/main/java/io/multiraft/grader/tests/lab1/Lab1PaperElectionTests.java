@@ -1,21 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.check.raft.RaftLimits.timeOf;
 import static io.multiraft.grader.lab1.spec.Peer.N2;
 import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.lab1.spec.Peer.N4;
 import static io.multiraft.grader.lab1.spec.Peer.N5;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
-import static io.multiraft.grader.tests.RaftNodeUnderTest.rulesOfReply;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.ruleOfReply;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.ServerRole;
+import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.raft.RaftOptions;
+import io.multiraft.raft.Replies;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
@@ -23,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 
@@ -79,7 +85,8 @@ final class Lab1PaperElectionTests {
         Text facts = Text.of("raft-tests.wrong-vote-request", term, request.getCandidate(), request.getTerm());
         boolean isCorrect =
                 request.getTerm() == term + 1 && request.getCandidate().equals("n1");
-        n1.require(isCorrect, Text.of("raft-tests.must-request-votes"), facts);
+        boolean isRetry = term > 0 && request.getTerm() != term + 1;
+        n1.require(isCorrect, Text.of("raft-tests.must-request-votes").breaking(isRetry ? "1A.3" : "1A.2"), facts);
     }
 
     // ---- terms ----------------------------------------------------------------------------------------------------
@@ -155,8 +162,10 @@ final class Lab1PaperElectionTests {
                 Text.of("raft-tests.no-leader-after-older-request", winningTerm, TOLERANCE.toMillis(), winningTerm - 1);
         winner.require(
                 winner.isLeaderWithin(TOLERANCE, winningTerm),
+                Property.PROTOCOL,
                 Text.of("raft-tests.must-stay-candidate"),
-                noLeaderAfterOlderRequest);
+                noLeaderAfterOlderRequest,
+                status -> status.getRole() == ServerRole.FOLLOWER ? "1A.10" : ruleOfVictory(status));
     }
 
     @Graded(step = "1A", points = 1, rules = "1A.1 1A.3 1A.13")
@@ -207,7 +216,7 @@ final class Lab1PaperElectionTests {
         long term = n1.becomeLeader();
         n1.receiveReply(
                 n1.awaitAppendEntries(N2, Text.of("raft-tests.due-heartbeat"), any -> true),
-                AppendEntriesReply.newBuilder().setTerm(term + 10).build());
+                Replies.appendEntries(term + 10, false));
         n1.discardRequests();
         n1.run(LATEST_ELECTION);
         Text facts = Text.of("raft-tests.no-election-after-higher-term", term, term + 10, LATEST_ELECTION.toMillis());
@@ -215,7 +224,8 @@ final class Lab1PaperElectionTests {
                 n1.pollVoteRequest(N2, term + 11).isPresent(),
                 Property.LIVENESS,
                 Text.of("raft-tests.must-step-down-and-elect"),
-                facts);
+                facts,
+                status -> ruleOfSteppingDown(status, term + 10));
     }
 
     private static void expectElectionTimeout(RaftNodeUnderTest n1, Duration elapsed, long term) {
@@ -298,8 +308,7 @@ final class Lab1PaperElectionTests {
         Text electedWithOlderVotes = Text.of("raft-tests.elected-with-older-votes", term);
         n1.require(!n1.isLeaderWithin(TOLERANCE, term), Property.ELECTION_SAFETY, MAJORITY, electedWithOlderVotes);
         n1.receiveVote(n1.awaitVoteRequest(N5));
-        Text noLeaderAfterVotes = Text.of("raft-tests.no-leader-after-votes", term, TOLERANCE.toMillis());
-        n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfterVotes);
+        expectElected(n1, term, /* votes= */ 2, /* groupSize= */ 5);
     }
 
     /** All but one of the votes that n1 needs arrive, each of them twice. Then the last one arrives. */
@@ -321,11 +330,28 @@ final class Lab1PaperElectionTests {
             return;
         }
         n1.receiveVote(n1.awaitVoteRequest(N2 + peerVotesNeeded));
-        n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfter(peerVotesNeeded, term, groupSize));
+        expectElected(n1, term, peerVotesNeeded, groupSize);
     }
 
-    private static Text noLeaderAfter(int votes, long term, int groupSize) {
-        return Text.of("raft-tests.no-leader-after-majority", votes, term, groupSize, TOLERANCE.toMillis());
+    /** Expects that n1, which has received enough votes of its peers, sends its first heartbeats. */
+    private static void expectElected(RaftNodeUnderTest n1, long term, int votes, int groupSize) {
+        Text facts = Text.of("raft-tests.no-leader-after-majority", votes, term, groupSize, TOLERANCE.toMillis());
+        n1.require(
+                n1.isLeaderWithin(TOLERANCE, term),
+                Property.PROTOCOL,
+                MAJORITY,
+                facts,
+                Lab1PaperElectionTests::ruleOfVictory);
+    }
+
+    /** The rule that a candidate with enough votes has broken if it sends no heartbeat. */
+    private static String ruleOfVictory(StatusReply status) {
+        return status.getRole() == ServerRole.LEADER ? "1A.12" : "1A.4";
+    }
+
+    /** The rule that a leader has broken if it has seen {@code higherTerm}, and does not act as a follower. */
+    private static String ruleOfSteppingDown(StatusReply status, long higherTerm) {
+        return status.getRole() == ServerRole.LEADER || status.getTerm() < higherTerm ? "1A.6" : "1A.13";
     }
 
     // ---- leaders --------------------------------------------------------------------------------------------------
@@ -340,27 +366,27 @@ final class Lab1PaperElectionTests {
         }
         n1.receiveReply(
                 n1.awaitAppendEntries(N4, Text.of("raft-tests.due-heartbeat"), any -> true),
-                AppendEntriesReply.newBuilder().setTerm(term + 10).build());
-        expectNoHeartbeats(n1, Text.of("raft-tests.higher-reply", term + 10));
+                Replies.appendEntries(term + 10, false));
+        expectNoHeartbeats(n1, term + 10, Text.of("raft-tests.higher-reply", term + 10));
 
         term = n1.becomeLeader();
         if (n1.receive(peer(N3).inTerm(term + 10).voteRequest()).getTerm() == term) {
             expectHeartbeatAccepted(
                     n1, peer(N3).inTerm(term + 10)); // the leader has ignored the candidate, which has won anyway
         }
-        expectNoHeartbeats(n1, Text.of("raft-tests.higher-vote-request", term + 10));
+        expectNoHeartbeats(n1, term + 10, Text.of("raft-tests.higher-vote-request", term + 10));
 
         term = n1.becomeLeader();
         expectHeartbeatAccepted(n1, peer(N4).inTerm(term + 10));
-        expectNoHeartbeats(n1, Text.of("raft-tests.higher-append-entries", term + 10));
+        expectNoHeartbeats(n1, term + 10, Text.of("raft-tests.higher-append-entries", term + 10));
 
         Incoming<RequestVoteRequest> requestToN2 = n1.awaitElection();
         term = requestToN2.request().getTerm();
         n1.receiveVote(n1.awaitVoteRequest(N3));
         n1.receiveVote(n1.awaitVoteRequest(N4));
-        n1.require(n1.isLeaderWithin(TOLERANCE, term), MAJORITY, noLeaderAfter(2, term, 4));
+        expectElected(n1, term, /* votes= */ 2, /* groupSize= */ 4);
         n1.receiveDenialInTerm(term + 10, requestToN2);
-        expectNoHeartbeats(n1, Text.of("raft-tests.higher-late-reply", term + 10));
+        expectNoHeartbeats(n1, term + 10, Text.of("raft-tests.higher-late-reply", term + 10));
     }
 
     private static void expectRegularHeartbeats(
@@ -375,7 +401,7 @@ final class Lab1PaperElectionTests {
             Stream.of(followers).forEach(ScriptedFollower::respondToAll);
             Duration silence = n1.now().minus(lastHeartbeat);
             n1.require(
-                    silence.compareTo(HEARTBEAT.plusMillis(25)) <= 0,
+                    silence.compareTo(HEARTBEAT.plus(timeOf(RaftLimits.HEARTBEAT_DELAY))) <= 0,
                     Text.of("raft-tests.must-send-heartbeats", HEARTBEAT.toMillis()),
                     Text.of("raft-tests.heartbeat-late", term, "n" + peer, silence.toMillis()));
             lastHeartbeat = n1.now();
@@ -383,22 +409,28 @@ final class Lab1PaperElectionTests {
     }
 
     /** Expects that n1 sends no more heartbeats, because it has stepped down. */
-    private static void expectNoHeartbeats(RaftNodeUnderTest n1, Text event) {
+    private static void expectNoHeartbeats(RaftNodeUnderTest n1, long higherTerm, Text event) {
         n1.run(Duration.ofMillis(5));
         n1.discardRequests();
         n1.run(Duration.ofMillis(120));
         Text facts = Text.of("raft-tests.heartbeats-after-higher-term", event, n1.leaderTerm());
-        n1.require(n1.pollAppendEntries(N2, any -> true).isEmpty(), Text.of("raft-tests.must-step-down"), facts);
+        n1.require(
+                n1.pollAppendEntries(N2, any -> true).isEmpty(),
+                Property.PROTOCOL,
+                Text.of("raft-tests.must-step-down"),
+                facts,
+                status -> ruleOfSteppingDown(status, higherTerm));
     }
 
     // ---- single requests ------------------------------------------------------------------------------------------
 
     /** Expects that n1 grants its vote to {@code candidate}. */
     private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.InTerm candidate) {
-        expectGranted(n1, n1.receiveUntilHeard(candidate.voteRequest()), candidate);
+        expectGranted(n1, n1.receiveUntilHeard(candidate.voteRequest()), candidate, "1A.9");
     }
 
-    static void expectGranted(RaftNodeUnderTest n1, RequestVoteReply reply, Peer.InTerm candidate) {
+    /** Expects that {@code reply} grants the first vote of a term, as {@code rule} demands. */
+    static void expectGranted(RaftNodeUnderTest n1, RequestVoteReply reply, Peer.InTerm candidate, String rule) {
         long term = candidate.term();
         Text facts = Text.of(
                 "raft-tests.reply-to-candidate",
@@ -408,8 +440,10 @@ final class Lab1PaperElectionTests {
                 reply.getTerm());
         n1.require(
                 reply.getVoteGranted() && reply.getTerm() == term,
-                Text.of("raft-tests.must-grant-first-vote").breaking(rulesOfReply(reply.getTerm(), term, "1A.9")),
-                facts);
+                Property.PROTOCOL,
+                Text.of("raft-tests.must-grant-first-vote"),
+                facts,
+                ruleOfReply(reply.getTerm(), term, rule));
     }
 
     /**
@@ -420,10 +454,20 @@ final class Lab1PaperElectionTests {
         RequestVoteReply reply = n1.receive(candidate.voteRequest());
         Property property = term < currentTerm ? Property.PROTOCOL : Property.VOTE_ONCE;
         Text voteGranted = Text.of("raft-tests.vote-granted", currentTerm, "n" + candidate.sender(), term);
-        n1.require(!reply.getVoteGranted(), property, rule, voteGranted);
+        n1.require(
+                !reply.getVoteGranted(),
+                property,
+                rule,
+                voteGranted,
+                ruleOfOlderRequest(reply.getVoteGranted(), term, currentTerm));
         Text wrongReplyTerm =
                 Text.of("raft-tests.wrong-reply-term", currentTerm, "n" + candidate.sender(), reply.getTerm());
-        n1.require(reply.getTerm() == currentTerm, rule, wrongReplyTerm);
+        n1.require(
+                reply.getTerm() == currentTerm,
+                Property.PROTOCOL,
+                rule,
+                wrongReplyTerm,
+                ruleOfOlderRequest(reply.getVoteGranted(), term, currentTerm));
     }
 
     /** Expects that n1 is in the term of {@code candidate}, and does not vote for it. */
@@ -437,14 +481,10 @@ final class Lab1PaperElectionTests {
         AppendEntriesReply reply = n1.receive(leader.heartbeat());
         n1.require(
                 reply.getSuccess() && reply.getTerm() == term,
-                Text.of("raft-tests.must-accept-heartbeat", term)
-                        .breaking(rulesOfReply(reply.getTerm(), term, "1A.10")),
-                Text.of(
-                        "raft-tests.reply-to-leader",
-                        "n" + leader.sender(),
-                        term,
-                        reply.getSuccess(),
-                        reply.getTerm()));
+                Property.PROTOCOL,
+                Text.of("raft-tests.must-accept-heartbeat", term),
+                Text.of("raft-tests.reply-to-leader", "n" + leader.sender(), term, reply.getSuccess(), reply.getTerm()),
+                ruleOfReply(reply.getTerm(), term, "1A.10"));
     }
 
     /**
@@ -461,6 +501,16 @@ final class Lab1PaperElectionTests {
                 term,
                 reply.getSuccess(),
                 replyTerm);
-        n1.require(!reply.getSuccess() && replyTerm == currentTerm, OLDER_TERM_LEADER, facts);
+        n1.require(
+                !reply.getSuccess() && replyTerm == currentTerm,
+                Property.PROTOCOL,
+                OLDER_TERM_LEADER,
+                facts,
+                ruleOfOlderRequest(reply.getSuccess(), term, currentTerm));
+    }
+
+    /** Chooses the rule for a wrong reply to a request of {@code term}. n1 must not accept an older term, or adopt it. */
+    private static Function<StatusReply, String> ruleOfOlderRequest(boolean isAccepted, long term, long currentTerm) {
+        return status -> term < currentTerm && (isAccepted || status.getTerm() == term) ? "1A.8" : "1A.7";
     }
 }

@@ -10,9 +10,14 @@ import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.lastEntryIndex;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectApplied;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.CATCH_UP_TIME;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.commit;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.expectCommitted;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.propose;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
@@ -22,7 +27,6 @@ import io.multiraft.raft.rpc.LogEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 
 /**
@@ -34,8 +38,9 @@ import org.junit.jupiter.api.Order;
 final class Lab1PaperLeaderTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(100);
 
-    /** 1B 14: a follower catches up within this time. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    // How many requests a follower of Figure 7 may have to reject, if the leader has so many new commands.
+    private static final Limit FIGURE_7_REJECTIONS = new Limit("1B.16", 30);
+    private static final Limit FIGURE_7_COMMANDS = new Limit("1B.16", 5);
 
     private static final Text MAJORITY = Text.of("raft-tests.must-commit-with-majority");
     private static final Text CURRENT_TERM = Text.of("raft-tests.must-commit-own-term");
@@ -183,7 +188,7 @@ final class Lab1PaperLeaderTests {
         ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
         n3.loseEntriesAfter(1);
         n3.holdReplies(any -> false);
-        ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastLogIndex() == 1, n2, n3);
+        ScriptedFollower.respondUntil(n1, CATCH_UP_TIME, () -> n3.lastLogIndex() == 1, n2, n3);
         ScriptedFollower.respondFor(n1, Duration.ofMillis(5), n2, n3); // requests that have crossed the reply
 
         int before = n3.requestsWithKnownEntries();
@@ -210,7 +215,7 @@ final class Lab1PaperLeaderTests {
         n1.fillLog(N4, Figure7Log.LEADER.entries());
         n1.receive(peer(N5).inTerm(7).heartbeat().after("10@6"));
         n1.becomeLeader(N2, N3, N6);
-        for (int i = 1; i <= 4; i++) {
+        for (int i = 1; i < FIGURE_7_COMMANDS.value(); i++) {
             propose(n1, "long command " + i + "x".repeat(300 << 10));
         }
         ProposedEntry last = propose(n1, "last");
@@ -226,9 +231,9 @@ final class Lab1PaperLeaderTests {
         String server = "n" + follower.number();
         LogEntry[] log = Figure7Log.LEADER.entries();
         boolean caughtUp =
-                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> follower.has(last.index(), last.term()), all);
+                ScriptedFollower.respondUntil(n1, CATCH_UP_TIME, () -> follower.has(last.index(), last.term()), all);
         Text lags = Text.of(
-                "raft-tests.figure7-not-repaired", last.term(), last.index(), server, name, TIMEOUT.toSeconds());
+                "raft-tests.figure7-not-repaired", last.term(), last.index(), server, name, CATCH_UP_TIME.toSeconds());
         n1.require(caughtUp, Property.LIVENESS, LOG_REPAIR.breaking(follower.rulesOfProgress()), lags);
         for (int index = 1; index <= log.length; index++) {
             n1.require(
@@ -238,7 +243,7 @@ final class Lab1PaperLeaderTests {
                     Text.of("raft-tests.figure7-differs", server, name, index));
         }
         n1.require(
-                follower.rejections() <= 30,
+                FIGURE_7_REJECTIONS.admits("lab1.cost.figure7-rejections", follower.rejections()),
                 Property.RPC_BUDGET,
                 Text.of("raft-tests.must-move-back"),
                 Text.of("raft-tests.figure7-rejections", server, name, follower.rejections()));
@@ -253,13 +258,8 @@ final class Lab1PaperLeaderTests {
         n1.receive(peer(N5).inTerm(term + 1)
                 .entries(entry(3, "by n5"), entry(term + 1, "by n5, too"))
                 .leaderCommit(2));
-        n1.awaitApplied(2);
-        long applied = n1.lastApplied();
-        Text facts = applied == 0
-                ? Text.of("raft-tests.figure8-nothing-applied", term + 1)
-                : Text.of("raft-tests.figure8-applied", term + 1, applied, beginningOf(n1.appliedCommand(1)));
-        boolean isOverwritten = applied == 2 && n1.appliedCommand(1).equals("by n5");
-        n1.require(isOverwritten, Property.STATE_MACHINE_SAFETY, Text.of("raft-tests.must-allow-overwriting"), facts);
+        expectApplied(n1, "by n5", "by n5, too");
+
         RaftNodeUnderTest survivor = trial.nodeWithScriptedPeers(5);
         playFigure8e(survivor, playFigure8(survivor, () -> {}));
     }
@@ -292,8 +292,8 @@ final class Lab1PaperLeaderTests {
         n2.loseEntriesAfter(oldEntry.index());
         n3.loseEntriesAfter(oldEntry.index());
         boolean replicated = ScriptedFollower.respondUntil(
-                n1, TIMEOUT, () -> Math.min(n2.lastLogIndex(), n3.lastLogIndex()) == oldEntry.index(), n2, n3);
-        Text facts = Text.of("raft-tests.figure8-not-replicated", term, firstTerm, TIMEOUT.toSeconds());
+                n1, CATCH_UP_TIME, () -> Math.min(n2.lastLogIndex(), n3.lastLogIndex()) == oldEntry.index(), n2, n3);
+        Text facts = Text.of("raft-tests.figure8-not-replicated", term, firstTerm, CATCH_UP_TIME.toSeconds());
         n1.require(replicated, Property.LIVENESS, LOG_REPAIR.breaking(n2.rulesOfProgress()), facts);
         expectNotCommitted(n1, oldEntry, CURRENT_TERM, Text.of("raft-tests.no-entry-of-own-term", term), n2, n3);
         return new Figure8(term, n2, n3);
@@ -301,53 +301,10 @@ final class Lab1PaperLeaderTests {
 
     // ---- steps and expectations -----------------------------------------------------------------------------------
 
-    /** The beginning of a command, short enough for a message. */
-    private static String beginningOf(String command) {
-        return command.substring(0, Math.min(command.length(), 20));
-    }
-
-    /** Proposes a command to the leader n1, which must accept it. */
-    static ProposedEntry propose(RaftNodeUnderTest n1, String command) {
-        return n1.propose(command)
-                .orElseThrow(() -> new Violation(Property.LIVENESS, Text.of("raft-tests.leader-refuses-command")));
-    }
-
-    /** Proposes a command to the leader n1, which must commit it while {@code followers} reply to its requests. */
-    static ProposedEntry commit(RaftNodeUnderTest n1, String command, ScriptedFollower... followers) {
-        ProposedEntry entry = propose(n1, command);
-        expectCommitted(n1, entry, command, followers);
-        return entry;
-    }
-
-    /** Expects that n1 commits and applies the entry while {@code followers} reply to its requests. */
-    static void expectCommitted(
-            RaftNodeUnderTest n1, ProposedEntry entry, String command, ScriptedFollower... followers) {
-        long index = entry.index();
-        boolean isApplied = ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n1.lastApplied() >= index, followers);
-        Text onMajority = Text.of("raft-tests.enough-followers");
-        Text replication = Stream.of(followers)
-                .filter(follower -> !follower.has(index, entry.term()))
-                .findFirst()
-                .map(lagging -> Text.of("raft-tests.followers-lack-entry").breaking(lagging.rulesOfProgress()))
-                .orElse(
-                        n1.announcedIndex() >= index
-                                ? onMajority.breaking("1B.7")
-                                : onMajority.breaking("1B.9", "1B.11"));
-        Text situation = followers.length == 0 ? Text.of("raft-tests.alone-a-majority") : replication;
-        Text notApplied = Text.of("raft-tests.not-applied", entry.term(), index, TIMEOUT.toSeconds(), situation);
-        n1.require(isApplied, Property.LIVENESS, MAJORITY, notApplied);
-        String applied = n1.appliedCommand(index);
-        Text facts = Text.of("raft-tests.applied-other-command", beginningOf(applied), index, beginningOf(command));
-        n1.require(
-                applied.equals(command),
-                Property.STATE_MACHINE_SAFETY,
-                Text.of("raft-tests.must-apply-at-index"),
-                facts);
-    }
-
     /** The {@code followers} reply until the first of them has the entry. If it never does, a later commit fails. */
     private static void replicate(RaftNodeUnderTest n1, ProposedEntry entry, ScriptedFollower... followers) {
-        ScriptedFollower.respondUntil(n1, TIMEOUT, () -> followers[0].has(entry.index(), entry.term()), followers);
+        ScriptedFollower.respondUntil(
+                n1, CATCH_UP_TIME, () -> followers[0].has(entry.index(), entry.term()), followers);
     }
 
     /** Expects that n1 does not apply the entry while {@code followers} reply; {@code situation} completes "although …". */

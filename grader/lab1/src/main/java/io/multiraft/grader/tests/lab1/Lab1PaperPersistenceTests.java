@@ -6,6 +6,10 @@ import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectLastEntry;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.commit;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.expectCommitted;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.propose;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
@@ -17,7 +21,6 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RequestVoteReply;
-import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,12 +112,12 @@ final class Lab1PaperPersistenceTests {
         n1.fillLog(N2, logWithTerms(1, 1, 2));
         n1.restart();
         expectEntryKept(n1, peer(N2).inTerm(2).heartbeat().after("3@2"));
-        long term = expectLastEntry(n1, "3@2");
+        long term = expectLogKept(n1, "3@2");
         LogEntry second = entry(term + 1, "second");
         expectEntryKept(n1, peer(N3).inTerm(term + 1).entries(second).after("1@1"));
         n1.restart();
         n1.restart();
-        expectLastEntry(n1, "2@" + (term + 1));
+        expectLogKept(n1, "2@" + (term + 1));
         LogEntry third = entry(term + 5, "third");
         expectEntryKept(n1, peer(N3).inTerm(term + 5).entries(third).after("2@" + (term + 1)));
         n1.restart();
@@ -132,11 +135,11 @@ final class Lab1PaperPersistenceTests {
     void aLeaderThatRestartsBecomesAFollowerAndKeepsItsLog(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         long term = n1.becomeLeader();
-        ProposedEntry first = Lab1PaperLeaderTests.propose(n1, "first");
-        ProposedEntry second = Lab1PaperLeaderTests.propose(n1, "second");
+        ProposedEntry first = propose(n1, "first");
+        ProposedEntry second = propose(n1, "second");
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
-        Lab1PaperLeaderTests.expectCommitted(n1, first, "first", n2);
-        Lab1PaperLeaderTests.expectCommitted(n1, second, "second", n2);
+        expectCommitted(n1, first, "first", n2);
+        expectCommitted(n1, second, "second", n2);
         n1.run(Duration.ofSeconds(1));
         n1.restart();
         n1.discardRequests();
@@ -145,11 +148,11 @@ final class Lab1PaperPersistenceTests {
                 n1.pollAppendEntries(N2, any -> true).isEmpty(),
                 Text.of("raft-tests.must-start-as-follower"),
                 Text.of("raft-tests.leads-after-restart", term));
-        expectLastEntry(n1, second.index() + "@" + term);
+        expectLogKept(n1, second.index() + "@" + term);
 
         n1.becomeLeader(N2);
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
-        Lab1PaperLeaderTests.commit(n1, "third", n3);
+        commit(n1, "third", n3);
         n1.require(
                 n3.has(second.index(), entry(term, "second")),
                 Property.DURABILITY,
@@ -166,7 +169,7 @@ final class Lab1PaperPersistenceTests {
         Lab1PaperLeaderTests.Figure8 figure = Lab1PaperLeaderTests.playFigure8(n1, n1::restart);
         ProposedEntry newEntry = Lab1PaperLeaderTests.playFigure8e(n1, figure);
         n1.restart();
-        expectLastEntry(n1, newEntry.index() + "@" + figure.term());
+        expectLogKept(n1, newEntry.index() + "@" + figure.term());
     }
 
     // ---- expectations ---------------------------------------------------------------------------------------------
@@ -188,7 +191,7 @@ final class Lab1PaperPersistenceTests {
 
     /** Expects that n1 grants its vote to {@code candidate}. */
     private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.InTerm candidate) {
-        Lab1PaperElectionTests.expectGranted(n1, requestVote(n1, candidate), candidate);
+        Lab1PaperElectionTests.expectGranted(n1, requestVote(n1, candidate), candidate, "1C.2");
     }
 
     /**
@@ -225,16 +228,9 @@ final class Lab1PaperPersistenceTests {
         n1.require(n1.receive(request).getSuccess(), Property.DURABILITY, LOG, facts);
     }
 
-    /** Checks that n1's next vote request names this last log entry; returns the term of that request. */
-    private static long expectLastEntry(RaftNodeUnderTest n1, String entry) {
-        long index = Peer.indexOf(entry);
-        long term = Peer.termOf(entry);
-        RequestVoteRequest vote = n1.awaitElection().request();
-        Text facts = Text.of(
-                "raft-tests.last-entry-after-restart", index, term, vote.getLastLogIndex(), vote.getLastLogTerm());
-        boolean isCorrect = vote.getLastLogIndex() == index && vote.getLastLogTerm() == term;
-        n1.require(isCorrect, Property.DURABILITY, LOG, facts);
-        return vote.getTerm();
+    /** Expects that n1 still has its last entry, and no removed ones. Returns the term of its next election. */
+    private static long expectLogKept(RaftNodeUnderTest n1, String lastEntry) {
+        return expectLastEntry(n1, lastEntry, Property.DURABILITY, "1C.3", "1C.4");
     }
 
     /** Checks that n1 applies {@code commands}, the first of them at {@code firstIndex}. */

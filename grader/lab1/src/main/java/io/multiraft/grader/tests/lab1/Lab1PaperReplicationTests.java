@@ -6,7 +6,11 @@ import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
-import static io.multiraft.grader.tests.RaftNodeUnderTest.rulesOfReply;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectAccepted;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectApplied;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectLastEntry;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectVoteDenied;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectVoteGranted;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab1.spec.Peer;
@@ -17,12 +21,8 @@ import io.multiraft.grader.text.Text;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.LogEntry;
-import io.multiraft.raft.rpc.RequestVoteReply;
-import io.multiraft.raft.rpc.RequestVoteRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.junit.jupiter.api.Order;
 
 /**
@@ -33,10 +33,7 @@ import org.junit.jupiter.api.Order;
 final class Lab1PaperReplicationTests {
     private static final Duration TIMEOUT_MAX = RaftOptions.DEFAULT.electionTimeoutMax();
 
-    private static final Text UP_TO_DATE = Text.of("raft-tests.must-compare-logs");
     private static final Text CONSISTENCY = Text.of("raft-tests.must-check-prev-entry");
-    private static final Text CONFLICT = Text.of("raft-tests.must-delete-conflicts");
-    private static final Text COMMIT = Text.of("raft-tests.must-follow-leader-commit");
 
     // ---- votes ----------------------------------------------------------------------------------------------------
 
@@ -45,15 +42,15 @@ final class Lab1PaperReplicationTests {
         Lab1PaperElectionTests.checkElectionsBeginInTime(trial);
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(N2, logWithTerms(1, 1, 3));
-        expectVoteDenied(n1, peer(N3).inTerm(10).voteRequest().lastEntry("2@3"));
-        expectVoteDenied(n1, peer(N3).inTerm(11).voteRequest());
-        expectVoteDenied(n1, peer(N3).inTerm(12).voteRequest().lastEntry("3@2"));
-        expectVoteDenied(n1, peer(N3).inTerm(13).voteRequest().lastEntry("9@2"));
-        expectVoteGranted(n1, peer(N3).inTerm(14).voteRequest().lastEntry("3@3"));
-        expectVoteGranted(n1, peer(N3).inTerm(15).voteRequest().lastEntry("4@3"));
-        expectVoteDenied(n1, peer(N3).inTerm(16).voteRequest().lastEntry("9@1"));
-        expectVoteGranted(n1, peer(N3).inTerm(17).voteRequest().lastEntry("1@4"));
-        expectVoteGranted(n1, peer(N3).inTerm(18).voteRequest().lastEntry("9@5"));
+        expectVoteDenied(n1, "3@3", peer(N3).inTerm(10).voteRequest().lastEntry("2@3"));
+        expectVoteDenied(n1, "3@3", peer(N3).inTerm(11).voteRequest());
+        expectVoteDenied(n1, "3@3", peer(N3).inTerm(12).voteRequest().lastEntry("3@2"));
+        expectVoteDenied(n1, "3@3", peer(N3).inTerm(13).voteRequest().lastEntry("9@2"));
+        expectVoteGranted(n1, "3@3", peer(N3).inTerm(14).voteRequest().lastEntry("3@3"));
+        expectVoteGranted(n1, "3@3", peer(N3).inTerm(15).voteRequest().lastEntry("4@3"));
+        expectVoteDenied(n1, "3@3", peer(N3).inTerm(16).voteRequest().lastEntry("9@1"));
+        expectVoteGranted(n1, "3@3", peer(N3).inTerm(17).voteRequest().lastEntry("1@4"));
+        expectVoteGranted(n1, "3@3", peer(N3).inTerm(18).voteRequest().lastEntry("9@5"));
 
         // the new term may reset the timer, but the requests after it must not
         n1.receive(peer(N3).inTerm(19).voteRequest().lastEntry("2@3"));
@@ -70,27 +67,6 @@ final class Lab1PaperReplicationTests {
         }
     }
 
-    private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.RequestVote request) {
-        expectVote(n1, request, /* granted= */ true);
-    }
-
-    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.RequestVote request) {
-        expectVote(n1, request, /* granted= */ false);
-    }
-
-    /** Expects that n1, whose last entry is at index 3 with term 3, votes for n3 if and only if {@code granted}. */
-    private static void expectVote(RaftNodeUnderTest n1, Peer.RequestVote request, boolean granted) {
-        long term = request.message().getTerm();
-        long lastLogIndex = request.message().getLastLogIndex();
-        long lastLogTerm = request.message().getLastLogTerm();
-        RequestVoteReply reply = n1.receiveUntilHeard(request);
-        n1.require(
-                reply.getVoteGranted() == granted && reply.getTerm() == term,
-                reply.getVoteGranted() && !granted ? Property.LEADER_COMPLETENESS : Property.PROTOCOL,
-                UP_TO_DATE.breaking(rulesOfReply(reply.getTerm(), term, "1B.1")),
-                Text.of("raft-tests.vote-with-log", decision(reply), lastLogIndex, lastLogTerm, term, reply.getTerm()));
-    }
-
     // ---- entries --------------------------------------------------------------------------------------------------
 
     @Graded(step = "1B", points = 1, rules = "1B.2 1B.5")
@@ -103,7 +79,7 @@ final class Lab1PaperReplicationTests {
         expectAccepted(n1, peer(N3).inTerm(5).entries("3@4", "4@4", "5@5").after("2@1"));
         expectAccepted(n1, peer(N3).inTerm(5).heartbeat().after("5@5"));
         expectAccepted(n1, peer(N3).inTerm(5).heartbeat().after("5@5").leaderCommit(5));
-        expectApplied(n1, CONSISTENCY, "1@1", "2@1", "3@4", "4@4", "5@5");
+        expectApplied(n1, "1@1", "2@1", "3@4", "4@4", "5@5");
         checkLargeTerms(trial.nodeWithScriptedPeers(3));
     }
 
@@ -120,7 +96,7 @@ final class Lab1PaperReplicationTests {
         expectAccepted(
                 n1,
                 peer(N3).inTerm(large + 1).heartbeat().after("3@" + (large + 1)).leaderCommit(3));
-        expectApplied(n1, CONSISTENCY, "1@300", "2@300", "new");
+        expectApplied(n1, "1@300", "2@300", "new");
     }
 
     /** Expects that n1, with three entries of the terms 1, 1 and 2, rejects a request of the leader of term 5. */
@@ -147,52 +123,47 @@ final class Lab1PaperReplicationTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(N2, logWithTerms(1, 1, 1, 1));
         expectAccepted(n1, peer(N3).inTerm(2).entries("2@2").after("1@1"));
-        expectLastEntry(n1, "2@2", CONFLICT);
+        expectLastEntry(n1, "2@2", "1B.3");
         expectAccepted(n1, peer(N2).inTerm(7).entries("1@1", "2@7", "3@7", "4@7"));
         expectAccepted(n1, peer(N3).inTerm(8).entries("3@8", "4@8").after("2@7"));
         expectAccepted(n1, peer(N3).inTerm(8).heartbeat().after("4@8").leaderCommit(4));
-        expectApplied(n1, CONFLICT, "1@1", "2@7", "3@8", "4@8");
+        expectApplied(n1, "1@1", "2@7", "3@8", "4@8");
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.3 1B.4")
     void lateAndDuplicatedRequestsNeitherDeleteNorRepeatEntries(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(N2, logWithTerms(1, 1, 1, 1));
-        expectAcceptedAgain(n1, peer(N2).inTerm(1).entries("1@1", "2@1"));
-        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("1@1"), Text.of("raft-tests.late-heartbeat"));
-        expectAccepted(n1, peer(N2).inTerm(1).heartbeat(), Text.of("raft-tests.late-first-heartbeat"));
-        expectAcceptedAgain(n1, peer(N2).inTerm(1).entries("3@1").after("2@1"));
-        expectLastEntry(n1, "4@1", CONFLICT);
+        // late requests, which end before the log does
+        expectAccepted(n1, peer(N2).inTerm(1).entries("1@1", "2@1"));
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("1@1"));
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat());
+        expectAccepted(n1, peer(N2).inTerm(1).entries("3@1").after("2@1"));
+        expectLastEntry(n1, "4@1", "1B.4");
 
-        expectAccepted(
-                n1,
-                peer(N2).inTerm(9).entries("3@1", "4@1", "5@1").after("2@1"),
-                Text.of("raft-tests.old-and-new-entries"));
+        expectAccepted(n1, peer(N2).inTerm(9).entries("3@1", "4@1", "5@1").after("2@1"));
         expectAccepted(n1, peer(N2).inTerm(9).heartbeat().after("5@1").leaderCommit(4));
-        expectAcceptedAgain(n1, peer(N2).inTerm(9).entries("3@1").after("2@1").leaderCommit(3));
-        expectAcceptedAgain(n1, peer(N2).inTerm(9).entries("5@1").after("4@1").leaderCommit(5));
-        expectApplied(n1, CONFLICT, "1@1", "2@1", "3@1", "4@1", "5@1");
-        expectLastEntry(n1, "5@1", CONFLICT);
+        expectAccepted(n1, peer(N2).inTerm(9).entries("3@1").after("2@1").leaderCommit(3));
+        expectAccepted(n1, peer(N2).inTerm(9).entries("5@1").after("4@1").leaderCommit(5));
+        expectApplied(n1, "1@1", "2@1", "3@1", "4@1", "5@1");
+        expectLastEntry(n1, "5@1", "1B.4");
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.6 1B.7")
     void aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(N2, logWithTerms(1, 1, 1, 1));
-        expectApplied(n1, COMMIT);
+        expectApplied(n1);
         expectAccepted(n1, peer(N3).inTerm(2).heartbeat().after("1@1").leaderCommit(3));
-        expectApplied(n1, COMMIT, "1@1");
+        expectApplied(n1, "1@1");
         expectAccepted(n1, peer(N3).inTerm(2).entries("2@2").after("1@1").leaderCommit(3));
-        expectApplied(n1, COMMIT, "1@1", "2@2");
+        expectApplied(n1, "1@1", "2@2");
         expectAccepted(n1, peer(N3).inTerm(2).entries("3@2", "4@2").after("2@2").leaderCommit(3));
-        expectApplied(n1, COMMIT, "1@1", "2@2", "3@2");
-        expectAccepted(
-                n1,
-                peer(N3).inTerm(2).entries("3@2").after("2@2").leaderCommit(2),
-                Text.of("raft-tests.lower-leader-commit"));
-        expectApplied(n1, COMMIT, "1@1", "2@2", "3@2");
+        expectApplied(n1, "1@1", "2@2", "3@2");
+        expectAccepted(n1, peer(N3).inTerm(2).entries("3@2").after("2@2").leaderCommit(2));
+        expectApplied(n1, "1@1", "2@2", "3@2");
         expectAccepted(n1, peer(N3).inTerm(2).heartbeat().after("4@2").leaderCommit(4));
-        expectApplied(n1, COMMIT, "1@1", "2@2", "3@2", "4@2");
+        expectApplied(n1, "1@1", "2@2", "3@2", "4@2");
     }
 
     // ---- Figure 7 -------------------------------------------------------------------------------------------------
@@ -210,10 +181,9 @@ final class Lab1PaperReplicationTests {
                     peer(N3).inTerm(8)
                             .entries(missing)
                             .after(matchIndex, Figure7Log.LEADER.term(matchIndex))
-                            .leaderCommit(11),
-                    Text.of("raft-tests.missing-entries"));
-            expectApplied(n1, CONFLICT, "1@1", "2@1", "3@1", "4@4", "5@4", "6@5", "7@5", "8@6", "9@6", "10@6", "11@8");
-            expectLastEntry(n1, "11@8", CONFLICT);
+                            .leaderCommit(11));
+            expectApplied(n1, "1@1", "2@1", "3@1", "4@4", "5@4", "6@5", "7@5", "8@6", "9@6", "10@6", "11@8");
+            expectLastEntry(n1, "11@8", "1B.3");
         }
     }
 
@@ -234,79 +204,11 @@ final class Lab1PaperReplicationTests {
             n1.require(
                     accepted == (index == matchIndex),
                     accepted ? Property.LOG_MATCHING : Property.PROTOCOL,
-                    CONSISTENCY,
+                    accepted ? CONSISTENCY.breaking("1B.2") : CONSISTENCY,
                     accepted
                             ? Text.of("raft-tests.figure7-accepted", initialLog.label(), index, term)
                             : Text.of("raft-tests.figure7-rejected", initialLog.label(), index, term));
         }
         return matchIndex;
-    }
-
-    // ---- expectations ---------------------------------------------------------------------------------------------
-
-    /** Whether the vote was granted, as a part of a sentence. */
-    static Text decision(RequestVoteReply reply) {
-        return reply.getVoteGranted() ? Text.of("raft-tests.granted-vote") : Text.of("raft-tests.denied-vote");
-    }
-
-    static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request) {
-        long index = request.message().getPrevLogIndex();
-        long term = request.message().getPrevLogTerm();
-        if (request.message().getEntriesCount() == 0) {
-            expectAccepted(n1, request, Text.of("raft-tests.heartbeat-after-entry", index, term));
-        } else if (index == 0) {
-            expectAccepted(n1, request, entriesOf(request));
-        } else {
-            expectAccepted(n1, request, Text.of("raft-tests.entries-after", entriesOf(request), index + "@" + term));
-        }
-    }
-
-    private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request, Text description) {
-        AppendEntriesReply reply = n1.receive(request);
-        Text facts = Text.of("raft-tests.rejected-entries", reply.getTerm(), description);
-        n1.require(reply.getSuccess(), Text.of("raft-tests.must-accept-entries"), facts);
-    }
-
-    /** Expects that n1 accepts entries that it has already. */
-    private static void expectAcceptedAgain(RaftNodeUnderTest n1, Peer.AppendEntries request) {
-        expectAccepted(n1, request, Text.of("raft-tests.entries-again", entriesOf(request)));
-    }
-
-    private static Text entriesOf(Peer.AppendEntries request) {
-        List<String> entries = new ArrayList<>();
-        long index = request.message().getPrevLogIndex();
-        for (LogEntry entry : request.message().getEntriesList()) {
-            entries.add(++index + "@" + entry.getTerm());
-        }
-        return Text.list(entries);
-    }
-
-    /** Checks that n1 has applied exactly {@code commands}, from index 1 on. */
-    private static void expectApplied(RaftNodeUnderTest n1, Text rule, String... commands) {
-        n1.awaitApplied(commands.length);
-        Text appliedTooMany = Text.of("raft-tests.applied-too-many", n1.lastApplied(), commands.length);
-        n1.require(n1.lastApplied() <= commands.length, Property.STATE_MACHINE_SAFETY, rule, appliedTooMany);
-        n1.require(
-                n1.lastApplied() == commands.length,
-                Property.LIVENESS,
-                Text.of("raft-tests.must-apply-all"),
-                Text.of("raft-tests.few-applied", n1.lastApplied(), commands.length));
-        for (int index = 1; index <= commands.length; index++) {
-            n1.require(
-                    n1.appliedCommand(index).equals(commands[index - 1]),
-                    Property.STATE_MACHINE_SAFETY,
-                    rule,
-                    Text.of("raft-tests.applied-wrong-command", n1.appliedCommand(index), index, commands[index - 1]));
-        }
-    }
-
-    /** Checks that n1's next vote request names this last log entry. */
-    static void expectLastEntry(RaftNodeUnderTest n1, String entry, Text rule) {
-        long index = Peer.indexOf(entry);
-        long term = Peer.termOf(entry);
-        RequestVoteRequest vote = n1.awaitElection().request();
-        Text facts = Text.of("raft-tests.wrong-last-entry", index, term, vote.getLastLogIndex(), vote.getLastLogTerm());
-        boolean isCorrect = vote.getLastLogIndex() == index && vote.getLastLogTerm() == term;
-        n1.require(isCorrect, Property.LOG_MATCHING, RaftNodeUnderTest.ruleForWrongLastEntry(vote, rule), facts);
     }
 }

@@ -7,31 +7,40 @@ import static io.multiraft.grader.lab1.spec.Peer.N4;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.logWithTerms;
-import static io.multiraft.grader.tests.lab1.Lab1PaperReplicationTests.expectLastEntry;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.LARGE_ENTRY_BYTES;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.checkFollowerCompacts;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.fillAndCommit;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.logOfTerm;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.nodeWithCompaction;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectAccepted;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectLastApplied;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectLastEntry;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectVoteDenied;
+import static io.multiraft.grader.tests.lab1.FollowerChecks.expectVoteGranted;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.CATCH_UP_TIME;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.commit;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.propose;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.RECORDS_PER_CHUNK;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.afterEntry;
-import static io.multiraft.grader.tests.lab1.SnapshotTransfer.COMPACTED_INDEX;
+import static io.multiraft.grader.tests.lab1.TransferChecks.SEND_SNAPSHOT;
+import static io.multiraft.grader.tests.lab1.TransferChecks.expectSnapshotsClosed;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
-import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
-import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
+import io.multiraft.raft.Replies;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
-import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.SnapshotRecord;
-import io.multiraft.storage.Keys;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 
@@ -41,18 +50,10 @@ import org.junit.jupiter.api.Order;
  */
 @Order(5)
 final class Lab1PaperSnapshotTests {
-    private static final Duration SHORT_TIME = Duration.ofMillis(100);
 
-    /** 1D 9: within this time, a leader must send a chunk again, and a follower must catch up. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private static final Text SEND_SNAPSHOT = Text.of("raft-tests.must-send-snapshot");
-    private static final Text FEW_COPIES = Text.of("raft-tests.must-not-repeat-chunks");
-    private static final int MAX_COPIES_AT_ONCE = 4;
-    static final int LARGE_ENTRY_BYTES = 10_000;
-
-    private static final Text LAST_INCLUDED = Text.of("raft-tests.must-remember-compacted");
-    private static final Text CHUNKS = Text.of("raft-tests.must-collect-chunks");
+    private static final Text COLLECTING =
+            Text.of("raft-tests.must-collect-chunks").breaking("1D.5");
+    private static final Text MIXING = COLLECTING.breaking("1D.6", "1D.5");
     private static final Text INSTALL = Text.of("raft-tests.must-install-snapshot");
 
     // ---- the node as leader ---------------------------------------------------------------------------------------
@@ -60,25 +61,15 @@ final class Lab1PaperSnapshotTests {
     @Graded(step = "1D", points = 1, rules = "1D.8 1D.10 1D.12 1D.13")
     void aFollowerThatLacksDiscardedEntriesGetsASnapshot(RaftTrial trial) {
         SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
-        RaftNodeUnderTest n1 = transfer.n1();
-        ScriptedFollower n3 = transfer.n3();
-        expectOneSnapshot(transfer);
-        Lab1PaperLeaderTests.commit(n1, "next", n3);
-        int chunks = n3.chunks().size();
-        Text facts = Text.of("raft-tests.small-snapshot", COMPACTED_INDEX, n3.lastIncludedIndex(), chunks);
-        n1.require(n3.lastIncludedIndex() >= COMPACTED_INDEX && chunks >= 3, SEND_SNAPSHOT, facts);
-        long term = n1.leaderTerm();
-        for (InstallSnapshotRequest chunk : n3.chunks()) {
-            long lastTerm = chunk.getLastIncludedTerm();
-            Text fields = Text.of("raft-tests.wrong-chunk-fields", term, chunk.getLeader(), chunk.getTerm(), lastTerm);
-            boolean isCorrect = chunk.getTerm() == term
-                    && chunk.getLeader().equals("n1")
-                    && lastTerm == transfer.termAt(chunk.getLastIncludedIndex());
-            n1.require(isCorrect, Text.of("raft-tests.must-label-chunks"), fields);
-        }
-        expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
-        expectEachRecordSentAboutOnce(n1, n3);
-        expectSnapshotsClosed(n1, Text.of("raft-tests.snapshot-installed"), transfer.n2(), n3);
+        TransferChecks checks = new TransferChecks(transfer);
+        checks.expectOneSnapshot();
+        commit(transfer.n1(), "next", transfer.n3());
+
+        checks.expectSeveralChunksOfCompactedLog();
+        checks.expectStateOfLastIncludedEntry();
+        checks.expectEachRecordSentAboutOnce();
+        expectSnapshotsClosed(transfer.n1(), Text.of("raft-tests.snapshot-installed"), transfer.n2(), transfer.n3());
+
         checkConflictInCompactedPart(nodeWithCompaction(trial), /* isLate= */ false);
         checkConflictInCompactedPart(nodeWithCompaction(trial), /* isLate= */ true);
     }
@@ -97,118 +88,15 @@ final class Lab1PaperSnapshotTests {
         if (isLate) {
             ScriptedFollower n2 = new ScriptedFollower(n1, N2, log);
             n3.holdReplies(any -> true);
-            ScriptedFollower.respondFor(n1, SHORT_TIME, n2, n3);
+            ScriptedFollower.respondFor(n1, Duration.ofMillis(100), n2, n3);
             for (int i = 0; i < compacted; i++) {
-                Lab1PaperLeaderTests.propose(n1, "short " + i);
+                propose(n1, "short " + i);
             }
-            Lab1PaperLeaderTests.commit(n1, "last", n2);
+            commit(n1, "last", n2);
             n3.holdReplies(any -> false);
             n3.releaseReplies();
         }
-        Lab1PaperLeaderTests.commit(n1, "next", n3);
-    }
-
-    static LogEntry[] logOfTerm(long term, int length) {
-        long[] terms = new long[length];
-        Arrays.fill(terms, term);
-        return logWithTerms(terms);
-    }
-
-    private static void expectEachRecordSentAboutOnce(RaftNodeUnderTest n1, ScriptedFollower n3) {
-        long size = n3.records().stream()
-                .mapToLong(SnapshotRecord::getSerializedSize)
-                .sum();
-        long sent = n3.chunks().stream()
-                .mapToLong(InstallSnapshotRequest::getSerializedSize)
-                .sum();
-        n1.require(
-                sent <= 3 * size,
-                Property.SIZE_BUDGET,
-                FEW_COPIES,
-                Text.of("raft-tests.snapshot-too-costly", size, sent));
-    }
-
-    /**
-     * n3 stands still for a while, and then answers all heartbeats that have piled up. These replies say nothing about
-     * the chunk that the first of them has caused.
-     */
-    static void checkRepliesToHeartbeatsRepeatNoChunk(SnapshotTransfer transfer) {
-        RaftNodeUnderTest n1 = transfer.n1();
-        ScriptedFollower n3 = transfer.n3();
-        transfer.awaitChunk(/* offset= */ 0);
-        n3.holdReplies(any -> true);
-        transfer.run(Duration.ofSeconds(1));
-        transfer.takeChunks(0);
-        int replies = 0;
-        for (; replies < 20 && n3.releaseOldestReply(); replies++) {
-            transfer.run(Duration.ofMillis(1));
-        }
-        transfer.run(Duration.ofMillis(5));
-        n3.holdReplies(any -> false);
-        int copies = transfer.takeChunks(0).size();
-        n1.require(
-                copies <= MAX_COPIES_AT_ONCE,
-                Property.RPC_BUDGET,
-                FEW_COPIES,
-                Text.of("raft-tests.chunk-repeated", replies, copies));
-    }
-
-    /**
-     * n3 is slow, and then answers all copies of the first chunk. If each of these replies caused a chunk, all further
-     * chunks would be sent as often as the first one.
-     */
-    private static void checkRepliesToCopiesRepeatNoChunk(SnapshotTransfer transfer) {
-        RaftNodeUnderTest n1 = transfer.n1();
-        List<Incoming<InstallSnapshotRequest>> unanswered =
-                new ArrayList<>(List.of(transfer.awaitChunk(/* offset= */ 0)));
-        Duration end = n1.now().plusSeconds(2);
-        while (unanswered.size() < 2 * MAX_COPIES_AT_ONCE && n1.now().compareTo(end) < 0) {
-            transfer.run(Duration.ofMillis(1));
-            unanswered.addAll(transfer.takeChunks(0));
-        }
-        for (Incoming<InstallSnapshotRequest> chunk : unanswered) {
-            transfer.n3().answerChunk(chunk);
-            transfer.run(Duration.ofMillis(1));
-        }
-        transfer.run(Duration.ofMillis(5));
-        int copies = transfer.takeChunks(unanswered.get(0).request().getRecordsCount())
-                .size();
-        n1.require(
-                copies <= MAX_COPIES_AT_ONCE,
-                Property.RPC_BUDGET,
-                FEW_COPIES,
-                Text.of("raft-tests.next-chunk-repeated", unanswered.size(), copies));
-    }
-
-    /** No follower may need a snapshot: n1 has stepped down, or all {@code followers} have caught up. */
-    private static void expectSnapshotsClosed(RaftNodeUnderTest n1, Text event, ScriptedFollower... followers) {
-        ScriptedFollower.respondFor(n1, Duration.ofMillis(1_100), followers);
-        Text facts = Text.of("raft-tests.snapshots-open", event, n1.openSnapshots());
-        n1.requireEfficiency(
-                n1.openSnapshots() == 0, Property.SIZE_BUDGET, Text.of("raft-tests.must-close-snapshots"), facts);
-    }
-
-    /** n3 installs a snapshot. Then its replies to AppendEntries are delayed, but it must not get another snapshot. */
-    private static void expectOneSnapshot(SnapshotTransfer transfer) {
-        RaftNodeUnderTest n1 = transfer.n1();
-        ScriptedFollower n3 = transfer.n3();
-        n1.require(
-                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, transfer.n2(), n3),
-                Property.LIVENESS,
-                SEND_SNAPSHOT,
-                n3.chunks().isEmpty()
-                        ? Text.of("raft-tests.no-snapshot", TIMEOUT.toSeconds())
-                        : Text.of("raft-tests.no-complete-snapshot", TIMEOUT.toSeconds()));
-        int chunksBefore = n3.chunks().size();
-        n3.holdReplies(any -> true);
-        transfer.run(SHORT_TIME.multipliedBy(2));
-        n3.holdReplies(any -> false);
-        n3.releaseReplies();
-        n1.require(
-                n3.chunks().size() <= chunksBefore + 3,
-                Property.RPC_BUDGET,
-                Text.of("raft-tests.must-continue-with-entries"),
-                Text.of("raft-tests.chunks-after-done", n3.chunks().size() - chunksBefore));
+        commit(n1, "next", n3);
     }
 
     @Graded(step = "1D", points = 1, rules = "1D.8 1D.9 1D.13")
@@ -240,21 +128,12 @@ final class Lab1PaperSnapshotTests {
         }
 
         n3.delayChunks(false);
-        Lab1PaperLeaderTests.commit(n1, "next", n3);
-        expectStateAfter(n1, n3.records(), n3.lastIncludedIndex());
-        SnapshotTransfer slow = SnapshotTransfer.ofLargeState(trial);
-        checkRepliesToHeartbeatsRepeatNoChunk(slow);
-        checkRepliesToCopiesRepeatNoChunk(slow);
+        commit(n1, "next", n3);
+        new TransferChecks(transfer).expectStateOfLastIncludedEntry();
+        TransferChecks slow = new TransferChecks(SnapshotTransfer.ofLargeState(trial));
+        slow.checkRepliesToHeartbeatsRepeatNoChunk();
+        slow.checkRepliesToCopiesRepeatNoChunk();
         new Lab1TaskRuleTests().aLargeRecordIsSentAgainAfterASilence(trial);
-    }
-
-    private static void expectStateAfter(RaftNodeUnderTest n1, List<SnapshotRecord> records, long index) {
-        n1.require(
-                !records.isEmpty()
-                        && Keys.toLong(records.get(records.size() - 1).getValue(), 0) == index,
-                Property.STATE_MACHINE_SAFETY,
-                Text.of("raft-tests.must-send-state"),
-                Text.of("raft-tests.wrong-snapshot-records", index, records.size()));
     }
 
     // ---- the log after a snapshot -----------------------------------------------------------------------------------
@@ -264,40 +143,26 @@ final class Lab1PaperSnapshotTests {
         checkFollowerCompacts(nodeWithCompaction(trial));
         RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         fillAndCommit(n1, logOfTerm(1, 6), 5);
-        expectAccepted(
-                n1,
-                peer(N2).inTerm(1).entries("5@1", "6@1").after("4@1").leaderCommit(5),
-                Text.of("raft-tests.entries-after-compacted"));
-        expectAccepted(
-                n1,
-                peer(N2).inTerm(1).heartbeat().after("4@1").leaderCommit(5),
-                Text.of("raft-tests.heartbeat-after-compacted"));
+        expectAccepted(n1, peer(N2).inTerm(1).entries("5@1", "6@1").after("4@1").leaderCommit(5));
+        expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("4@1").leaderCommit(5));
         n1.receive(peer(N2).inTerm(1).entries("1@1", "2@1").leaderCommit(5));
         AppendEntriesReply overlap = n1.receive(peer(N2).inTerm(1)
                 .entries("3@1", "4@1", "5@1", "6@1", "7@1")
                 .after("2@1")
                 .leaderCommit(5));
         if (!overlap.getSuccess()) {
-            expectAccepted(
-                    n1,
-                    peer(N2).inTerm(1).entries("7@1").after("6@1").leaderCommit(5),
-                    Text.of("raft-tests.entry-at", 7));
+            expectAccepted(n1, peer(N2).inTerm(1).entries("7@1").after("6@1").leaderCommit(5));
         }
         expectAccepted(n1, peer(N2).inTerm(1).heartbeat().after("7@1").leaderCommit(7));
         expectLastApplied(n1, 7);
-        expectAccepted(
-                n1, peer(N2).inTerm(1).entries("8@1").after("7@1").leaderCommit(8), Text.of("raft-tests.entry-at", 8));
+        expectAccepted(n1, peer(N2).inTerm(1).entries("8@1").after("7@1").leaderCommit(8));
         expectLastApplied(n1, 8);
         expectAccepted(
-                n1,
-                peer(N2).inTerm(1).entries("9@1", "10@1").after("8@1").leaderCommit(8),
-                Text.of("raft-tests.entries-after-empty-log"));
+                n1, peer(N2).inTerm(1).entries("9@1", "10@1").after("8@1").leaderCommit(8));
         n1.receive(peer(N3).inTerm(2).entries("8@1", "9@1", "10@2").after("7@1").leaderCommit(8));
         expectAccepted(
-                n1,
-                peer(N3).inTerm(2).entries("9@1", "10@2").after("8@1").leaderCommit(8),
-                Text.of("raft-tests.entry-of-new-leader"));
-        expectLastEntry(n1, "10@2", LAST_INCLUDED);
+                n1, peer(N3).inTerm(2).entries("9@1", "10@2").after("8@1").leaderCommit(8));
+        expectLastEntry(n1, "10@2", "1D.2");
 
         checkFollowerCompactsBeforeItsLeader(trial.cluster(3));
     }
@@ -317,7 +182,7 @@ final class Lab1PaperSnapshotTests {
         cluster.setEntriesPerCompaction(follower, 1);
         cluster.restart(follower);
         cluster.await(
-                TIMEOUT,
+                CATCH_UP_TIME,
                 () -> cluster.lastApplied(follower) > first
                         || cluster.raftStateBytes(follower) > stored + LARGE_ENTRY_BYTES / 2);
         cluster.dropMessagesFrom(follower);
@@ -325,7 +190,7 @@ final class Lab1PaperSnapshotTests {
         cluster.healNetwork();
 
         long index = cluster.commit(1).onServers(2);
-        boolean hasCaughtUp = cluster.await(TIMEOUT, () -> cluster.lastApplied(follower) >= index);
+        boolean hasCaughtUp = cluster.await(CATCH_UP_TIME, () -> cluster.lastApplied(follower) >= index);
         Text facts = Text.of(
                 "raft-tests.compacting-follower-lags", cluster.address(follower), cluster.lastApplied(follower), index);
         cluster.require(hasCaughtUp, Property.LIVENESS, facts);
@@ -337,56 +202,24 @@ final class Lab1PaperSnapshotTests {
         RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         fillAndCommit(n1, logWithTerms(1, 1, 2, 2), 4);
         expectVotesOfNodeWhoseLogEndsAtIndex4(n1, 10);
-        expectLastEntry(n1, "4@2", LAST_INCLUDED);
+        expectLastEntry(n1, "4@2", "1D.2");
         n1.restart();
         expectVotesOfNodeWhoseLogEndsAtIndex4(n1, 20);
-        expectLastEntry(n1, "4@2", LAST_INCLUDED);
+        expectLastEntry(n1, "4@2", "1D.2");
         n1.restart();
-        expectAccepted(
-                n1,
-                peer(N3).inTerm(30).entries("5@30").after("4@2").leaderCommit(5),
-                Text.of("raft-tests.entry-after-compacted"));
+        expectAccepted(n1, peer(N3).inTerm(30).entries("5@30").after("4@2").leaderCommit(5));
         expectLastApplied(n1, 5);
-        expectLastEntry(n1, "5@30", LAST_INCLUDED);
-    }
-
-    /** The first entry is so large that the size of the storage shows whether it is still there. */
-    static void checkFollowerCompacts(RaftNodeUnderTest n1) {
-        LogEntry[] log = logOfTerm(1, RaftDimensions.TRAILING_ENTRIES + 8);
-        log[0] = entry(1, "1@1 " + SimRandom.of(1).nextLetters(LARGE_ENTRY_BYTES));
-        fillAndCommit(n1, log, log.length);
-        n1.require(
-                n1.raftStateBytes() < LARGE_ENTRY_BYTES / 2,
-                Property.SIZE_BUDGET,
-                Text.of("raft-tests.must-compact"),
-                Text.of("raft-tests.large-entry-kept", log.length, n1.raftStateBytes()));
+        expectLastEntry(n1, "5@30", "1D.2");
     }
 
     private static void expectVotesOfNodeWhoseLogEndsAtIndex4(RaftNodeUnderTest n1, long firstTerm) {
-        expectVoteDenied(n1, peer(N3).inTerm(firstTerm).voteRequest().lastEntry("3@2"));
-        expectVoteDenied(n1, peer(N3).inTerm(firstTerm + 1).voteRequest().lastEntry("9@1"));
-        expectVoteDenied(n1, peer(N3).inTerm(firstTerm + 2).voteRequest());
-        expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 3).voteRequest().lastEntry("4@2"));
-        expectVoteGranted(n1, peer(N3).inTerm(firstTerm + 4).voteRequest().lastEntry("5@3"));
-    }
-
-    private static void expectVoteGranted(RaftNodeUnderTest n1, Peer.RequestVote request) {
-        expectVote(n1, request, /* granted= */ true);
-    }
-
-    private static void expectVoteDenied(RaftNodeUnderTest n1, Peer.RequestVote request) {
-        expectVote(n1, request, /* granted= */ false);
-    }
-
-    private static void expectVote(RaftNodeUnderTest n1, Peer.RequestVote request, boolean granted) {
-        long term = request.message().getTerm();
-        long lastLogIndex = request.message().getLastLogIndex();
-        long lastLogTerm = request.message().getLastLogTerm();
-        RequestVoteReply reply = n1.receiveUntilHeard(request);
-        Text decision = Lab1PaperReplicationTests.decision(reply);
-        Text facts = Text.of("raft-tests.vote-after-compaction", decision, term, lastLogIndex, lastLogTerm);
-        Property property = granted ? Property.PROTOCOL : Property.LEADER_COMPLETENESS;
-        n1.require(reply.getVoteGranted() == granted, property, LAST_INCLUDED, facts);
+        expectVoteDenied(n1, "4@2", peer(N3).inTerm(firstTerm).voteRequest().lastEntry("3@2"));
+        expectVoteDenied(n1, "4@2", peer(N3).inTerm(firstTerm + 1).voteRequest().lastEntry("9@1"));
+        expectVoteDenied(n1, "4@2", peer(N3).inTerm(firstTerm + 2).voteRequest());
+        expectVoteGranted(
+                n1, "4@2", peer(N3).inTerm(firstTerm + 3).voteRequest().lastEntry("4@2"));
+        expectVoteGranted(
+                n1, "4@2", peer(N3).inTerm(firstTerm + 4).voteRequest().lastEntry("5@3"));
     }
 
     // ---- the node as follower -------------------------------------------------------------------------------------
@@ -423,7 +256,7 @@ final class Lab1PaperSnapshotTests {
                 replyToHigherTerm.getTerm() == 8
                         ? Text.of("raft-tests.term-of-snapshot-forgotten")
                         : Text.of("raft-tests.term-of-snapshot-ignored", replyToHigherTerm.getTerm()));
-        expectLastEntry(n1, "6@1", INSTALL);
+        expectLastEntry(n1, "6@1", "1D.4");
         n1.restart(); // now only the state machine knows that four entries are committed
         n1.require(
                 n1.receive(peer(N3).inTerm(20).snapshot(afterEntry(log, 3).whole()))
@@ -462,9 +295,7 @@ final class Lab1PaperSnapshotTests {
         RaftNodeUnderTest conflicting = nodeWithInstalledSnapshot(trial, logWithTerms(1, 1, 3, 3));
         expectLastEntryAcrossRestart(conflicting, "4@3");
         expectAccepted(
-                conflicting,
-                peer(N2).inTerm(50).entries("5@50").after("4@3").leaderCommit(5),
-                Text.of("raft-tests.entry-after-snapshot"));
+                conflicting, peer(N2).inTerm(50).entries("5@50").after("4@3").leaderCommit(5));
         expectLastApplied(conflicting, 5);
         expectLastEntryAcrossRestart(conflicting, "5@50");
 
@@ -486,14 +317,21 @@ final class Lab1PaperSnapshotTests {
             // n1 has the entries, so it may have ignored the snapshot
             n1.receive(peer(N3).inTerm(3).heartbeat().after("4@1").leaderCommit(4));
         }
-        expectLastApplied(n1, log.length);
+        n1.awaitApplied(log.length);
+        Text notApplied = Text.of("raft-tests.few-applied", n1.lastApplied(), log.length);
+        n1.require(
+                n1.lastApplied() == log.length,
+                Property.LIVENESS,
+                Text.of("raft-tests.must-apply-snapshot"),
+                notApplied,
+                status -> status.getFirstIndex() > 1 ? "1D.7" : "1D.4");
         return n1;
     }
 
     private static void expectLastEntryAcrossRestart(RaftNodeUnderTest n1, String entry) {
-        expectLastEntry(n1, entry, INSTALL);
+        expectLastEntry(n1, entry, "1D.7");
         n1.restart();
-        expectLastEntry(n1, entry, Text.sentences(Text.of("raft-tests.after-restart"), INSTALL));
+        expectLastEntry(n1, entry, "1D.7");
     }
 
     @Graded(step = "1D", points = 1, rules = "1D.5 1D.6")
@@ -519,12 +357,12 @@ final class Lab1PaperSnapshotTests {
         ScriptedSnapshot newer = afterEntry(log, 11);
         InstallSnapshotReply replyToEarlyChunk =
                 n1.receive(peer(N4).inTerm(2).snapshot(newer.chunkAt(RECORDS_PER_CHUNK)));
-        expectNotInstalled(n1, replyToEarlyChunk);
+        expectNotInstalled(n1, replyToEarlyChunk, MIXING);
         InstallSnapshotReply reply = replyToEarlyChunk;
         for (int chunk = 0; !reply.getDone() && chunk < 10; chunk++) {
             reply = n1.receive(peer(N4).inTerm(2).snapshot(newer.chunkAt((int) reply.getNextOffset())));
         }
-        n1.require(reply.getDone(), Property.LIVENESS, CHUNKS, Text.of("raft-tests.never-done"));
+        n1.require(reply.getDone(), Property.LIVENESS, MIXING, Text.of("raft-tests.never-done"));
         expectLastApplied(n1, 11);
 
         ScriptedFollower n4 = new ScriptedFollower(n1, N4);
@@ -532,19 +370,19 @@ final class Lab1PaperSnapshotTests {
         long term = n1.becomeLeader(N3, N4);
         n1.receiveReply(
                 new SnapshotTransfer(n1, n4, new ScriptedFollower(n1, N3)).awaitChunk(/* offset= */ 0),
-                InstallSnapshotReply.newBuilder().setTerm(term + 10).build());
+                Replies.installSnapshot(term + 10, 0, false));
         expectSnapshotsClosed(n1, Text.of("raft-tests.higher-reply-to-chunk"));
         n1.becomeLeader(N3, N4); // it stepped down because of the higher term in the reply
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n1.require(
-                ScriptedFollower.respondUntil(n1, TIMEOUT, () -> n3.lastIncludedIndex() > 0, n3, n4),
+                ScriptedFollower.respondUntil(n1, CATCH_UP_TIME, () -> n3.lastIncludedIndex() > 0, n3, n4),
                 Property.LIVENESS,
                 SEND_SNAPSHOT,
                 Text.of("raft-tests.no-snapshot-after-install"));
         Text mixedSnapshot = Text.of(
                 "raft-tests.mixed-snapshot", newer.records().size(), describeDifference(newer.records(), n3.records()));
-        n1.require(n3.records().equals(newer.records()), Property.STATE_MACHINE_SAFETY, CHUNKS, mixedSnapshot);
-        expectNextOffset(n1, replyToEarlyChunk, 0);
+        n1.require(n3.records().equals(newer.records()), Property.STATE_MACHINE_SAFETY, MIXING, mixedSnapshot);
+        expectNextOffset(n1, replyToEarlyChunk, 0, MIXING);
     }
 
     private static Text describeDifference(List<SnapshotRecord> expected, List<SnapshotRecord> actual) {
@@ -559,66 +397,22 @@ final class Lab1PaperSnapshotTests {
     }
 
     private static void expectIncomplete(RaftNodeUnderTest n1, InstallSnapshotReply reply, long nextOffset) {
-        expectNotInstalled(n1, reply);
-        expectNextOffset(n1, reply, nextOffset);
+        expectNotInstalled(n1, reply, COLLECTING);
+        expectNextOffset(n1, reply, nextOffset, COLLECTING);
     }
 
-    private static void expectNotInstalled(RaftNodeUnderTest n1, InstallSnapshotReply reply) {
+    private static void expectNotInstalled(RaftNodeUnderTest n1, InstallSnapshotReply reply, Text rule) {
         n1.require(
                 !reply.getDone() && n1.lastApplied() == 0,
                 Property.STATE_MACHINE_SAFETY,
-                CHUNKS,
+                rule,
                 reply.getDone()
                         ? Text.of("raft-tests.done-too-early")
                         : Text.of("raft-tests.installed-too-early", n1.lastApplied()));
     }
 
-    private static void expectNextOffset(RaftNodeUnderTest n1, InstallSnapshotReply reply, long nextOffset) {
+    private static void expectNextOffset(RaftNodeUnderTest n1, InstallSnapshotReply reply, long nextOffset, Text rule) {
         Text facts = Text.of("raft-tests.wrong-next-offset", nextOffset, reply.getNextOffset());
-        n1.require(reply.getNextOffset() == nextOffset || reply.getNextOffset() == 0, CHUNKS, facts);
-    }
-
-    // ---- steps and expectations -----------------------------------------------------------------------------------
-
-    /** A node that compacts its log every 4 entries. */
-    static RaftNodeUnderTest nodeWithCompaction(RaftTrial trial) {
-        RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
-        n1.setEntriesPerCompaction(4);
-        n1.restart();
-        return n1;
-    }
-
-    /** n2 sends {@code log} and commits a part of it. Nothing is compacted before, so the rules of step 1B apply. */
-    static void fillAndCommit(RaftNodeUnderTest n1, LogEntry[] log, long commitIndex) {
-        long term = log[log.length - 1].getTerm();
-        n1.fillLog(N2, log);
-        Lab1PaperReplicationTests.expectAccepted(
-                n1, peer(N2).inTerm(term).heartbeat().after(log.length, term).leaderCommit(commitIndex));
-        expectLastApplied(n1, commitIndex);
-    }
-
-    private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries request, Text description) {
-        AppendEntriesReply reply = n1.receive(request);
-        Text facts = Text.of("raft-tests.rejected-request", reply.getTerm(), description);
-        n1.require(reply.getSuccess(), LAST_INCLUDED, facts);
-    }
-
-    private static void expectAccepted(RaftNodeUnderTest n1, Peer.AppendEntries heartbeat) {
-        long index = heartbeat.message().getPrevLogIndex();
-        expectAccepted(n1, heartbeat, Text.of("raft-tests.heartbeat-after-index", index));
-    }
-
-    private static void expectLastApplied(RaftNodeUnderTest n1, long index) {
-        n1.awaitApplied(index);
-        n1.require(
-                n1.lastApplied() <= index,
-                Property.STATE_MACHINE_SAFETY,
-                Text.of("raft-tests.must-apply-only-committed"),
-                Text.of("raft-tests.applied-beyond-commit", n1.lastApplied(), index));
-        n1.require(
-                n1.lastApplied() == index,
-                Property.LIVENESS,
-                Text.of("raft-tests.must-apply-snapshot"),
-                Text.of("raft-tests.applied-below-commit", n1.lastApplied(), index));
+        n1.require(reply.getNextOffset() == nextOffset || reply.getNextOffset() == 0, rule, facts);
     }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.lab1.campaign.RaftDimensions;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
 import io.multiraft.grader.tests.RaftTrial;
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
 
 /** Scenarios for leader election (§5.2): groups without faults, isolated servers, and lost messages. */
 final class Lab1ScenarioElectionTests {
+    private static final Limit ELECTION_REQUESTS = new Limit("1A.14", 30);
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(2);
 
     @Graded(step = "1A", points = 1, runs = 5)
@@ -29,18 +31,24 @@ final class Lab1ScenarioElectionTests {
         cluster.await(Duration.ofSeconds(10), () -> cluster.leadersElected() > 0);
         long requestsUntilElection = cluster.requestsSent();
         cluster.require(
-                requestsUntilElection >= 1 && requestsUntilElection <= 30,
+                requestsUntilElection >= 1
+                        && ELECTION_REQUESTS.admits("lab1.cost.election-requests", requestsUntilElection),
                 Property.RPC_BUDGET,
                 cluster.leadersElected() == 0
-                        ? Text.of("raft-tests.requests-without-leader", requestsUntilElection)
-                        : Text.of("raft-tests.election-too-costly", requestsUntilElection));
+                        ? Text.of(
+                                "raft-tests.requests-without-leader", ELECTION_REQUESTS.value(), requestsUntilElection)
+                        : Text.of("raft-tests.election-too-costly", ELECTION_REQUESTS.value(), requestsUntilElection));
 
         cluster.awaitLeader();
         long before = cluster.requestsSent();
         cluster.run(Duration.ofSeconds(5));
         long requestsWhileIdle = cluster.requestsSent() - before;
-        Text idleRequests = Text.of("raft-tests.idle-requests", requestsWhileIdle);
-        cluster.require(requestsWhileIdle <= 5 * 60, Property.RPC_BUDGET, idleRequests);
+        Text idleRequests = Text.of("raft-tests.idle-requests", RaftLimits.IDLE_REQUESTS.value(), requestsWhileIdle);
+        cluster.require(
+                RaftLimits.IDLE_REQUESTS.admits(
+                        "lab1.cost.idle-group", requestsWhileIdle, 5 * RaftLimits.IDLE_REQUESTS.value()),
+                Property.RPC_BUDGET,
+                idleRequests);
         Text fewHeartbeats = Text.of("raft-tests.few-heartbeats", requestsWhileIdle);
         cluster.require(requestsWhileIdle >= 5 * 10, Property.LIVENESS, fewHeartbeats);
 
@@ -86,9 +94,9 @@ final class Lab1ScenarioElectionTests {
             long before = cluster.requestsSent();
             cluster.run(OBSERVATION_TIME);
             long requests = cluster.requestsSent() - before;
-            long limit = RaftDimensions.IDLE_REQUESTS_PER_SECOND * size * (size - 1) * OBSERVATION_TIME.toSeconds();
+            long limit = RaftLimits.IDLE_REQUESTS.value() * size * (size - 1) * OBSERVATION_TIME.toSeconds();
             cluster.require(
-                    requests <= limit,
+                    RaftLimits.IDLE_REQUESTS.admits("lab1.cost.without-majority", requests, limit),
                     Property.RPC_BUDGET,
                     Text.of("raft-tests.elections-too-costly", size, OBSERVATION_TIME.toSeconds(), requests, limit));
             Text noElection = Text.of("raft-tests.no-election", term, OBSERVATION_TIME.toSeconds());

@@ -135,15 +135,13 @@ final class Lab1ScenarioPersistenceTests {
     @Graded(step = "1C", points = 1, runs = 3)
     void anUnreliableNetworkOnlyDelaysCommands(RaftTrial trial) {
         RaftCluster cluster = trial.unreliableCluster(5, 0);
-        long first = cluster.commit(1).onServers(1);
-        long last = first;
+        long last = cluster.commit(1).onServers(1);
         for (int round = 1; round < 50; round++) {
             for (int i = 0; i < 4; i++) {
                 cluster.proposeToAll();
             }
             last = expectHigherIndex(last, cluster.commit(1).onServers(1), cluster);
         }
-        cluster.require(last >= first + 49, Property.LIVENESS, Text.of("raft-tests.few-indices", first, last));
         cluster.healNetwork();
         cluster.commit(1).onServers(5);
         cluster.awaitAllCaughtUp();

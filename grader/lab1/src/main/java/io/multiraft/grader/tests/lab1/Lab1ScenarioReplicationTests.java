@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.check.raft.RaftLimits.timeOf;
+
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
@@ -16,8 +20,21 @@ import java.util.function.IntConsumer;
  */
 final class Lab1ScenarioReplicationTests {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(2);
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final long LOG_REPAIR_BYTES_MAX = 500_000;
+    private static final Duration TIMEOUT = timeOf(RaftLimits.CATCH_UP);
+
+    // The requests for a burst of short commands, and the bytes for as many commands of a middle size.
+    private static final Limit FEW_COMMANDS = new Limit("1B.16", 10);
+    private static final Limit BURST_REQUESTS = new Limit("1B.16", 42);
+    private static final Limit MIDDLE_COMMAND_BYTES = new Limit("1B.16", 5_000);
+    private static final Limit REPLICATION_BYTES = new Limit("1B.16", 200_000);
+
+    // The bytes that repair the logs of two followers.
+    private static final Limit MISSING_COMMANDS = new Limit("1B.16", 50);
+    private static final Limit REPAIR_BYTES = new Limit("1B.16", 500_000);
+
+    // The rejections of a follower that gives conflict hints.
+    private static final Limit REJECTIONS_PER_TERM = new Limit("1B.16", 2);
+    private static final Limit OTHER_REJECTIONS = new Limit("1B.16", 10);
 
     // ---- without faults -------------------------------------------------------------------------------------------
 
@@ -50,19 +67,26 @@ final class Lab1ScenarioReplicationTests {
         int leader = cluster.awaitLeader();
         long requestsBefore = cluster.requestsSent();
         Duration begin = cluster.now();
-        expectAllApplied(cluster, proposeBurst(cluster, leader, 10, 10), 3);
+        expectAllApplied(cluster, proposeBurst(cluster, leader, (int) FEW_COMMANDS.value(), 10), 3);
         long sent = cluster.requestsSent() - requestsBefore;
         // one heartbeat to each of 2 followers every 50 ms
         long heartbeats = 2 * (1 + cluster.now().minus(begin).toMillis() / 50);
-        long maxRequests = (10 + 4) * 3; // 3 requests for each of 10 commands, and for 4 more as a margin
-        Text tooManyRequests = Text.of("raft-tests.too-many-requests", maxRequests, heartbeats, sent);
-        cluster.require(sent <= maxRequests + heartbeats, Property.RPC_BUDGET, tooManyRequests);
+        Text tooManyRequests = Text.of("raft-tests.too-many-requests", BURST_REQUESTS.value(), heartbeats, sent);
+        cluster.require(
+                BURST_REQUESTS.admits("lab1.cost.burst-requests", Math.max(0, sent - heartbeats)),
+                Property.RPC_BUDGET,
+                tooManyRequests);
 
         long bytesBefore = cluster.bytesSent();
-        cluster.commit(10).ofBytes(5_000).onServers(3);
+        cluster.commit((int) FEW_COMMANDS.value())
+                .ofBytes((int) MIDDLE_COMMAND_BYTES.value())
+                .onServers(3);
         long sentBytes = cluster.bytesSent() - bytesBefore;
         // The limit is twice what the commands need: there are other messages, and commands may be sent again.
-        cluster.require(sentBytes <= 200_000, Property.SIZE_BUDGET, Text.of("raft-tests.too-many-bytes", sentBytes));
+        cluster.require(
+                REPLICATION_BYTES.admits("lab1.cost.replication-bytes", sentBytes),
+                Property.SIZE_BUDGET,
+                Text.of("raft-tests.too-many-bytes", REPLICATION_BYTES.value(), sentBytes));
 
         trial.remarkOnSlowCommits(cluster);
         checkRequestsEndAfterFaults(cluster);
@@ -180,34 +204,36 @@ final class Lab1ScenarioReplicationTests {
 
     @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
     void logsWithFiftyConflictingEntriesAreRepairedQuickly(RaftTrial trial) {
+        int commands = (int) MISSING_COMMANDS.value();
         RaftCluster cluster = trial.cluster(5);
         cluster.commit(1).onServers(5);
         int firstLeader = cluster.awaitLeader();
         int firstFollower = cluster.nodeAfter(firstLeader);
         int[] rest = cluster.others(firstLeader, firstFollower);
         cluster.isolate(rest);
-        proposeBurst(cluster, firstLeader, 50, 10);
+        proposeBurst(cluster, firstLeader, commands, 10);
         cluster.runMillis(500);
 
         cluster.isolate(firstLeader, firstFollower);
         cluster.rejoin(rest);
-        cluster.commit(50).onServers(3);
+        cluster.commit(commands).onServers(3);
         int secondLeader = cluster.awaitLeader();
         int isolatedServer = secondLeader == rest[0] ? rest[1] : rest[0];
         cluster.isolate(isolatedServer);
-        proposeBurst(cluster, secondLeader, 50, 10);
+        proposeBurst(cluster, secondLeader, commands, 10);
         cluster.runMillis(500);
 
         cluster.isolate(secondLeader, cluster.others(firstLeader, firstFollower, secondLeader, isolatedServer)[0]);
         cluster.rejoin(firstLeader, firstFollower, isolatedServer);
-        cluster.commit(50).onServers(3);
+        cluster.commit(commands).onServers(3);
 
         long bytesBefore = cluster.bytesSent();
         cluster.rejoin(cluster.others(firstLeader, firstFollower, isolatedServer));
         cluster.commit(1).onServers(5);
         cluster.awaitAllCaughtUp();
-        Text facts = Text.of("raft-tests.repair-too-costly", LOG_REPAIR_BYTES_MAX, cluster.bytesSent() - bytesBefore);
-        cluster.require(cluster.bytesSent() - bytesBefore <= LOG_REPAIR_BYTES_MAX, Property.SIZE_BUDGET, facts);
+        long bytes = cluster.bytesSent() - bytesBefore;
+        Text facts = Text.of("raft-tests.repair-too-costly", REPAIR_BYTES.value(), bytes);
+        cluster.require(REPAIR_BYTES.admits("lab1.cost.repair-bytes", bytes), Property.SIZE_BUDGET, facts);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
@@ -236,10 +262,12 @@ final class Lab1ScenarioReplicationTests {
         cluster.rejoin(isolatedServer);
         cluster.commit(1).onServers(4);
         long rejections = cluster.rejectionsBy(isolatedServer) - rejectionsBefore;
+        long limit = REJECTIONS_PER_TERM.value() * terms + OTHER_REJECTIONS.value();
         cluster.require(
-                !cluster.sendsConflictHints(isolatedServer) || rejections <= 2L * terms + 10,
+                !cluster.sendsConflictHints(isolatedServer)
+                        || OTHER_REJECTIONS.admits("lab1.cost.rejections", rejections, limit),
                 Property.RPC_BUDGET,
-                Text.of("raft-tests.too-many-rejections", "n" + isolatedServer, terms, 2 * terms + 10, rejections));
+                Text.of("raft-tests.too-many-rejections", "n" + isolatedServer, terms, limit, rejections));
         cluster.rejoin(previousLeader);
         cluster.commit(1).onServers(5);
         cluster.awaitAllCaughtUp();
@@ -284,24 +312,18 @@ final class Lab1ScenarioReplicationTests {
             }
             long requestsBefore = cluster.requestsSentTo(follower);
             long bytesBefore = cluster.bytesSentTo(follower);
-            cluster.commit(200).ofBytes(1_000).onServers(1);
-            cluster.run(Duration.ofSeconds(5));
-            expectHeartbeatsOnly(
-                    cluster,
-                    follower,
+            cluster.commit(SlowFollowerLimits.commands())
+                    .ofBytes(SlowFollowerLimits.commandBytes())
+                    .onServers(1);
+            cluster.run(SlowFollowerLimits.silence());
+            SlowFollowerLimits.checkSilentFollower(
+                    "n" + follower,
                     cluster.requestsSentTo(follower) - requestsBefore,
                     cluster.bytesSentTo(follower) - bytesBefore);
             cluster.heal();
             cluster.awaitAllCaughtUp();
         }
         new Lab1TaskRuleTests().aSilentFollowerGetsFewEntries(trial);
-    }
-
-    private static void expectHeartbeatsOnly(RaftCluster cluster, int follower, long requests, long bytes) {
-        Text requestsToSilentFollower = Text.of("raft-tests.requests-to-silent-follower", "n" + follower, requests);
-        cluster.require(requests <= 450, Property.RPC_BUDGET, requestsToSilentFollower);
-        Text bytesToSilentFollower = Text.of("raft-tests.bytes-to-silent-follower", "n" + follower, bytes, requests);
-        cluster.require(bytes <= requests * 100 + (64 << 10), Property.SIZE_BUDGET, bytesToSilentFollower);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.16", runs = 5)
@@ -312,12 +334,11 @@ final class Lab1ScenarioReplicationTests {
         int slowServer = cluster.nodeAfter(leader);
         cluster.setDiskSyncTime(slowServer, Duration.ofMillis(40));
         long bytesBefore = cluster.bytesSentTo(slowServer);
-        cluster.commit(200).ofBytes(1_000).onServers(1);
+        cluster.commit(SlowFollowerLimits.commands())
+                .ofBytes(SlowFollowerLimits.commandBytes())
+                .onServers(1);
         cluster.awaitAllCaughtUp();
-        long sentBytes = cluster.bytesSentTo(slowServer) - bytesBefore;
-        // The limit is 5 times the size of the commands, because some of them may be sent again
-        Text facts = Text.of("raft-tests.bytes-to-slow-follower", "n" + slowServer, sentBytes);
-        cluster.require(sentBytes <= 5 * 200_000, Property.SIZE_BUDGET, facts);
+        SlowFollowerLimits.checkSlowFollower("n" + slowServer, cluster.bytesSentTo(slowServer) - bytesBefore);
     }
 
     @Graded(step = "1B", points = 1, rules = "1B.14", runs = 5)
@@ -344,8 +365,7 @@ final class Lab1ScenarioReplicationTests {
         cluster.healNetwork();
         cluster.require(
                 cluster.await(
-                        Duration.ofSeconds(10),
-                        () -> cluster.countApplied(index) == cluster.size() || cluster.highestTerm() > term),
+                        TIMEOUT, () -> cluster.countApplied(index) == cluster.size() || cluster.highestTerm() > term),
                 Property.LIVENESS,
                 Text.of("raft-tests.no-commit-after-loss", loss, cluster.address(leader), index));
     }

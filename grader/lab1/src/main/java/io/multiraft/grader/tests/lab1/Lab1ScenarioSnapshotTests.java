@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.check.raft.RaftLimits.timeOf;
+
 import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftCluster;
@@ -11,18 +14,23 @@ import java.time.Duration;
 
 /** Scenarios for log compaction. Each server compacts its log every 10 entries, at other indices than the others. */
 final class Lab1ScenarioSnapshotTests {
-    private static final int COMPACT_EVERY = 10;
+    private static final Limit COMPACTION_INTERVAL = new Limit("1D.1", 10);
+    private static final int COMPACT_EVERY = (int) COMPACTION_INTERVAL.value();
 
     /** Limit for the persistent state without the snapshot: term, vote and about 20 short entries. */
-    private static final long LOG_BYTES_MAX = 4_000;
+    private static final Limit LOG_BYTES = new Limit("1D.1", 4_000);
 
     /** Limit for the same state after a follower has crashed while it received a snapshot. */
-    private static final long LOG_BYTES_MAX_AFTER_CRASH = 12_000;
+    private static final Limit LOG_BYTES_AFTER_CRASH = new Limit("1D.1", 12_000);
 
-    private static final Duration SLOW_REPLY = Duration.ofMillis(300);
+    // How long so many commands may take while a follower needs a snapshot.
+    private static final Limit COMMANDS_DURING_TRANSFER = new Limit("1D.11", 20);
+    private static final Limit TIME_OF_COMMANDS = new Limit("1D.11", 5, Limit.Unit.SECONDS);
+
+    private static final Limit SLOW_REPLY = new Limit("1D.9", 300, Limit.Unit.MILLIS);
 
     /** Enough for a leader that sends each record in a chunk of its own. */
-    private static final Duration SLOW_SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Limit SLOW_SNAPSHOT = new Limit("1D.9", 60, Limit.Unit.SECONDS);
 
     @Graded(step = "1D", points = 1, rules = "1D.1", runs = 3)
     void theLogStaysSmallOverAThousandCommands(RaftTrial trial) {
@@ -66,9 +74,10 @@ final class Lab1ScenarioSnapshotTests {
                     "raft-tests.log-kept-for-crashed-follower",
                     "n" + follower,
                     "n" + node,
-                    LOG_BYTES_MAX_AFTER_CRASH,
+                    LOG_BYTES_AFTER_CRASH.value(),
                     bytes);
-            cluster.require(bytes <= LOG_BYTES_MAX_AFTER_CRASH, Property.SIZE_BUDGET, facts);
+            cluster.require(
+                    LOG_BYTES_AFTER_CRASH.admits("lab1.cost.log-after-crash", bytes), Property.SIZE_BUDGET, facts);
         }
     }
 
@@ -101,7 +110,7 @@ final class Lab1ScenarioSnapshotTests {
         crashAndRestartAll(cluster);
         cluster.commit(1).onServers(3);
         crashAndRestartAll(cluster); // saving that one command must not have deleted the snapshot
-        cluster.commit(30 * COMPACT_EVERY).onServers(3); // without compaction, these exceed LOG_BYTES_MAX
+        cluster.commit(30 * COMPACT_EVERY).onServers(3); // without compaction, these exceed LOG_BYTES
         crashAndRestartAll(cluster);
         cluster.commit(1).onServers(3);
         expectSmallLogs(cluster);
@@ -126,10 +135,12 @@ final class Lab1ScenarioSnapshotTests {
         cluster.leaveBehind(laggingServer, commands(cluster, 20_000));
         cluster.rejoin(laggingServer);
         Duration begin = cluster.now();
-        cluster.commit(20).ofBytes(20_000).onServers(1); // short commands would make the state smaller
+        cluster.commit((int) COMMANDS_DURING_TRANSFER.value())
+                .ofBytes(20_000)
+                .onServers(1); // short commands would make the state smaller
         Duration taken = cluster.now().minus(begin);
         Text snapshotSlowsCommits = Text.of("raft-tests.snapshot-slows-commits", "n" + laggingServer, taken.toMillis());
-        cluster.require(taken.compareTo(Duration.ofSeconds(5)) <= 0, Property.LIVENESS, snapshotSlowsCommits);
+        cluster.require(taken.compareTo(timeOf(TIME_OF_COMMANDS)) <= 0, Property.LIVENESS, snapshotSlowsCommits);
         cluster.commit(1).onServers(3);
         cluster.awaitAllCaughtUp();
         expectSnapshotsInstalled(cluster, 1);
@@ -146,17 +157,17 @@ final class Lab1ScenarioSnapshotTests {
         cluster.commit(80).ofBytes(20_000).onServers(2);
         cluster.leaveBehind(follower, commands(cluster, 20_000));
         long index = cluster.commitIndex();
-        cluster.delayReplies(follower, "InstallSnapshot", SLOW_REPLY);
+        cluster.delayReplies(follower, "InstallSnapshot", timeOf(SLOW_REPLY));
         cluster.restart(follower);
         cluster.commit(1).onServers(2);
         cluster.require(
-                cluster.await(SLOW_SNAPSHOT_TIMEOUT, () -> cluster.lastApplied(follower) >= index),
+                cluster.await(timeOf(SLOW_SNAPSHOT), () -> cluster.lastApplied(follower) >= index),
                 Property.LIVENESS,
                 Text.of(
                         "raft-tests.slow-snapshot-never-ends",
                         cluster.address(follower),
-                        SLOW_REPLY.toMillis(),
-                        SLOW_SNAPSHOT_TIMEOUT.toSeconds()));
+                        SLOW_REPLY.amount(),
+                        SLOW_SNAPSHOT.amount()));
     }
 
     // ---- steps and expectations -----------------------------------------------------------------------------------
@@ -215,8 +226,9 @@ final class Lab1ScenarioSnapshotTests {
         for (int node = 1; node <= cluster.size(); node++) {
             long bytes = cluster.raftStateBytes(node);
             long applied = cluster.lastApplied(node);
-            Text facts = Text.of("raft-tests.log-too-large", "n" + node, LOG_BYTES_MAX, COMPACT_EVERY, applied, bytes);
-            Efficiency.require(bytes <= LOG_BYTES_MAX, Property.SIZE_BUDGET, () -> facts);
+            Text facts =
+                    Text.of("raft-tests.log-too-large", "n" + node, LOG_BYTES.value(), COMPACT_EVERY, applied, bytes);
+            Efficiency.require(LOG_BYTES.admits("lab1.cost.log", bytes), Property.SIZE_BUDGET, () -> facts);
         }
     }
 

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.check.raft.RaftLimits.timeOf;
 import static io.multiraft.grader.lab1.spec.Peer.N2;
 import static io.multiraft.grader.lab1.spec.Peer.N3;
-import static io.multiraft.grader.tests.lab1.Lab1PaperSnapshotTests.LARGE_ENTRY_BYTES;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.LARGE_ENTRY_BYTES;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.nodeWithCompaction;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.commit;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.propose;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab1.spec.RaftStage;
 import io.multiraft.grader.lab1.spec.RaftTestProfile;
 import io.multiraft.grader.sim.SimRandom;
@@ -25,6 +29,9 @@ import org.junit.jupiter.api.Order;
 
 /** Tests that need only what a task knows, mostly model-based. They run only in its check, and have no points. */
 final class Lab1TaskRuleTests {
+    /** How long a leader may postpone a compaction for a follower that does not reply. */
+    private static final Limit POSTPONEMENT = new Limit("1D.1", 10, Limit.Unit.SECONDS);
+
     private static final int MORE_THAN_PAYLOAD_BYTES = RaftOptions.DEFAULT.maxPayloadBytes() + 1;
 
     @Order(101)
@@ -100,19 +107,16 @@ final class Lab1TaskRuleTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.becomeLeader();
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
-        for (int i = 0; i < 200; i++) {
-            Lab1PaperLeaderTests.propose(n1, i + "x".repeat(1_000));
+        for (int i = 0; i < SlowFollowerLimits.commands(); i++) {
+            propose(n1, i + "x".repeat(SlowFollowerLimits.commandBytes()));
             ScriptedFollower.respondFor(n1, Duration.ofMillis(2), n2);
         }
-        ScriptedFollower.respondFor(n1, Duration.ofSeconds(5), n2);
+        ScriptedFollower.respondFor(n1, SlowFollowerLimits.silence(), n2);
         IntSummaryStatistics sizes = Stream.generate(() -> n1.pollAppendEntries(N3, any -> true))
                 .takeWhile(Optional::isPresent)
                 .mapToInt(sent -> sent.orElseThrow().request().getSerializedSize())
                 .summaryStatistics();
-        Violation.require(
-                sizes.getSum() <= sizes.getCount() * 100 + (64 << 10),
-                Property.SIZE_BUDGET,
-                () -> Text.of("raft-tests.bytes-to-silent-follower", "n3", sizes.getSum(), sizes.getCount()));
+        SlowFollowerLimits.checkEntriesToSilentFollower("n3", sizes.getCount(), sizes.getSum());
     }
 
     @Order(112)
@@ -166,13 +170,14 @@ final class Lab1TaskRuleTests {
     @Order(120)
     @Graded(step = "1D", points = 0, rules = "1D.1")
     void aLeaderCompactsItsLogWhileAFollowerIsSilent(RaftTrial trial) {
-        RaftNodeUnderTest n1 = Lab1PaperSnapshotTests.nodeWithCompaction(trial);
+        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
         n1.becomeLeader();
         ScriptedFollower n2 = new ScriptedFollower(n1, N2);
-        Lab1PaperLeaderTests.commit(n1, SimRandom.of(1).nextLetters(LARGE_ENTRY_BYTES), n2);
+        commit(n1, SimRandom.of(1).nextLetters(LARGE_ENTRY_BYTES), n2);
+        // the commands take twice as long as the leader may wait for n3
         for (int i = 0; i < 100; i++) {
-            Lab1PaperLeaderTests.commit(n1, "short " + i, n2);
-            ScriptedFollower.respondFor(n1, Duration.ofMillis(200), n2);
+            commit(n1, "short " + i, n2);
+            ScriptedFollower.respondFor(n1, timeOf(POSTPONEMENT).dividedBy(50), n2);
         }
         n1.require(
                 n1.raftStateBytes() < LARGE_ENTRY_BYTES / 2,
@@ -213,7 +218,7 @@ final class Lab1TaskRuleTests {
     @Order(125)
     @Graded(step = "1D", points = 0, rules = "1D.13")
     void repliesToHeartbeatsRepeatNoChunk(RaftTrial trial) {
-        Lab1PaperSnapshotTests.checkRepliesToHeartbeatsRepeatNoChunk(SnapshotTransfer.ofLargeState(trial));
+        new TransferChecks(SnapshotTransfer.ofLargeState(trial)).checkRepliesToHeartbeatsRepeatNoChunk();
     }
 
     @Order(126)

@@ -5,6 +5,7 @@ import static io.multiraft.grader.lab1.spec.Peer.N2;
 import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
+import static io.multiraft.grader.tests.lab1.LeaderChecks.commit;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
@@ -68,7 +69,7 @@ final class LargeIndices {
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n3.enableConflictHints();
         n3.startAfterSnapshot(start, first);
-        Lab1PaperLeaderTests.commit(n1, "next", n3);
+        commit(n1, "next", n3);
     }
 
     /** The leader of {@link #term} sends new entries. */
@@ -89,16 +90,13 @@ final class LargeIndices {
         n1.restart();
         RequestVoteRequest vote = n1.awaitElection().request();
         term = vote.getTerm() + 1;
+        Text facts =
+                Text.of("raft-tests.wrong-last-entry", index, entryTerm, vote.getLastLogIndex(), vote.getLastLogTerm());
         n1.require(
                 vote.getLastLogIndex() == index && vote.getLastLogTerm() == entryTerm,
                 Property.DURABILITY,
                 RULE,
-                Text.of(
-                        "raft-tests.last-entry-after-restart",
-                        index,
-                        entryTerm,
-                        vote.getLastLogIndex(),
-                        vote.getLastLogTerm()));
+                facts);
     }
 
     private void expect(boolean holds, long index) {

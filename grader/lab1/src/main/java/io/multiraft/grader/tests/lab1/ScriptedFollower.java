@@ -50,7 +50,9 @@ public final class ScriptedFollower {
     private long lastIncludedIndex;
     private long lastIncludedTerm;
     /** The rule by which the leader must continue after the last reply that matters. */
-    private String ruleOfNextRequest = "1B.14";
+    private String ruleOfNextRequest = "1B.9";
+
+    private boolean hasLostMessages;
 
     private int rejections;
     private int requestsWithEntries;
@@ -175,9 +177,14 @@ public final class ScriptedFollower {
                 || (index <= lastLogIndex() && isExpected.test(log.get((int) (index - lastIncludedIndex - 1))));
     }
 
-    /** The rules by which this follower must have got the entries that it lacks. */
+    /** The rules by which this follower must have got the entries that it lacks. A wrong matchIndex looks the same. */
     String[] rulesOfProgress() {
-        return node.rulesAboutLog(ruleOfNextRequest, ruleOfNextRequest.startsWith("1D") ? "1D.8" : "1B.11");
+        if (ruleOfNextRequest.startsWith("1D")) {
+            return new String[] {ruleOfNextRequest};
+        }
+        return hasLostMessages
+                ? node.rulesAboutLog("1B.14", ruleOfNextRequest)
+                : node.rulesAboutLog(ruleOfNextRequest, "1B.11");
     }
 
     /** Number of requests rejected so far because the log did not match. */
@@ -270,9 +277,11 @@ public final class ScriptedFollower {
         } else if (!hasEntries || RaftNodeUnderTest.lastEntryIndex(request) <= lastDeliveredIndex) {
             for (int i = 0; i < request.getEntriesCount(); i++) {
                 store(prevLogIndex + 1 + i, request.getEntries(i));
-                ruleOfNextRequest = "1B.14";
+                ruleOfNextRequest = "1B.9";
             }
             reply(request, () -> node.receiveSuccess(incoming));
+        } else {
+            hasLostMessages = true;
         }
     }
 
@@ -300,6 +309,7 @@ public final class ScriptedFollower {
 
     private void reply(AppendEntriesRequest request, Runnable sendReply) {
         if (heldRequestFilter.test(request)) {
+            hasLostMessages = true; // the leader cannot tell a late reply from a lost one
             heldReplies.add(sendReply);
         } else {
             sendReply.run();

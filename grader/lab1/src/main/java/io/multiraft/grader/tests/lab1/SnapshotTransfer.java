@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import static io.multiraft.grader.check.raft.RaftLimits.timeOf;
 import static io.multiraft.grader.lab1.spec.Peer.N2;
 import static io.multiraft.grader.lab1.spec.Peer.N3;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.fillAndCommit;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.logOfTerm;
+import static io.multiraft.grader.tests.lab1.CompactedLogs.nodeWithCompaction;
 
 import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.tests.RaftTrial;
 import io.multiraft.grader.text.Text;
+import io.multiraft.host.rpc.StatusReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
 import java.time.Duration;
@@ -30,8 +35,8 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
     /** The index of the last compaction. The next one is not due before the test ends. */
     static final int COMPACTED_INDEX = RaftDimensions.TRAILING_ENTRIES + 12;
 
-    /** 1D 9: within this time, a leader must send a chunk again. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** Within this time, a leader must send a chunk again, and a follower must catch up. */
+    static final Duration TIMEOUT = timeOf(RaftLimits.SNAPSHOT_CATCH_UP);
 
     private static final int LARGE_COMMANDS = 10;
     private static final long OLD_TERM = 1;
@@ -46,13 +51,13 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
      * does not matter when a leader takes its snapshot, or how long it postpones a compaction.
      */
     static SnapshotTransfer ofLargeState(RaftTrial trial, String firstCommand) {
-        RaftNodeUnderTest n1 = Lab1PaperSnapshotTests.nodeWithCompaction(trial);
-        LogEntry[] log = Lab1PaperSnapshotTests.logOfTerm(OLD_TERM, COMPACTED_INDEX + 1);
+        RaftNodeUnderTest n1 = nodeWithCompaction(trial);
+        LogEntry[] log = logOfTerm(OLD_TERM, COMPACTED_INDEX + 1);
         log[0] = entry(OLD_TERM, firstCommand);
         for (int i = COMPACTED_INDEX - LARGE_COMMANDS; i < COMPACTED_INDEX; i++) {
             log[i] = entry(OLD_TERM, i + "x".repeat(200_000));
         }
-        Lab1PaperSnapshotTests.fillAndCommit(n1, log, log.length);
+        fillAndCommit(n1, log, log.length);
         n1.becomeLeader(N2);
         ScriptedFollower n3 = new ScriptedFollower(n1, N3);
         n3.enableConflictHints();
@@ -89,17 +94,24 @@ record SnapshotTransfer(RaftNodeUnderTest n1, ScriptedFollower n2, ScriptedFollo
     Incoming<InstallSnapshotRequest> awaitChunk(LongPredicate isExpected, Text description) {
         n3.delayChunks(true);
         Duration end = n1.now().plus(TIMEOUT);
-        while (n1.now().compareTo(end) < 0) {
+        Optional<Incoming<InstallSnapshotRequest>> chunk = Optional.empty();
+        while (chunk.isEmpty() && n1.now().compareTo(end) < 0) {
             run(Duration.ofMillis(1));
-            Optional<Incoming<InstallSnapshotRequest>> chunk = n3.takeDelayedChunk()
+            chunk = n3.takeDelayedChunk()
                     .filter(any -> isExpected.test(any.request().getOffset()));
-            if (chunk.isPresent()) {
-                return chunk.get();
-            }
         }
-        Text facts = Text.of("raft-tests.chunk-not-sent", description);
-        throw new Violation(
-                Property.LIVENESS, n3.chunks().isEmpty() ? facts.breaking("1D.8", "1D.1") : facts.breaking("1D.9"));
+        n1.require(
+                chunk.isPresent(),
+                Property.LIVENESS,
+                Text.EMPTY,
+                Text.of("raft-tests.chunk-not-sent", description),
+                status -> n3.chunks().isEmpty() ? ruleOfFirstChunk(status) : "1D.9");
+        return chunk.orElseThrow();
+    }
+
+    /** The rule that a leader has broken if it sends no chunk at all: it has not even compacted its log, or it has. */
+    static String ruleOfFirstChunk(StatusReply status) {
+        return status.getFirstIndex() > 1 ? "1D.8" : "1D.1";
     }
 
     /** Takes all delayed chunks, and returns those with this offset. */
