@@ -73,10 +73,12 @@ class DocumentsTest {
     }
 
     @Test
-    void theHandoutOfLab1ReachesItsFirstTaskWithin900Words() throws IOException {
+    void theHandoutOfLab1ShowsItsFirstTaskWithin900Words() throws IOException {
         String handout = Files.readString(HOME.resolve("docs/lab1-raft.md"));
         String before = handout.substring(0, handout.indexOf("### 1A, task 1 "));
-        assertThat(Pattern.compile("\\S+").matcher(before).results().count()).isLessThanOrEqualTo(900);
+        String visible = before.replaceAll("(?s)</summary>.*?</details>", " ");
+        assertThat(before).contains("## The contract");
+        assertThat(Pattern.compile("\\S+").matcher(visible).results().count()).isLessThanOrEqualTo(900);
     }
 
     private static long count(String what, String text) {
