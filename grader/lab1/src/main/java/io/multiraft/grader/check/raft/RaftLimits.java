@@ -9,6 +9,9 @@ import java.time.Duration;
 
 /** The limits of lab 1 that several checks apply. A limit with a single check stands in the class of that check. */
 public final class RaftLimits {
+    /** How long a server may leave a reply to a timer. */
+    public static final Limit REPLY_DELAY = new Limit("1A.7", 50, MILLIS);
+
     /** How late a heartbeat may be. */
     public static final Limit HEARTBEAT_DELAY = new Limit("1A.12", 25, MILLIS);
 

@@ -14,7 +14,6 @@ import java.util.Optional;
  * start or send its reply in a later event.
  */
 final class RecoveredCopy {
-    private static final long MAX_REPLY_DELAY_MICROS = 50_000;
 
     /** Ends timers without a delay that set each other for ever. */
     private static final int MAX_TIMERS = 1_000;
@@ -32,7 +31,7 @@ final class RecoveredCopy {
         deliver(new NodeEvent.Start(), 0);
         fireTimersUntil(arrivalMicros);
         deliver(request, arrivalMicros);
-        fireTimersUntil(arrivalMicros + MAX_REPLY_DELAY_MICROS);
+        fireTimersUntil(arrivalMicros + RaftLimits.REPLY_DELAY.value());
         return reply;
     }
 

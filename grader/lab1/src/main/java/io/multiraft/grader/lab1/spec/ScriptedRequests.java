@@ -3,12 +3,12 @@ package io.multiraft.grader.lab1.spec;
 
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
 import io.multiraft.grader.check.Limit;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
@@ -267,7 +267,9 @@ final class ScriptedRequests {
         test.record(Text.of("raft-optional.sends", peer, method, content));
         ScriptedPeer.Call call = peers.endpoint(peer).send(SELF, rpc, request);
         // the rules about time pause, because they do not know about this request yet
-        simulation.runUntil(n1.now() + 2 * SLACK, () -> call.reply(parser).isPresent());
+        simulation.runUntil(
+                n1.now() + RaftLimits.REPLY_DELAY.value() + OptionalStepsModelTest.MOMENT,
+                () -> call.reply(parser).isPresent());
         R reply = call.reply(parser).orElse(null);
         String rule = switch (method) {
             case "PreVote" -> "1E.3";
