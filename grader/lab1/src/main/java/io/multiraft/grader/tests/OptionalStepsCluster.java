@@ -23,6 +23,9 @@ public final class OptionalStepsCluster extends RaftCluster {
 
     private final OptionalStepsHarness harness;
 
+    /** What a leader has last answered to a request for a change. */
+    private ChangeResult lastResult = ChangeResult.NOT_LEADER;
+
     /** Boots {@code size} servers for a test of {@code step}. The first {@code voters} of them are the members. */
     OptionalStepsCluster(
             Simulation simulation, RaftFactory factory, String step, int size, int voters, RaftOptions options) {
@@ -45,10 +48,15 @@ public final class OptionalStepsCluster extends RaftCluster {
     public void transfer(int leader, int target, Duration timeout) {
         long term = termLedBy(leader);
         harness.transfer(address(leader), address(target));
+        boolean isElected = await(timeout, () -> termLedBy(target) > term);
+        // a target that has lost its election lacked entries or was denied votes; otherwise it was not told, or has not
+        // obeyed
+        String ruleOfReceiver = highestTerm() > term ? "1F.7" : "1F.6";
         require(
-                await(timeout, () -> termLedBy(target) > term),
+                isElected,
                 Property.LIVENESS,
-                Text.of("raft-optional.target-not-elected", address(leader), address(target), timeout.toMillis()));
+                Text.of("raft-optional.target-not-elected", address(leader), address(target), timeout.toMillis())
+                        .breaking("1F.3", ruleOfReceiver));
     }
 
     /** Asks all servers for a change of the members, again and again, until a leader has committed it. */
@@ -61,14 +69,25 @@ public final class OptionalStepsCluster extends RaftCluster {
                     now().compareTo(end) < 0,
                     Property.LIVENESS,
                     () -> Text.of(
-                            "raft-optional.change-not-committed",
-                            OptionalStepsHarness.nameOf(change),
-                            TIMEOUT_MICROS / 1_000_000));
+                                    "raft-optional.change-not-committed",
+                                    OptionalStepsHarness.nameOf(change),
+                                    TIMEOUT_MICROS / 1_000_000)
+                            .breaking(rulesOfRefusal()));
             if (indices.isEmpty()) {
                 askAll(change, indices::add);
             }
             run(RETRY_INTERVAL);
         }
+    }
+
+    /** A leader that refuses a change forever has either no reason, or does nothing to remove that reason. */
+    private String[] rulesOfRefusal() {
+        if (lastResult == ChangeResult.BUSY) {
+            return new String[] {"1G.7", "1G.6"};
+        }
+        return lastResult == ChangeResult.NOT_CAUGHT_UP
+                ? new String[] {"1G.8", "1G.5"}
+                : new String[] {"general.progress"};
     }
 
     /** Asks all servers once for a change of the members, and ignores the results. */
@@ -80,7 +99,9 @@ public final class OptionalStepsCluster extends RaftCluster {
     private void askAll(MemberChange change, LongConsumer onAccepted) {
         for (Address server : members) {
             harness.call(server, OptionalStepsHarness.nameOf(change), raft -> {
-                if (harness.change(server, raft, change) == ChangeResult.ACCEPTED) {
+                ChangeResult result = harness.change(server, raft, change);
+                lastResult = result == ChangeResult.NOT_LEADER ? lastResult : result;
+                if (result == ChangeResult.ACCEPTED) {
                     onAccepted.accept(raft.status().lastIndex());
                 }
             });

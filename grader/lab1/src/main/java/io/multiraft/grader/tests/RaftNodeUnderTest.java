@@ -78,6 +78,9 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
     private final List<ScriptedPeer> peers = new ArrayList<>();
     private long entriesPerCompaction;
     private long electionTerm; // the next vote request that a test awaits has at least this term
+    /** Whether the node has got enough votes in {@link #becomeLeader}, but has sent no heartbeat in time. */
+    private boolean owesHeartbeat;
+
     private long openSnapshots;
 
     /** The time of the node's last boot or message, each of which may have reset its election timer. */
@@ -293,9 +296,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
 
     /** The rule that a node with this status has broken, if it has not asked for a vote in {@link #electionTerm}. */
     private String ruleOfElection(StatusReply status) {
-        boolean hasLed = leaderTerm() > 0 && leaderTerm() >= electionTerm - 1;
         if (status.getRole() == ServerRole.LEADER) {
-            return hasLed ? "1A.6" : "1A.12";
+            return owesHeartbeat ? "1A.12" : "1A.6";
         } else if (status.getRole() == ServerRole.CANDIDATE) {
             return lastCandidateTerm > 0 && lastCandidateTerm < electionTerm ? "1A.3" : "1A.2";
         }
@@ -337,7 +339,8 @@ public final class RaftNodeUnderTest extends SystemUnderTest {
             for (int voter : voters) {
                 receiveVote(awaitVoteRequest(voter));
             }
-            if (isLeaderWithin(Duration.ofMillis(100), electionTerm)) {
+            owesHeartbeat = !isLeaderWithin(Duration.ofMillis(100), electionTerm);
+            if (!owesHeartbeat) {
                 return electionTerm;
             }
         }

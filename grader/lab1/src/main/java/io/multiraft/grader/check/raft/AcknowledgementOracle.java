@@ -42,6 +42,7 @@ final class AcknowledgementOracle extends RaftOracle {
 
     private final ObservedGroup group;
     private final LogMatchingOracle leaderLogs;
+    private final ReportedStatus status;
     private final Map<Address, AcknowledgedLog> logs = new HashMap<>();
     private final Map<Address, GrantedVote> votes = new HashMap<>();
     private final Map<Address, Long> maybeCompactedUpTo = new HashMap<>();
@@ -52,7 +53,8 @@ final class AcknowledgementOracle extends RaftOracle {
     private int confirmationCount;
 
     /** Creates an oracle; {@code leaderLogs} knows the entries that leaders have sent. */
-    AcknowledgementOracle(ObservedGroup group, LogMatchingOracle leaderLogs) {
+    AcknowledgementOracle(ObservedGroup group, LogMatchingOracle leaderLogs, ReportedStatus status) {
+        this.status = status;
         this.group = group;
         this.leaderLogs = leaderLogs;
     }
@@ -182,17 +184,19 @@ final class AcknowledgementOracle extends RaftOracle {
                 () -> Text.sentences(wrongRequest, compactionOf(message.to(), index)));
         Message reply = acknowledged.reply();
         Text facts = Text.of(
-                        "raft.rejects-confirmed-entry",
-                        follower,
-                        index,
-                        entryTerm,
-                        acknowledged.index(),
-                        term,
-                        reply.methodName(),
-                        reply.sentEvent())
-                .breaking(group.logHistory(follower).rules("1B.3", "1B.4"));
+                "raft.rejects-confirmed-entry",
+                follower,
+                index,
+                entryTerm,
+                acknowledged.index(),
+                term,
+                reply.methodName(),
+                reply.sentEvent());
+        String ruleOfRequest = group.hasRemovedItself(message.to(), term) ? "1G.11" : "1B.4";
+        Text named = status.narrow(
+                follower, facts, reported -> reported.getLastIndex() < acknowledged.index() ? "1B.3" : ruleOfRequest);
         throw new Violation(
-                Property.DURABILITY, Text.sentences(facts, restartOf(follower), compactionOf(follower, index)));
+                Property.DURABILITY, Text.sentences(named, restartOf(follower), compactionOf(follower, index)));
     }
 
     /** Empty unless {@code index} is that of the last entry that {@code server} has compacted. */
@@ -214,6 +218,9 @@ final class AcknowledgementOracle extends RaftOracle {
     private void recordLog(AcknowledgedLog log) {
         Address node = log.reply().from();
         AcknowledgedLog before = logs.get(node);
+        if (before != null && log.index() <= before.index() && log.entryTerm() > before.entryTerm()) {
+            group.logHistory(node).removedEntries();
+        }
         if (before == null || log.term() > before.term() || log.index() > before.index()) {
             confirmationCount++;
             crashedSinceAcknowledgement.remove(node);

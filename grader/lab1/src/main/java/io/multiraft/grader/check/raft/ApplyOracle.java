@@ -163,7 +163,14 @@ final class ApplyOracle extends RaftOracle {
             Text applied = describe(command);
             Text other = describe(before.command());
             Text facts = Text.of(
-                    "raft.applied-different-commands", node, applied, index, before.server(), other, before.event());
+                            "raft.applied-different-commands",
+                            node,
+                            applied,
+                            index,
+                            before.server(),
+                            other,
+                            before.event())
+                    .breaking(group.ruleOfSameLog());
             throw new Violation(Property.STATE_MACHINE_SAFETY, facts);
         }
     }

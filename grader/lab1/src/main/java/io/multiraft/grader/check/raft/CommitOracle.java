@@ -148,14 +148,18 @@ final class CommitOracle extends RaftOracle {
         for (Commit commit : lastCommitOfTerm.headMap(term).values()) {
             long last = candidacy.getLastLogIndex();
             Supplier<Text> facts = () -> Text.of(
-                    "raft.leader-lacks-committed",
-                    leader,
-                    term,
-                    last,
-                    commit.leader(),
-                    commit.index(),
-                    commit.term(),
-                    commit.event());
+                            "raft.leader-lacks-committed",
+                            leader,
+                            term,
+                            last,
+                            commit.leader(),
+                            commit.index(),
+                            commit.term(),
+                            commit.event())
+                    .breaking(
+                            commit.leader().equals(leader)
+                                    ? group.logHistory(leader).rules("1B.3")
+                                    : group.logHistory(leader).rules("1B.1", "1B.3"));
             Violation.require(last >= commit.index(), Property.LEADER_COMPLETENESS, facts);
         }
     }

@@ -84,9 +84,12 @@ final class ElectionOracle extends RaftOracle {
         }
     }
 
-    /** Names the rule by which {@code leader} may not lead {@code term}. Unless it was a candidate then, it leads an older term. */
+    /** Names the rule by which {@code leader} may not lead {@code term}. A former leader may have failed to step down. */
     private Text withRule(Text facts, Address leader, long term) {
-        if (!votes.containsKey(new Candidacy(leader, term))) {
+        boolean hasLedBefore = leaders.entrySet().stream()
+                .anyMatch(first ->
+                        first.getKey() < term && first.getValue().from().equals(leader));
+        if (hasLedBefore && !votes.containsKey(new Candidacy(leader, term))) {
             return status.narrow(leader, facts, reported -> reported.getRole() == ServerRole.LEADER ? "1A.6" : "1A.13");
         }
         boolean mayHaveMiscounted = 1 + receivedVotes.count(leader) >= group.majority();

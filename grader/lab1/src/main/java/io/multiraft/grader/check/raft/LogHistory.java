@@ -11,9 +11,19 @@ public final class LogHistory {
     /** The rule of the latest operation of the highest step; null if the server has only appended and removed entries. */
     private String rule;
 
-    /** The server has restarted, and {@code hadRemovedEntries} after a conflict before. */
-    public void restarted(boolean hadRemovedEntries) {
-        add(hadRemovedEntries ? "1C.4" : "1C.3");
+    private boolean hasRemovedEntries;
+
+    /** The server had to remove entries after a conflict. */
+    public void removedEntries() {
+        hasRemovedEntries = true;
+    }
+
+    public boolean hasRemovedEntries() {
+        return hasRemovedEntries;
+    }
+
+    public void restarted() {
+        add(hasRemovedEntries ? "1C.4" : "1C.3");
     }
 
     public void compacted() {

@@ -34,6 +34,7 @@ final class ObservedGroup extends RaftOracle {
 
     private long highestTerm;
     private boolean hasScriptedMembers;
+    private boolean hasSoleVoterSentEarly;
 
     ObservedGroup(int size) {
         this.size = size;
@@ -80,9 +81,20 @@ final class ObservedGroup extends RaftOracle {
                 : inForce.stream().anyMatch(members -> holders.containsAll(members.voters()));
     }
 
+    /** Whether the leader of {@code term} has appended its own removal, so that its followers do not list it any more. */
+    boolean hasRemovedItself(Address leader, long term) {
+        return leaderMembers.from(leader, term, Long.MAX_VALUE).stream()
+                .anyMatch(members -> !members.all().contains(leader));
+    }
+
     /** Whether every committed entry has been in a request that the oracles have seen. */
     boolean areAllEntriesSeen() {
         return size > 1 && !hasScriptedMembers && !leaderMembers.hadSoleVoter();
+    }
+
+    /** The rule for logs that contradict each other. A sole voter causes this if it sends entries that it can still lose. */
+    String ruleOfSameLog() {
+        return hasSoleVoterSentEarly ? "1G.12" : "general.same-log";
     }
 
     Optional<Address> firstCandidateOf(long term) {
@@ -117,7 +129,7 @@ final class ObservedGroup extends RaftOracle {
     @Override
     void onCrash(SimNode node) {
         crashedServers.add(node.address());
-        logHistories.of(node.address()).restarted(/* hadRemovedEntries= */ false);
+        logHistories.of(node.address()).restarted();
     }
 
     @Override
@@ -138,6 +150,10 @@ final class ObservedGroup extends RaftOracle {
     @Override
     void onSent(Message message, AppendEntriesRequest request) {
         onSentAsLeader(message, request.getTerm());
+        if (message.sentBeforeFsync() && request.getEntriesCount() > 0 && leaderMembers.hadSoleVoter()) {
+            hasSoleVoterSentEarly |=
+                    isMajority(Set.of(message.from()), message.from(), request.getTerm(), request.getLeaderCommit());
+        }
         if (request.getTerm() == leaderTerm) {
             announcedIndex = Math.max(announcedIndex, request.getLeaderCommit());
         }

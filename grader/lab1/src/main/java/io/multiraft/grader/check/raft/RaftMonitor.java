@@ -62,7 +62,7 @@ public final class RaftMonitor implements Observer {
         status = new ReportedStatus(simulation, group);
         logs = new LogMatchingOracle(group);
         followerLogs = new FollowerLogOracle(group);
-        acknowledgements = new AcknowledgementOracle(group, logs);
+        acknowledgements = new AcknowledgementOracle(group, logs, status);
         commits = new CommitOracle(simulation, group, logs, status);
         applies = new ApplyOracle(simulation, group);
         recovery = new RecoveryOracle(acknowledgements, group);

@@ -133,7 +133,8 @@ final class RecoveryOracle extends RaftOracle {
     }
 
     private String[] rulesOfStoredLog(SimNode node) {
-        return group.logHistory(node.address()).rules("1C.3", "1C.4");
+        LogHistory history = group.logHistory(node.address());
+        return history.hasRemovedEntries() ? history.rules("1C.4", "1C.3") : history.rules("1C.3", "1C.4");
     }
 
     private static void requireSaved(SimNode node, boolean isSaved, Supplier<Text> facts) {

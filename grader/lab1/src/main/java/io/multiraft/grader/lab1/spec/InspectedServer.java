@@ -261,7 +261,7 @@ final class InspectedServer implements Node {
             try {
                 commands = new ArrayList<>(CommandList.read(storage).commands());
             } catch (Violation e) {
-                mistake = e.finding().facts();
+                mistake = e.finding().facts().parts().findFirst().orElseThrow();
             }
         }
 

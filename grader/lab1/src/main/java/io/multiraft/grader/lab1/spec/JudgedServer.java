@@ -47,7 +47,6 @@ public final class JudgedServer {
     private Optional<String> ruleOfMessage = Optional.empty();
 
     private final LogHistory logHistory = new LogHistory();
-    private boolean hasRemovedEntries;
 
     /**
      * Judges the first member of {@code config}.
@@ -67,18 +66,15 @@ public final class JudgedServer {
     }
 
     void become(ServerState next) {
-        hasRemovedEntries |= !next.log().startsWith(state.log());
+        if (!next.log().startsWith(state.log())) {
+            logHistory.removedEntries();
+        }
         state = next;
     }
 
     /** The server is about to handle a message, after which {@code rule} decides its role and its term. */
     void handlesMessageOf(String rule) {
         ruleOfMessage = Optional.of(rule);
-    }
-
-    /** Whether the server has ever had to remove entries after a conflict. */
-    boolean hasRemovedEntries() {
-        return hasRemovedEntries;
     }
 
     /** The status after the latest event has been checked. */
@@ -130,7 +126,7 @@ public final class JudgedServer {
     void crashes() {
         isRestarting = true;
         if (log().lastIndex() > 0) {
-            logHistory.restarted(hasRemovedEntries);
+            logHistory.restarted();
         }
     }
 

@@ -272,7 +272,7 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
                                         "raft-optional.election-without-pre-votes",
                                         term,
                                         Text.list(n1.members().voters()))
-                                .breaking(preVote.rulesOfEarlyElection()));
+                                .breaking(preVote.rulesOfEarlyElection(term)));
         boolean isMarked = request.getLeadershipTransfer();
         require(
                 isMarked == isRequested,

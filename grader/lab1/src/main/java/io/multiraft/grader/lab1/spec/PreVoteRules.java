@@ -60,6 +60,9 @@ final class PreVoteRules implements Observer {
 
     private long replyReceivedAt = NEVER;
 
+    /** The term of the latest PreVote that n1 has sent. */
+    private long askedTerm;
+
     /** The term for which n1 has the pre-votes of a majority, and when it must have started that election. */
     private long supportedTerm;
 
@@ -78,9 +81,10 @@ final class PreVoteRules implements Observer {
         return term == supportedTerm || n1.isSoleVoter();
     }
 
-    /** The rules that an election without enough pre-votes breaks: a reply has started it, or else the timer. */
-    String[] rulesOfEarlyElection() {
-        return n1.rulesAboutMajority(n1.now() - replyReceivedAt <= SLACK ? "1E.2" : "1E.1");
+    /** The rules that the election of {@code term} breaks without enough pre-votes: n1 has miscounted them, or has not asked. */
+    String[] rulesOfEarlyElection(long term) {
+        boolean hasAsked = n1.now() - replyReceivedAt <= SLACK || askedTerm == term;
+        return n1.rulesAboutMajority(hasAsked ? "1E.2" : "1E.1");
     }
 
     /** The term of n1's latest election in which it has asked for votes. */
@@ -214,6 +218,7 @@ final class PreVoteRules implements Observer {
         if (message.methodName().equals("PreVote")) {
             RequestVoteRequest request = message.parse(RequestVoteRequest.parser());
             campaignedAt = n1.now();
+            askedTerm = request.getTerm();
             lastAskedAt.put(message.to(), message.sentMicros());
             long term = n1.status().term();
             long lastIndex = n1.log.size();

@@ -402,7 +402,7 @@ final class RaftElectionRules {
             Supplier<Text> facts =
                     () -> Text.of("raft-spec.wrong-last-entry", n1.log().describeEnd(), index, term)
                             .breaking(
-                                    n1.hasRemovedEntries()
+                                    n1.logHistory().hasRemovedEntries()
                                             ? n1.logHistory().rules("1B.3", "1B.1")
                                             : n1.logHistory().rules("1B.1"));
             require(index == n1.log().lastIndex() && term == n1.log().lastTerm(), facts);

@@ -28,6 +28,7 @@ record RaftFinalChecks(
         RaftModelTest test,
         RaftTestProfile profile,
         JudgedServer n1,
+        RaftSnapshotRules snapshotRules,
         ReadJudge readJudge,
         List<ScriptedRaftPeer> peers,
         ScriptedRaftLeaders leaders,
@@ -212,7 +213,25 @@ record RaftFinalChecks(
                 .toList();
         Text end = n1.log().describeEnd();
         return Text.of(
-                "raft-spec.followers-lag", n1.term(), end, n1.commitIndex(), RECOVERY_SECONDS, Text.sentences(logs));
+                        "raft-spec.followers-lag",
+                        n1.term(),
+                        end,
+                        n1.commitIndex(),
+                        RECOVERY_SECONDS,
+                        Text.sentences(logs))
+                .breaking(rulesOfStall());
+    }
+
+    /** The rules by which the first follower that lags must get what it lacks. */
+    private String[] rulesOfStall() {
+        for (ScriptedRaftPeer peer : peers) {
+            if (peer.log().lastIndex() < n1.compactedIndex()) {
+                return new String[] {snapshotRules.ruleOfTransfer(peer.name())};
+            } else if (!peer.log().startsWith(n1.log())) {
+                return peer.rulesOfMissingEntries();
+            }
+        }
+        return new String[] {"general.progress"};
     }
 
     /** A server must soon close all snapshots when it does not send them any more. */

@@ -204,8 +204,9 @@ final class RaftLogRules {
         }
         ServerState before = n1.state();
         Transition<AppendEntriesReply> expected = RaftSpecification.appendEntries(n1.state(), request);
-        ruleOfRequest = Optional.of(expected.rule());
+
         boolean compacted = request.getTerm() == n1.term() && request.getPrevLogIndex() < n1.compactedIndex();
+        ruleOfRequest = Optional.of(compacted ? "1D.2" : expected.rule());
         if (!compacted) {
             n1.become(expected.next());
         }

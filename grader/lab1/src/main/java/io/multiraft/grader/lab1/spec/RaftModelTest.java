@@ -242,7 +242,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     private RaftFinalChecks finalChecks() {
-        return new RaftFinalChecks(this, profile, n1, readJudge, peers, leaders, followers);
+        return new RaftFinalChecks(this, profile, n1, judge.snapshotRules(), readJudge, peers, leaders, followers);
     }
 
     private void executeAt(RaftStage reached, List<RaftStep> steps) {

@@ -67,10 +67,7 @@ record RaftProgressCheck(
                         peer.log().lastIndex() < n1.compactedIndex()
                                 ? snapshotRules.describeStarved(peer.name(), TIMEOUT_SECONDS)
                                 : Text.of("raft-spec.follower-starved", peer.name(), index, TIMEOUT_SECONDS)
-                                        .breaking(
-                                                peer.isRejecting()
-                                                        ? new String[] {"1B.14", "1B.13"}
-                                                        : new String[] {"1B.14"}));
+                                        .breaking(peer.rulesOfMissingEntries()));
             }
         }
         boolean isCommitted = n1.server().appliedCommands().size() >= index

@@ -78,11 +78,15 @@ final class RaftSnapshotRules {
     Text describeStarved(String follower, long seconds) {
         Long olderIndex = lateConfirmations.get(follower);
         if (olderIndex == null || n1.server().openSnapshots() > 0) {
-            return Text.of("raft-spec.snapshot-starved", follower, seconds)
-                    .breaking(lastChunks.containsKey(follower) ? "1D.9" : "1D.8");
+            return Text.of("raft-spec.snapshot-starved", follower, seconds).breaking(ruleOfTransfer(follower));
         }
         long index = lastChunks.get(follower).request().getLastIncludedIndex();
         return Text.of("raft-spec.transfer-ends-after-late-reply", follower, olderIndex, index, seconds);
+    }
+
+    /** The rule by which the server must send the next chunk to a follower that needs a snapshot. */
+    String ruleOfTransfer(String follower) {
+        return lastChunks.containsKey(follower) ? "1D.9" : "1D.8";
     }
 
     void checkSentChunk(String follower, InstallSnapshotRequest chunk) {
@@ -101,6 +105,7 @@ final class RaftSnapshotRules {
                 "InstallSnapshot",
                 chunk.getRecordsList(),
                 record -> record.getKey().size() + record.getValue().size());
+        boolean isFirstChunk = !lastChunks.containsKey(follower);
         checkOffset(follower, chunk);
         lateConfirmations.remove(follower);
         List<SnapshotRecord> records = recordsByIndex.computeIfAbsent(
@@ -116,9 +121,7 @@ final class RaftSnapshotRules {
                     : Text.of("raft-spec.size-of-state", records.size());
             Text facts =
                     Text.of("raft-spec.wrong-chunk", index, chunk.getOffset(), chunk.getRecordsCount(), done, problem);
-            throw violation(
-                    Property.PROTOCOL,
-                    chunk.getOffset() == 0 ? facts.breaking("1D.8") : facts.breaking("1D.9", "1D.8"));
+            throw violation(Property.PROTOCOL, isFirstChunk ? facts.breaking("1D.8") : facts.breaking("1D.9", "1D.8"));
         }
     }
 

@@ -80,9 +80,9 @@ final class ScriptedRaftPeer {
         return state.role() == Role.LEADER;
     }
 
-    /** Whether the peer has rejected a request since it last accepted one. */
-    boolean isRejecting() {
-        return !rejectedIndices.isEmpty();
+    /** The rules by which this peer must get the entries that it lacks, although requests were lost. */
+    String[] rulesOfMissingEntries() {
+        return rejectedIndices.isEmpty() ? new String[] {"1B.14"} : new String[] {"1B.14", "1B.13"};
     }
 
     List<Message> requests() {

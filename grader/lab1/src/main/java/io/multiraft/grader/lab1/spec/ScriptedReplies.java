@@ -18,26 +18,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** The steps of a {@link Script} in which the peers answer n1: as its voters, or as its followers. */
-final class ScriptedReplies {
-    private final OptionalStepsModelTest test;
-    private final ScriptedServer n1;
-    private final ScriptedPeers peers;
-    private final PreVoteRules preVote;
-    private final MembershipRules membership;
-
-    ScriptedReplies(
-            OptionalStepsModelTest test,
-            ScriptedServer n1,
-            ScriptedPeers peers,
-            PreVoteRules preVote,
-            MembershipRules membership) {
-        this.test = test;
-        this.n1 = n1;
-        this.peers = peers;
-        this.preVote = preVote;
-        this.membership = membership;
-    }
-
+record ScriptedReplies(
+        OptionalStepsModelTest test,
+        ScriptedServer n1,
+        ScriptedPeers peers,
+        PreVoteRules preVote,
+        MembershipRules membership) {
     void awaitCampaign() {
         long before = preVote.campaignedAt();
         test.run(n1.maxTimeout + 2 * SLACK, () -> preVote.campaignedAt() > before || n1.isLeader());

@@ -443,7 +443,9 @@ final class Lab1PaperElectionTests {
                 Property.PROTOCOL,
                 Text.of("raft-tests.must-grant-first-vote"),
                 facts,
-                ruleOfReply(reply.getTerm(), term, rule));
+                status -> status.getRole() == ServerRole.CANDIDATE && status.getTerm() == term
+                        ? "1A.11" // it has started the election of this term itself
+                        : ruleOfReply(reply.getTerm(), term, rule).apply(status));
     }
 
     /**

@@ -235,12 +235,14 @@ final class Lab1PaperLeaderTests {
         Text lags = Text.of(
                 "raft-tests.figure7-not-repaired", last.term(), last.index(), server, name, CATCH_UP_TIME.toSeconds());
         n1.require(caughtUp, Property.LIVENESS, LOG_REPAIR.breaking(follower.rulesOfProgress()), lags);
+        boolean hasRemovedEntries = last.index() < log.length + FIGURE_7_COMMANDS.value();
         for (int index = 1; index <= log.length; index++) {
+            Text differs = Text.of("raft-tests.figure7-differs", server, name, index);
             n1.require(
                     follower.has(index, log[index - 1]),
                     Property.LOG_MATCHING,
                     LOG_REPAIR,
-                    Text.of("raft-tests.figure7-differs", server, name, index));
+                    hasRemovedEntries ? differs.breaking("1B.12") : differs);
         }
         n1.require(
                 FIGURE_7_REJECTIONS.admits("lab1.cost.figure7-rejections", follower.rejections()),

@@ -202,7 +202,11 @@ final class Lab1PaperPersistenceTests {
         RequestVoteReply reply = requestVote(n1, candidate);
         Text replyTermAfterRestart =
                 Text.of("raft-tests.reply-term-after-restart", currentTerm, "n" + candidate.sender(), reply.getTerm());
-        n1.require(reply.getTerm() == currentTerm, Property.DURABILITY, TERM, replyTermAfterRestart);
+        n1.require(
+                reply.getTerm() == currentTerm,
+                Property.DURABILITY,
+                reply.getTerm() > currentTerm ? TERM.breaking("1C.2") : TERM,
+                replyTermAfterRestart);
         n1.require(
                 !reply.getVoteGranted(),
                 term < currentTerm ? Property.PROTOCOL : Property.VOTE_ONCE,
@@ -240,7 +244,8 @@ final class Lab1PaperPersistenceTests {
                 n1.lastApplied() >= firstIndex + commands.length - 1,
                 Property.LIVENESS,
                 Text.of("raft-tests.must-apply-all"),
-                Text.of("raft-tests.few-applied-after-restart", n1.lastApplied(), firstIndex + commands.length - 1));
+                Text.of("raft-tests.few-applied-after-restart", n1.lastApplied(), firstIndex + commands.length - 1),
+                status -> status.getLastApplied() == n1.lastApplied() ? "1C.6" : "1C.5");
         for (int i = 0; i < commands.length; i++) {
             String applied = n1.appliedCommand(firstIndex + i);
             Text facts = Text.of("raft-tests.wrong-command-after-restart", firstIndex + i, commands[i], applied);

@@ -63,9 +63,11 @@ final class Lab1PaperSnapshotTests {
         SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
         TransferChecks checks = new TransferChecks(transfer);
         checks.expectOneSnapshot();
+        checks.expectCorrectFields(); // with a wrong term, n3 would reject the next entry
         commit(transfer.n1(), "next", transfer.n3());
 
         checks.expectSeveralChunksOfCompactedLog();
+        checks.expectCorrectFields();
         checks.expectStateOfLastIncludedEntry();
         checks.expectEachRecordSentAboutOnce();
         expectSnapshotsClosed(transfer.n1(), Text.of("raft-tests.snapshot-installed"), transfer.n2(), transfer.n3());

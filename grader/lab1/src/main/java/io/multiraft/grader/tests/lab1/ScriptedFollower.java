@@ -53,6 +53,7 @@ public final class ScriptedFollower {
     private String ruleOfNextRequest = "1B.9";
 
     private boolean hasLostMessages;
+    private boolean hasRejectedLastRequest;
 
     private int rejections;
     private int requestsWithEntries;
@@ -177,14 +178,17 @@ public final class ScriptedFollower {
                 || (index <= lastLogIndex() && isExpected.test(log.get((int) (index - lastIncludedIndex - 1))));
     }
 
-    /** The rules by which this follower must have got the entries that it lacks. A wrong matchIndex looks the same. */
+    /** The rules by which this follower must have got the entries that it lacks. */
     String[] rulesOfProgress() {
-        if (ruleOfNextRequest.startsWith("1D")) {
-            return new String[] {ruleOfNextRequest};
-        }
-        return hasLostMessages
-                ? node.rulesAboutLog("1B.14", ruleOfNextRequest)
-                : node.rulesAboutLog(ruleOfNextRequest, "1B.11");
+        return switch (ruleOfNextRequest) {
+            case "1D.9", "1D.10" -> new String[] {ruleOfNextRequest};
+            // the snapshot and the request after it name different terms for one entry, and either can be wrong
+            case "1D.8" -> new String[] {"1D.2", "1D.8"};
+            default ->
+                hasLostMessages && !hasRejectedLastRequest
+                        ? node.rulesAboutLog("1B.14", ruleOfNextRequest)
+                        : node.rulesAboutLog(ruleOfNextRequest, "1B.11");
+        };
     }
 
     /** Number of requests rejected so far because the log did not match. */
@@ -272,7 +276,8 @@ public final class ScriptedFollower {
             requestsWithKnownEntries +=
                     has(prevLogIndex + 1, request.getEntries(0).getTerm()) ? 1 : 0;
         }
-        if (!matches(prevLogIndex, request.getPrevLogTerm())) {
+        hasRejectedLastRequest = !matches(prevLogIndex, request.getPrevLogTerm());
+        if (hasRejectedLastRequest) {
             reject(incoming);
         } else if (!hasEntries || RaftNodeUnderTest.lastEntryIndex(request) <= lastDeliveredIndex) {
             for (int i = 0; i < request.getEntriesCount(); i++) {
@@ -291,8 +296,8 @@ public final class ScriptedFollower {
 
     private void reject(Incoming<AppendEntriesRequest> incoming) {
         rejections++;
-        ruleOfNextRequest = "1B.13";
         long prevLogIndex = incoming.request().getPrevLogIndex();
+        ruleOfNextRequest = prevLogIndex == lastIncludedIndex && !installed.isEmpty() ? "1D.8" : "1B.13";
         long conflictTerm = sendsConflictHints && prevLogIndex <= lastLogIndex() ? term(prevLogIndex) : 0;
         long conflictIndex =
                 sendsConflictHints ? Math.min(firstIndexWithSameTerm(prevLogIndex), lastLogIndex() + 1) : 0;

@@ -61,7 +61,7 @@ final class TransferChecks {
                 Text.of("raft-tests.chunks-after-done", n3.chunks().size() - chunksBefore));
     }
 
-    /** Expects that the snapshot covers the compacted entries, and has come in chunks that name the leader and its last entry. */
+    /** Expects that the snapshot covers the compacted entries, and has come in several chunks. */
     void expectSeveralChunksOfCompactedLog() {
         boolean isComplete = n3.lastIncludedIndex() >= SnapshotTransfer.COMPACTED_INDEX;
         Text facts = Text.of(
@@ -70,6 +70,10 @@ final class TransferChecks {
                 n3.lastIncludedIndex(),
                 n3.chunks().size());
         n1.require(isComplete && n3.chunks().size() >= 3, SEND_SNAPSHOT, facts.breaking(isComplete ? "1D.13" : "1D.8"));
+    }
+
+    /** Expects that all chunks so far name the leader, its term, and the term of their last included entry. */
+    void expectCorrectFields() {
         long term = n1.leaderTerm();
         for (InstallSnapshotRequest chunk : n3.chunks()) {
             long lastTerm = chunk.getLastIncludedTerm();
