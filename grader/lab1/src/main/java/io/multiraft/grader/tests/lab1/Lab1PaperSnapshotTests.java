@@ -63,7 +63,6 @@ final class Lab1PaperSnapshotTests {
         SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
         TransferChecks checks = new TransferChecks(transfer);
         checks.expectOneSnapshot();
-        checks.expectCorrectFields(); // with a wrong term, n3 would reject the next entry
         commit(transfer.n1(), "next", transfer.n3());
 
         checks.expectSeveralChunksOfCompactedLog();

@@ -187,7 +187,7 @@ public final class ScriptedFollower {
             default ->
                 hasLostMessages && !hasRejectedLastRequest
                         ? node.rulesAboutLog("1B.14", ruleOfNextRequest)
-                        : node.rulesAboutLog(ruleOfNextRequest, "1B.11");
+                        : node.rulesAboutLog(ruleOfNextRequest, hasLostMessages ? "1B.14" : "1B.11");
         };
     }
 
