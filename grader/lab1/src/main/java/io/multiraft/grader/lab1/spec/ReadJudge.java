@@ -269,7 +269,10 @@ final class ReadJudge implements Observer {
         return facts.breaking(ruleOfWaiting("2D.3"));
     }
 
-    /** The rule for a leader that returns no read index: 2D.1 until it has an entry of its term, and then the {@code usual} one. */
+    /**
+     * The rule for a leader that returns no read index: 2D.1 until it has an entry of its term, and then the {@code
+     * usual} one.
+     */
     String ruleOfWaiting(String usual) {
         return n1.log().lastTerm() == n1.term() ? usual : "2D.1";
     }

@@ -160,7 +160,10 @@ final class TransferChecks {
                 Text.of("raft-tests.next-chunk-repeated", unanswered.size(), copies));
     }
 
-    /** Expects that n1 closes its snapshots. No follower may need one: n1 has stepped down, or all {@code followers} have caught up. */
+    /**
+     * Expects that n1 closes its snapshots. No follower may need one: n1 has stepped down, or all {@code followers}
+     * have caught up.
+     */
     static void expectSnapshotsClosed(RaftNodeUnderTest n1, Text event, ScriptedFollower... followers) {
         ScriptedFollower.respondFor(n1, timeOf(RaftLimits.SNAPSHOT_CLOSING), followers);
         Text facts = Text.of("raft-tests.snapshots-open", event, n1.openSnapshots());
