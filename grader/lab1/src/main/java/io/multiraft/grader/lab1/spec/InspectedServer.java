@@ -80,6 +80,7 @@ final class InspectedServer implements Node {
     private long mustBeCompactedUpTo;
     private long bytesWritten;
     private int openSnapshots;
+    private boolean hasReads;
 
     /**
      * A server that has not started yet.
@@ -152,6 +153,7 @@ final class InspectedServer implements Node {
      * @param followUp creates a second read, which is started from within the callback if the first read succeeds
      */
     void addRead(ReadJudge.Read read, Optional<Supplier<ReadJudge.Read>> followUp) {
+        hasReads = true;
         reads.add(() -> requestReadIndex(read, followUp));
     }
 
@@ -232,6 +234,11 @@ final class InspectedServer implements Node {
         return taken;
     }
 
+    /** Whether the service has requested a read index. */
+    boolean hasReads() {
+        return hasReads;
+    }
+
     /** Number of snapshots that are not closed. */
     int openSnapshots() {
         return openSnapshots;
@@ -254,7 +261,7 @@ final class InspectedServer implements Node {
             try {
                 commands = new ArrayList<>(CommandList.read(storage).commands());
             } catch (Violation e) {
-                mistake = e.finding().facts();
+                mistake = e.finding().facts().parts().findFirst().orElseThrow();
             }
         }
 

@@ -5,6 +5,7 @@ import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.raft.LogHistory;
+import io.multiraft.grader.check.raft.RaftLimits;
 import io.multiraft.grader.check.raft.RelaxedWrites;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
@@ -23,8 +24,8 @@ public final class JudgedServer {
     /** One millisecond. All times are in microseconds. */
     static final long MILLI = 1_000;
 
-    /** Heartbeats and elections may be late by this much. */
-    static final long TOLERANCE = 25 * MILLI;
+    /** How long a server may take for what it must do at once. */
+    static final long TOLERANCE = RaftLimits.HEARTBEAT_DELAY.value();
 
     /**
      * How the server's reply to a request will be checked.
@@ -46,7 +47,6 @@ public final class JudgedServer {
     private Optional<String> ruleOfMessage = Optional.empty();
 
     private final LogHistory logHistory = new LogHistory();
-    private boolean hasRemovedEntries;
 
     /**
      * Judges the first member of {@code config}.
@@ -66,7 +66,9 @@ public final class JudgedServer {
     }
 
     void become(ServerState next) {
-        hasRemovedEntries |= !next.log().startsWith(state.log());
+        if (!next.log().startsWith(state.log())) {
+            logHistory.removedEntries();
+        }
         state = next;
     }
 
@@ -124,7 +126,7 @@ public final class JudgedServer {
     void crashes() {
         isRestarting = true;
         if (log().lastIndex() > 0) {
-            logHistory.restarted(hasRemovedEntries);
+            logHistory.restarted();
         }
     }
 

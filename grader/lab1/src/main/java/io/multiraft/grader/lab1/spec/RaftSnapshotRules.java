@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
-import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.JudgedServer.violation;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
@@ -17,8 +17,8 @@ import java.util.Map;
 
 /** The rules for the snapshots that the server sends (step 1D). */
 final class RaftSnapshotRules {
-    /** A leader may abandon a snapshot transfer if the follower has not replied to a chunk for this long. */
-    private static final long CHUNK_TIMEOUT = 1_000 * MILLI;
+    /** A leader may begin a transfer again if it has sent no chunk for this long. */
+    private static final Limit CHUNK_TIMEOUT = new Limit("1D.9", 1, Limit.Unit.SECONDS);
 
     /**
      * A chunk that the server has sent.
@@ -78,14 +78,19 @@ final class RaftSnapshotRules {
     Text describeStarved(String follower, long seconds) {
         Long olderIndex = lateConfirmations.get(follower);
         if (olderIndex == null || n1.server().openSnapshots() > 0) {
-            return Text.of("raft-spec.snapshot-starved", follower, seconds);
+            return Text.of("raft-spec.snapshot-starved", follower, seconds).breaking(ruleOfTransfer(follower));
         }
         long index = lastChunks.get(follower).request().getLastIncludedIndex();
         return Text.of("raft-spec.transfer-ends-after-late-reply", follower, olderIndex, index, seconds);
     }
 
+    /** The rule by which the server must send the next chunk to a follower that needs a snapshot. */
+    String ruleOfTransfer(String follower) {
+        return lastChunks.containsKey(follower) ? "1D.9" : "1D.8";
+    }
+
     void checkSentChunk(String follower, InstallSnapshotRequest chunk) {
-        if (!leaderRules.isFromCurrentLeader(chunk.getTerm(), "InstallSnapshot")) {
+        if (!leaderRules.isFromCurrentLeader(chunk.getTerm(), "InstallSnapshot", /* hasEntries= */ false)) {
             return;
         }
         long index = chunk.getLastIncludedIndex();
@@ -100,6 +105,7 @@ final class RaftSnapshotRules {
                 "InstallSnapshot",
                 chunk.getRecordsList(),
                 record -> record.getKey().size() + record.getValue().size());
+        boolean isFirstChunk = !lastChunks.containsKey(follower);
         checkOffset(follower, chunk);
         lateConfirmations.remove(follower);
         List<SnapshotRecord> records = recordsByIndex.computeIfAbsent(
@@ -113,9 +119,9 @@ final class RaftSnapshotRules {
             Text problem = endsCorrectly
                     ? Text.of("raft-spec.other-records")
                     : Text.of("raft-spec.size-of-state", records.size());
-            throw violation(
-                    Property.PROTOCOL,
-                    Text.of("raft-spec.wrong-chunk", index, chunk.getOffset(), chunk.getRecordsCount(), done, problem));
+            Text facts =
+                    Text.of("raft-spec.wrong-chunk", index, chunk.getOffset(), chunk.getRecordsCount(), done, problem);
+            throw violation(Property.PROTOCOL, isFirstChunk ? facts.breaking("1D.8") : facts.breaking("1D.9", "1D.8"));
         }
     }
 
@@ -128,7 +134,7 @@ final class RaftSnapshotRules {
         boolean continues = last != null
                 && last.isOfSameSnapshot(chunk)
                 && last.compactedUpTo() == compactedUpTo
-                && now - last.sentAt() <= CHUNK_TIMEOUT;
+                && now - last.sentAt() <= CHUNK_TIMEOUT.value();
         require(
                 !continues || chunk.getOffset() >= Math.min(last.request().getOffset(), last.nextOffset()),
                 () -> Text.of("raft-spec.earlier-chunk-resent", follower, chunk.getOffset(), last.nextOffset()));

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.OptionalStepsModelTest.MOMENT;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.require;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.RaftHarness;
@@ -18,26 +18,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** The steps of a {@link Script} in which the peers answer n1: as its voters, or as its followers. */
-final class ScriptedReplies {
-    private final OptionalStepsModelTest test;
-    private final ScriptedServer n1;
-    private final ScriptedPeers peers;
-    private final PreVoteRules preVote;
-    private final MembershipRules membership;
-
-    ScriptedReplies(
-            OptionalStepsModelTest test,
-            ScriptedServer n1,
-            ScriptedPeers peers,
-            PreVoteRules preVote,
-            MembershipRules membership) {
-        this.test = test;
-        this.n1 = n1;
-        this.peers = peers;
-        this.preVote = preVote;
-        this.membership = membership;
-    }
-
+record ScriptedReplies(
+        OptionalStepsModelTest test,
+        ScriptedServer n1,
+        ScriptedPeers peers,
+        PreVoteRules preVote,
+        MembershipRules membership) {
     void awaitCampaign() {
         long before = preVote.campaignedAt();
         test.run(n1.maxTimeout + 2 * SLACK, () -> preVote.campaignedAt() > before || n1.isLeader());
@@ -90,7 +76,9 @@ final class ScriptedReplies {
                 n1.isLeader(),
                 Property.LIVENESS,
                 () -> Text.of(
-                        "raft-optional.never-elected", Text.list(n1.members().voters())));
+                                "raft-optional.never-elected",
+                                Text.list(n1.members().voters()))
+                        .breaking(n1.rulesAboutMajority("1E.2")));
         peers.follow(n1.members(), n1.log.size());
         test.run(n1.heartbeat + MOMENT);
     }
