@@ -4,8 +4,9 @@ package io.multiraft.grader.tests;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
-import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab2.harness.ClientNode;
+import io.multiraft.grader.lab2.spec.ScriptedCluster;
+import io.multiraft.grader.lab2.spec.TestedClient;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.sim.Simulation;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * A client under test, {@code c1}, among scripted servers {@code n1}, {@code n2}, …: a server sends only the replies
@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  */
 public final class ClientUnderTest extends SystemUnderTest {
     /** The longest time that a client may wait after an attempt has failed. */
-    public static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+    public static final Duration MAX_PAUSE = Duration.ofNanos(TestedClient.MAX_PAUSE.value() * 1_000);
 
     private final KvClientOptions options;
     private final Supplier<KvClient> newClient;
@@ -46,8 +46,7 @@ public final class ClientUnderTest extends SystemUnderTest {
     ClientUnderTest(Simulation simulation, KvClientFactory factory, int servers, KvClientOptions options) {
         super(simulation);
         this.options = options;
-        List<Address> addresses =
-                IntStream.rangeClosed(1, servers).mapToObj(RaftHarness::address).toList();
+        List<Address> addresses = ScriptedCluster.addresses(servers);
         this.newClient = () -> factory.create(addresses, options);
         addresses.forEach(server -> scriptedServers.add(simulation.addScriptedPeer(server)));
         this.client = ClientNode.ofStore(simulation, new Address("c1"), newClient);

@@ -8,17 +8,17 @@ import io.multiraft.grader.lab2.campaign.KvProfile;
 import io.multiraft.grader.lab2.campaign.KvRun;
 import io.multiraft.grader.lab2.campaign.KvSchedules;
 import io.multiraft.grader.lab2.spec.ClientModelTest;
-import io.multiraft.grader.lab2.spec.ClientPartitionTest;
 import io.multiraft.grader.lab2.spec.ClientStage;
 import io.multiraft.grader.lab2.spec.ClientStageInputs;
+import io.multiraft.grader.lab2.spec.ClientStep;
 import io.multiraft.grader.lab2.spec.RepeatedReplyTest;
 import io.multiraft.grader.lab2.spec.ServiceInputs;
 import io.multiraft.grader.lab2.spec.ServiceStage;
-import io.multiraft.grader.lab2.spec.ServiceTaskCase;
 import io.multiraft.grader.lab2.spec.ServiceTestProfile;
-import io.multiraft.grader.lab2.spec.SlowReplyTest;
 import io.multiraft.grader.lab2.spec.StoreInputs;
+import io.multiraft.grader.lab2.spec.TestedClient;
 import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvStoreFactory;
@@ -93,9 +93,14 @@ public final class KvTrial extends Trial {
         ServiceInputs.cases(profile, implementations(), seed()).forEach(this::execute);
     }
 
-    /** Tests the service with the fixed events of {@code taskCase}. */
-    public void runEvents(ServiceTaskCase taskCase) {
-        execute(ServiceInputs.of(taskCase, implementations(), seed()));
+    /** Tests the service with fixed events that go through the rules of the task that leads to {@code stage}. */
+    public void runEvents(ServiceStage stage) {
+        execute(ServiceInputs.ofTask(stage, implementations(), seed()));
+    }
+
+    /** Tests that the service repeats long replies to duplicates. */
+    public void runLongReplies() {
+        ServiceInputs.withLongReplies(implementations(), seed()).forEach(this::execute);
     }
 
     /** Tests the service with those random events that it can handle at {@code stage}. */
@@ -106,6 +111,12 @@ public final class KvTrial extends Trial {
     /** Tests the client with those events that it can handle at {@code stage}. */
     public void runClientSteps(ClientStage stage) {
         executeAll(ClientStageInputs.ofOneGroup(stage, implementations().kvClient(), seed()));
+    }
+
+    /** Tests a client at {@code stage} with fixed {@code steps}. Afterwards, all servers reply until it has its results. */
+    public void runClientSteps(ClientStage stage, int servers, KvClientOptions options, List<ClientStep> steps) {
+        execute(ClientStageInputs.ofSteps(
+                stage, servers, options, steps, implementations().kvClient(), seed()));
     }
 
     /** Tests the store alone with a random sequence of commands. */
@@ -151,12 +162,11 @@ public final class KvTrial extends Trial {
      * Warns if another reply can make the client get stuck, or if it does not wait for a slow one.
      */
     public void checkClientInEachPartition() {
-        executeAll(ClientPartitionTest.all(implementations().kvClient(), seed()));
-        warnIfAnyFails(
-                Warning.CLIENT_HELD_BY_SERVERS,
-                RepeatedReplyTest.ofOneGroup(implementations().kvClient(), seed()));
+        KvClientFactory clients = implementations().kvClient();
+        executeAll(RepeatedReplyTest.ofPartitions(TestedClient.OF_LAB_2, clients, seed()));
+        warnIfAnyFails(Warning.CLIENT_HELD_BY_SERVERS, RepeatedReplyTest.ofOneGroup(clients, seed()));
         warnIfAnyFails(
                 Warning.CLIENT_RETRIES_EARLY,
-                List.of(SlowReplyTest.of(implementations().kvClient(), seed())));
+                List.of(RepeatedReplyTest.ofSlowServers(TestedClient.OF_LAB_2, clients, seed())));
     }
 }

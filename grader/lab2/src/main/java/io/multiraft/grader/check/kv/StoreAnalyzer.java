@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** If a wrong Get has only returned what the state contains, the last write of its key is at fault. */
+/**
+ * Finds the call that has made a later Get of the store return a wrong reply. If that reply agrees with the stored records, the
+ * Get itself works, so the last write of its key has stored something wrong.
+ */
 public final class StoreAnalyzer implements CallAnalyzer<KvCommand> {
     private final Map<ByteString, Long> lastWrites = new HashMap<>();
     private Optional<Call<KvCommand>> lastGet = Optional.empty();

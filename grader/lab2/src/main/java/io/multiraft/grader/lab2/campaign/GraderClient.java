@@ -3,6 +3,7 @@ package io.multiraft.grader.lab2.campaign;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
+import io.multiraft.grader.lab2.spec.ClientSpecification;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
@@ -13,7 +14,6 @@ import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.kv.rpc.KvServiceGrpc;
-import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import java.util.HashMap;
 import java.util.List;
@@ -191,7 +191,8 @@ public final class GraderClient<R extends MessageLite> implements KvCaller {
         }
 
         private void onReply(KvReply reply) {
-            KvResult result = result(command.getOperation(), reply);
+            KvResult result = ClientSpecification.result(command.getOperation(), reply)
+                    .orElseGet(() -> new KvResult.GaveUp(Text.english("kv.server-replied", reply.getError())));
             if (!retries || !(result instanceof KvResult.GaveUp)) {
                 finish(result);
             }
@@ -203,15 +204,5 @@ public final class GraderClient<R extends MessageLite> implements KvCaller {
                 onResult.accept(result);
             }
         }
-    }
-
-    /** Converts a reply to the result of a command. */
-    private static KvResult result(Operation operation, KvReply reply) {
-        return switch (reply.getError()) {
-            case OK -> operation == Operation.GET ? new KvResult.Found(reply.getValue()) : new KvResult.Done();
-            case NO_SUCH_KEY -> new KvResult.NoSuchKey();
-            case TOO_LARGE -> new KvResult.TooLarge(reply.getLimitBytes());
-            default -> new KvResult.GaveUp(Text.english("kv.server-replied", reply.getError()));
-        };
     }
 }

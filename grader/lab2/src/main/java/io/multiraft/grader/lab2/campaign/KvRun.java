@@ -10,6 +10,7 @@ import io.multiraft.grader.lab1.campaign.ReplicaGroup;
 import io.multiraft.grader.lab1.campaign.ReplicatedRun;
 import io.multiraft.grader.lab2.harness.ClientNode;
 import io.multiraft.grader.lab2.harness.KvHarness;
+import io.multiraft.grader.lab2.spec.TestedClient;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Schedule;
@@ -114,6 +115,11 @@ public final class KvRun extends StoreRun {
                 GraderClient.MISROUTED_PERMILLE);
         client.skipSequenceNumbers(schedule.workload(SKIPPED_SEQUENCES, 0));
         return client;
+    }
+
+    @Override
+    TestedClient testedClient() {
+        return TestedClient.OF_LAB_2;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.lab1.campaign.LastingFaults;
 import io.multiraft.grader.lab1.campaign.LastingFaults.Setback;
 import io.multiraft.grader.lab1.campaign.ReplicatedRun;
+import io.multiraft.grader.lab2.spec.TestedClient;
 import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
@@ -40,10 +41,8 @@ public abstract class StoreRun extends ReplicatedRun {
     /** Prefix of the tokens that Puts write. It distinguishes them from the tokens of Appends. */
     protected static final String PUT_PREFIX = "p";
 
-    /** The deadline of the client whose command cannot succeed, and by how much the client may miss it. */
+    /** The deadline of the client whose command cannot succeed. */
     private static final Duration SHORT_DEADLINE = Duration.ofSeconds(1);
-
-    private static final Duration DEADLINE_TOLERANCE = Duration.ofMillis(500);
 
     protected final KvHistoryChecker history = new KvHistoryChecker();
     private final List<String> keys;
@@ -78,6 +77,11 @@ public abstract class StoreRun extends ReplicatedRun {
 
     /** Adds a client under test. */
     protected abstract KvCaller addClientUnderTest(Address address, KvClientOptions options);
+
+    /** The client that {@link #addClientUnderTest} adds. */
+    TestedClient testedClient() {
+        return TestedClient.OF_LAB_4;
+    }
 
     /** Whether there is a client under test, and whether the servers recognise a repeated write. */
     boolean hasRetries() {
@@ -236,19 +240,24 @@ public abstract class StoreRun extends ReplicatedRun {
     @Override
     protected void checkResultWithoutMajority() {
         long start = simulation.nowMicros();
+        Duration tolerance = Duration.ofNanos(testedClient().deadlineTolerance().value() * 1_000);
         shortDeadlineClient.execute(shortDeadlineClient.newAppend(keys.get(0)), () -> {});
         simulation.runUntil(
-                start + SHORT_DEADLINE.plus(DEADLINE_TOLERANCE).toNanos() / 1_000,
+                start + SHORT_DEADLINE.plus(tolerance).toNanos() / 1_000,
                 () -> shortDeadlineClient.lastResult.isPresent());
         long millis = (simulation.nowMicros() - start) / 1_000;
         Text result = shortDeadlineClient.lastResult.map(ResultText::of).orElse(Text.of("kv.nothing-returned"));
-        boolean isTooEarly = millis < SHORT_DEADLINE.minus(DEADLINE_TOLERANCE).toMillis();
+        boolean isTooEarly = millis < SHORT_DEADLINE.minus(tolerance).toMillis();
         boolean claimsResult = shortDeadlineClient.lastResult.isPresent() && !shortDeadlineClient.hasGivenUp();
+        String ruleOfResults = testedClient() == TestedClient.OF_LAB_2 ? "2B.client" : "4A.shard-client";
+        Text facts = Text.of("kv.not-given-up", shortDeadlineClient.address, result, millis, SHORT_DEADLINE.toMillis());
         Violation.require(
                 shortDeadlineClient.hasGivenUp() && !isTooEarly,
                 claimsResult ? Property.LINEARIZABILITY : Property.LIVENESS,
-                () -> despiteRecovery(Text.of(
-                        "kv.not-given-up", shortDeadlineClient.address, result, millis, SHORT_DEADLINE.toMillis())));
+                () -> despiteRecovery(
+                        claimsResult
+                                ? facts.breaking("2A.5", ruleOfResults)
+                                : testedClient().withOwnRules(facts.breaking("2B.19", "4A.15"))));
     }
 
     // ---- after the faults -----------------------------------------------------------------------------------------

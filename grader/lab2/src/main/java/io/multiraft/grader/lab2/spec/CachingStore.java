@@ -24,12 +24,14 @@ final class CachingStore extends StoreWrapper {
     /** No key of a client has this length, so it cannot collide with them. */
     private static final ByteString WRITES_KEY = ByteString.copyFromUtf8(WRITES);
 
+    private final GroupMember member;
     private final Consumer<Text> onMistake;
     private long writes;
 
     /** Wraps {@code store}; {@code onMistake} receives what the service has done wrong. */
-    CachingStore(Application<KvCommand> store, Consumer<Text> onMistake) {
+    CachingStore(Application<KvCommand> store, GroupMember member, Consumer<Text> onMistake) {
         super(store);
+        this.member = member;
         this.onMistake = onMistake;
     }
 
@@ -39,7 +41,8 @@ final class CachingStore extends StoreWrapper {
 
     private void checkCache(StateReader state) {
         if (writes != storedWrites(state)) {
-            onMistake.accept(Text.of("kv-spec.stale-application", storedWrites(state), writes));
+            onMistake.accept(Text.of("kv-spec.stale-application", storedWrites(state), writes)
+                    .breaking(member.installedSnapshot().isPresent() ? "2C.6" : "2C.1"));
             writes = storedWrites(state);
         }
     }

@@ -28,18 +28,21 @@ public final class ClientCases {
     /** The choice after the three groups. */
     private static final Pick NO_GROUP = new Pick(3);
 
-    private static final ClientStep EXECUTE = new Execute(/* followUps= */ 0);
-    static final ClientStep FIRST_ATTEMPT = new AwaitAttempts(1);
-    private static final ClientStep OK = reply(ErrorCode.OK, Hint.NOBODY);
-    private static final ClientStep WRONG_GROUP = reply(ErrorCode.WRONG_GROUP, Hint.NOBODY);
-    private static final ClientStep UNASSIGN = new ClientStep.MoveBucket(BUCKET, NO_GROUP);
+    public static final ClientStep EXECUTE = new Execute(/* followUps= */ 0);
+    public static final ClientStep FIRST_ATTEMPT = new AwaitAttempts(1);
+    public static final ClientStep AWAIT_RESULT = new Traffic(List.of());
+    public static final ClientStep OK = reply(ErrorCode.OK);
+    static final ClientStep UNASSIGN = new ClientStep.MoveBucket(BUCKET, NO_GROUP);
+    private static final ClientStep WRONG_GROUP = reply(ErrorCode.WRONG_GROUP);
+    private static final ClientStep HINTS_BACK_AND_FORTH =
+            new Reply(LATEST_REQUEST, ErrorCode.NOT_LEADER, Hint.MEMBER, SECOND_SERVER, /* redirectsBack= */ true);
 
     static final List<List<ClientStep>> OF_ONE_GROUP = List.of(
             aCommandEndsDespite(EXECUTE),
             theDeadlineBeginsWhenACommandLeavesTheQueue(),
-            aCommandEndsDespite(reply(ErrorCode.TIMEOUT, Hint.NOBODY)),
-            aCommandEndsDespite(reply(ErrorCode.NOT_LEADER, Hint.NOBODY)),
-            aCommandEndsDespite(reply(ErrorCode.NOT_LEADER, Hint.MEMBER)),
+            aCommandEndsDespite(reply(ErrorCode.TIMEOUT)),
+            aCommandEndsDespite(reply(ErrorCode.NOT_LEADER)),
+            aCommandEndsDespite(HINTS_BACK_AND_FORTH),
             anErrorArrivesAfterTheTimeout(ErrorCode.NOT_LEADER),
             aCommandEndsDespiteLateReplies(ErrorCode.OK),
             aCommandEndsDespiteLateReplies(ErrorCode.NOT_LEADER),
@@ -63,11 +66,11 @@ public final class ClientCases {
     private ClientCases() {}
 
     private static List<ClientStep> theDeadlineBeginsWhenACommandLeavesTheQueue() {
-        return List.of(EXECUTE, EXECUTE, new Wait(2_000), OK, new Traffic(List.of()));
+        return List.of(EXECUTE, EXECUTE, new Wait(2_000), OK, AWAIT_RESULT);
     }
 
     private static List<ClientStep> theReasonForGivingUpIsTheMissingGroupAndNotTheLastError() {
-        return List.of(EXECUTE, new Wait(10), UNASSIGN, WRONG_GROUP, new Traffic(List.of()));
+        return List.of(EXECUTE, new Wait(10), UNASSIGN, WRONG_GROUP, AWAIT_RESULT);
     }
 
     private static List<ClientStep> aCommandEndsDespite(ClientStep... traffic) {
@@ -105,11 +108,24 @@ public final class ClientCases {
                 late);
     }
 
-    private static ClientStep reply(ErrorCode error, Hint hint) {
-        return new Reply(LATEST_REQUEST, error, hint, SECOND_SERVER, /* redirectsBack= */ true);
+    /** The reply to the latest request, without a leader hint. */
+    public static Reply reply(ErrorCode error) {
+        return reply(error, Hint.NOBODY);
     }
 
-    private static ClientStep lateReply(ErrorCode error, Hint hint) {
+    /** The reply to the latest request. {@link Hint#MEMBER} names the second server. */
+    public static Reply reply(ErrorCode error, Hint hint) {
+        return new Reply(LATEST_REQUEST, error, hint, SECOND_SERVER, /* redirectsBack= */ false);
+    }
+
+    /** The reply to the latest request names {@code n<server>} as the leader. */
+    public static Reply hintTo(int server) {
+        return new Reply(
+                LATEST_REQUEST, ErrorCode.NOT_LEADER, Hint.MEMBER, new Pick(server - 1), /* redirectsBack= */ false);
+    }
+
+    /** The reply to the oldest request that has none yet. */
+    public static Reply lateReply(ErrorCode error, Hint hint) {
         return new Reply(OLDEST_REQUEST, error, hint, FIRST_SERVER, /* redirectsBack= */ false);
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.lab2.spec;
 
 import io.multiraft.grader.harness.ResultText;
-import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
@@ -108,16 +107,7 @@ final class ClientCommand {
         return result;
     }
 
-    /**
-     * Records the result.
-     *
-     * @throws IllegalStateException if there is one already
-     */
     void complete(KvResult newResult, long nowMicros) {
-        if (result.isPresent()) {
-            throw CallbackFailure.of(
-                    Text.of("kv-spec.client-second-result", name, describe(result.get()), describe(newResult)));
-        }
         result = Optional.of(newResult);
         completedMicros = nowMicros;
     }

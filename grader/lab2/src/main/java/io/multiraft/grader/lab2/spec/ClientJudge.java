@@ -6,14 +6,16 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
-import static io.multiraft.grader.check.Violation.require;
 
 import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.check.Limit;
+import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab2.spec.ClientCommand.Attempt;
 import io.multiraft.grader.lab2.spec.ClientSpecification.Reaction;
 import io.multiraft.grader.lab2.spec.ScriptedCluster.Group;
+import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,14 +44,18 @@ import java.util.stream.Stream;
  *
  * <p>Comments such as "2B 14" refer to the rules in the handouts, here to rule 14 of step 2B. These rules leave some
  * things open: the first server, the server after a TIMEOUT, whether a late reply to an earlier attempt counts, and the
- * exact times.
+ * exact times. A finding names only the rules of the {@link TestedClient}.
  */
 final class ClientJudge implements Observer {
     /** One millisecond. All times are in microseconds. */
     private static final long MILLI = 1_000;
 
-    /** What must happen immediately may take this long. */
-    private static final long IMMEDIATELY = 20 * MILLI;
+    private static final Limit REQUESTS_PER_BACKOFF = new Limit("2B.17", 2);
+
+    /** So many attempts in a row without a reply must go to {@link #MIN_SERVERS_TRIED} servers. */
+    private static final Limit SILENT_ATTEMPTS = new Limit("2B.15", 3);
+
+    private static final Limit MIN_SERVERS_TRIED = new Limit("2B.15", 2);
 
     /** A client of lab 4 must have queried the configuration after this many timeouts in a row. */
     private static final int MAX_TIMEOUTS_WITHOUT_QUERY = 4;
@@ -56,11 +63,9 @@ final class ClientJudge implements Observer {
     /** A client that chooses at random tries each server within this many attempts per server, almost certainly. */
     private static final int RANDOM_ATTEMPTS_PER_SERVER = 20;
 
-    /** A client may give up this much before or after its deadline. */
-    private static final long DEADLINE_TOLERANCE = 500 * MILLI;
-
     private final Simulation simulation;
     private final ScriptedCluster cluster;
+    private final TestedClient client;
     private final long attemptTimeout;
     private final long backoff;
     private final long deadline;
@@ -93,9 +98,13 @@ final class ClientJudge implements Observer {
     /** When the client last received a leader hint. The client need not follow several hints within one backoff. */
     private Optional<Long> lastHintMicros = Optional.empty();
 
+    /** Whether the last reply that the client has received belongs to a command that had already ended. */
+    private boolean isLastReplyLate;
+
     ClientJudge(Simulation simulation, ScriptedCluster cluster, KvClientOptions options) {
         this.simulation = simulation;
         this.cluster = cluster;
+        this.client = cluster.client();
         this.attemptTimeout = micros(options.attemptTimeout());
         this.backoff = micros(options.backoff());
         this.deadline = micros(options.deadline());
@@ -103,6 +112,14 @@ final class ClientJudge implements Observer {
 
     private static long micros(Duration duration) {
         return duration.toNanos() / 1_000;
+    }
+
+    private void require(boolean holds, Property property, Supplier<Text> facts) {
+        Violation.require(holds, property, () -> client.withOwnRules(facts.get()));
+    }
+
+    private void requireEfficiency(boolean holds, Supplier<Text> facts) {
+        Efficiency.require(holds, RPC_BUDGET, () -> client.withOwnRules(facts.get()));
     }
 
     // ---- for the test -----------------------------------------------------------------------------------------------
@@ -159,18 +176,20 @@ final class ClientJudge implements Observer {
         }
         checkProgress();
         KvRequest request = message.parse(KvRequest.parser());
-        ClientCommand command = commandOf(request)
-                .orElseThrow(() -> new Violation(
-                        PROTOCOL,
-                        Text.of("kv-spec.client-invents-command", ScriptedClients.describe(request.getCommand()))));
+        Optional<ClientCommand> given = commandOf(request);
+        require(
+                given.isPresent(),
+                PROTOCOL,
+                () -> Text.of("kv-spec.client-invents-command", ScriptedClients.describe(request.getCommand())));
+        ClientCommand command = given.orElseThrow();
+        Attempt attempt = new Attempt(message, request.getSequence(), totalConfigCount());
         if (command.hasCompletedOnTimer(simulation.nowMicros())) {
             // a client that handles several replies or timeouts at once may have sent this before it had the result
-            command.attempts().add(new Attempt(message, request.getSequence(), totalConfigCount()));
+            command.attempts().add(attempt);
             return;
         }
         checkOrder(command);
         checkNumbers(command, request);
-        Attempt attempt = new Attempt(message, request.getSequence(), totalConfigCount());
         require(
                 cluster.servers().contains(message.to()),
                 PROTOCOL,
@@ -205,11 +224,11 @@ final class ClientJudge implements Observer {
 
     /** 2B 14: one command at a time, in order. */
     private void checkOrder(ClientCommand command) {
-        command.result().ifPresent(result -> {
-            throw new Violation(
-                    RPC_BUDGET,
-                    Text.of("kv-spec.client-sends-after-result", command.name(), ClientCommand.describe(result)));
-        });
+        Optional<Text> result = command.result().map(ClientCommand::describe);
+        require(
+                result.isEmpty(),
+                RPC_BUDGET,
+                () -> Text.of("kv-spec.client-sends-after-result", command.name(), result.orElseThrow()));
         ClientCommand current = pendingCommand().orElseThrow();
         require(
                 command == current,
@@ -222,14 +241,23 @@ final class ClientJudge implements Observer {
         Text name = command.name();
         long id = request.getClientId();
         long firstId = clientId.orElse(id);
-        require(id == firstId, EXACTLY_ONCE, () -> Text.of("kv-spec.client-changes-id", name, id, firstId));
+        require(
+                id == firstId,
+                EXACTLY_ONCE,
+                () -> Text.of("kv-spec.client-changes-id", name, id, firstId)
+                        .breaking(command.attempts().isEmpty() ? "2B.12" : "2B.13", "4A.10"));
         clientId = Optional.of(id);
         long sequence = request.getSequence();
-        command.lastAttempt().filter(last -> last.sequence() != sequence).ifPresent(last -> {
-            long event = last.request().sentEvent();
-            throw new Violation(
-                    EXACTLY_ONCE, Text.of("kv-spec.client-changes-sequence", name, sequence, last.sequence(), event));
-        });
+        command.lastAttempt()
+                .ifPresent(last -> require(
+                        last.sequence() == sequence,
+                        EXACTLY_ONCE,
+                        () -> Text.of(
+                                "kv-spec.client-changes-sequence",
+                                name,
+                                sequence,
+                                last.sequence(),
+                                last.request().sentEvent())));
         long beforeRestart = earlierSessions.getOrDefault(id, Long.MIN_VALUE);
         require(
                 sequence > beforeRestart,
@@ -261,16 +289,15 @@ final class ClientJudge implements Observer {
         String last = Optional.ofNullable(lastServers.get(gid))
                 .filter(receiver.servers()::contains)
                 .orElse(attempt.server());
-        Efficiency.require(
+        requireEfficiency(
                 !command.attempts().isEmpty() || last.equals(attempt.server()),
-                RPC_BUDGET,
                 () -> gid == 0
                         ? Text.of("kv-spec.client-forgets-leader", command.name(), attempt.server(), last)
                         : Text.of("kv-spec.client-forgets-group-leader", command.name(), attempt.server(), gid, last));
     }
 
     /**
-     * 2B 17 and 4A 14: the client must try another server after a NOT_LEADER without a useful leader hint, and in lab 4
+     * 2B 15 and 4A shard-client: the client must try another server after a NOT_LEADER without a useful leader hint, and in lab 4
      * also after a TIMEOUT.
      */
     private void checkNextServer(ClientCommand command, Attempt attempt) {
@@ -303,11 +330,10 @@ final class ClientJudge implements Observer {
         }
         Text name = command.name();
         long gap = attempt.sentMicros() - previous.get().sentMicros();
-        Efficiency.require(
+        requireEfficiency(
                 gap >= backoff - MILLI
                         || isNamedAsLeader(command, attempt.server())
                         || totalConfigCount() > previous.get().configCount(),
-                RPC_BUDGET,
                 () -> Text.of("kv-spec.client-skips-backoff", name, attempt.server(), gap / MILLI, backoff / MILLI));
         List<Attempt> attempts = command.attempts();
         for (int i = 0; i < attempts.size(); i++) {
@@ -315,9 +341,9 @@ final class ClientJudge implements Observer {
             long millis = (time + MILLI - 1) / MILLI;
             int count = attempts.size() + 1 - i;
             long newConfigs = cluster.countConfigsSince(attempts.get(i).sentMicros());
-            Efficiency.require(
-                    count <= 3 + 2 * time / backoff + 2 * newConfigs,
-                    RPC_BUDGET,
+            long allowed = 3 + REQUESTS_PER_BACKOFF.value() * time / backoff + 2 * newConfigs;
+            requireEfficiency(
+                    REQUESTS_PER_BACKOFF.admits("lab2.cost.attempts", count, allowed),
                     () -> Text.of("kv-spec.client-too-many-attempts", name, count, millis, backoff / MILLI));
         }
     }
@@ -326,12 +352,13 @@ final class ClientJudge implements Observer {
     private void checkAllServersAreTried(ClientCommand command) {
         List<String> servers =
                 cluster.groupOf(command.lastAttempt().orElseThrow().server()).servers();
-        checkServersAreTried(command, servers, 3, Math.min(2, servers.size()));
+        checkServersAreTried(
+                command, servers, (int) SILENT_ATTEMPTS.value(), Math.min(MIN_SERVERS_TRIED.value(), servers.size()));
         checkServersAreTried(command, servers, RANDOM_ATTEMPTS_PER_SERVER * servers.size(), servers.size());
     }
 
     /** If the last {@code window} attempts have had no reply, they must have gone to {@code count} servers. */
-    private static void checkServersAreTried(ClientCommand command, List<String> servers, int window, int count) {
+    private void checkServersAreTried(ClientCommand command, List<String> servers, int window, long count) {
         List<Attempt> attempts = command.attempts();
         if (attempts.size() < window) {
             return;
@@ -388,7 +415,8 @@ final class ClientJudge implements Observer {
     }
 
     private void received(ClientCommand command, Attempt attempt, KvReply reply) {
-        if (command.result().isPresent()) {
+        isLastReplyLate = command.result().isPresent();
+        if (isLastReplyLate) {
             return;
         }
         lastActivity = simulation.nowMicros();
@@ -443,6 +471,10 @@ final class ClientJudge implements Observer {
 
     /** The client has reported the result of a command. */
     void completed(ClientCommand command, KvResult result) {
+        if (command.result().isPresent()) {
+            throw CallbackFailure.of(client.withOwnRules(describeSecondResult(command, result)));
+        }
+        command.complete(result, simulation.nowMicros());
         attemptsWithoutResult = result instanceof KvResult.GaveUp ? attemptsWithoutResult : 0;
         expectedServer = Optional.empty();
         lastActivity = simulation.nowMicros();
@@ -453,13 +485,23 @@ final class ClientJudge implements Observer {
                         lastServers.remove(cluster.groupOf(attempt.server()).gid()));
         List<String> sources = command.attempts().stream()
                 .filter(attempt -> isResultOf(command, attempt, result))
-                .filter(attempt -> simulation.nowMicros() - attempt.repliedMicros() <= IMMEDIATELY)
+                .filter(attempt -> simulation.nowMicros() - attempt.repliedMicros()
+                        <= client.resultDelay().value())
                 .map(Attempt::server)
                 .distinct()
                 .toList();
         if (sources.size() == 1) { // of equal results that arrive together, the client may have used any
             lastServers.put(cluster.groupOf(sources.get(0)).gid(), sources.get(0));
         }
+    }
+
+    /** A {@code GaveUp} at the deadline shows that the deadline has outlived its command. */
+    private Text describeSecondResult(ClientCommand command, KvResult second) {
+        Text first = ClientCommand.describe(command.result().orElseThrow());
+        Text facts = Text.of("kv-spec.client-second-result", command.name(), first, ClientCommand.describe(second));
+        return second instanceof KvResult.GaveUp && simulation.nowMicros() - command.startMicros() >= deadline
+                ? facts.breaking("2B.19", "4A.15")
+                : facts.breaking("2B.18", "4A.17");
     }
 
     private static boolean isResultOf(ClientCommand command, Attempt attempt, KvResult result) {
@@ -471,38 +513,56 @@ final class ClientJudge implements Observer {
     /** 2B 18 and 19: compares a result with the replies that the client had received. */
     void judgeResult(ClientCommand command) {
         KvResult result = command.result().orElseThrow();
-        Text name = command.name();
         if (result instanceof KvResult.GaveUp gaveUp) {
-            long latency = command.latencyMicros();
-            boolean isRetryUseless = command.attempts().stream()
-                    .anyMatch(attempt -> attempt.reply()
-                            .filter(reply -> reactionTo(attempt, reply) == Reaction.GIVE_UP)
-                            .isPresent());
-            require(
-                    isRetryUseless || latency >= deadline - DEADLINE_TOLERANCE,
-                    LIVENESS,
-                    () -> Text.of(
-                            "kv-spec.client-gives-up-early", name, latency / MILLI, deadline / MILLI, gaveUp.reason()));
-            require(
-                    !gaveUp.reason().isBlank(),
-                    PROTOCOL,
-                    LIVENESS,
-                    () -> Text.of("kv-spec.client-gives-no-reason", name));
-            // an attempt that began while the bucket had a group needs time to end, plus two backoffs
-            long sinceMicros =
-                    command.startMicros() + (command.attempts().isEmpty() ? 0 : latency - 3 * attemptTimeout);
-            String required = cluster.requiredReason(command.command(), sinceMicros);
-            require(
-                    isRetryUseless || gaveUp.reason().contains(required),
-                    PROTOCOL,
-                    LIVENESS,
-                    () -> Text.of("kv-spec.client-gives-wrong-reason", name, gaveUp.reason(), required));
+            judgeGivingUp(command, gaveUp.reason());
             return;
         }
         require(
                 command.attempts().stream().anyMatch(attempt -> isResultOf(command, attempt, result)),
                 LINEARIZABILITY,
-                () -> Text.of("kv-spec.client-invents-result", name, ClientCommand.describe(result)));
+                () -> {
+                    Text facts =
+                            Text.of("kv-spec.client-invents-result", command.name(), ClientCommand.describe(result));
+                    return isLastReplyLate
+                            ? facts.breaking("2B.18", "4A.17")
+                            : facts.breaking("2B.client", "4A.shard-client");
+                });
+    }
+
+    private void judgeGivingUp(ClientCommand command, String reason) {
+        Text name = command.name();
+        long latency = command.latencyMicros();
+        boolean isRetryUseless = command.attempts().stream()
+                .anyMatch(attempt -> attempt.reply()
+                        .filter(reply -> reactionTo(attempt, reply) == Reaction.GIVE_UP)
+                        .isPresent());
+        require(
+                isRetryUseless
+                        || latency >= deadline - client.deadlineTolerance().value(),
+                LIVENESS,
+                () -> Text.of("kv-spec.client-gives-up-early", name, latency / MILLI, deadline / MILLI, reason)
+                        .breaking("2B.19", routingRuleAgainstGivingUp(command)));
+        Violation.require(
+                !reason.isBlank(),
+                PROTOCOL,
+                LIVENESS,
+                () -> client.withOwnRules(Text.of("kv-spec.client-gives-no-reason", name)));
+        // an attempt that began while the bucket had a group needs time to end, plus two backoffs
+        long sinceMicros = command.startMicros() + (command.attempts().isEmpty() ? 0 : latency - 3 * attemptTimeout);
+        String required = cluster.requiredReason(command.command(), sinceMicros);
+        Violation.require(
+                isRetryUseless || reason.contains(required),
+                PROTOCOL,
+                LIVENESS,
+                () -> Text.of("kv-spec.client-gives-wrong-reason", name, reason, required));
+    }
+
+    /** Lab 4 has a rule for each occasion on which a client may be tempted to give up. */
+    private String routingRuleAgainstGivingUp(ClientCommand command) {
+        if (cluster.groupFor(command.command()).isEmpty() && totalConfigCount() > 0) {
+            return "4A.16";
+        }
+        return command.lastAttempt().flatMap(Attempt::reply).isPresent() ? "4A.shard-client" : "4A.15";
     }
 
     // ==== Progress ===================================================================================================
@@ -513,10 +573,12 @@ final class ClientJudge implements Observer {
         if (cluster.countConfigsSince(expectedSince) > 0) {
             expectedServer = Optional.empty();
         }
-        Efficiency.require(
-                expectedServer.isEmpty() || now <= expectedSince + IMMEDIATELY,
-                RPC_BUDGET,
-                () -> Text.of("kv-spec.client-ignores-hint", expectedServer.orElseThrow(), IMMEDIATELY / MILLI));
+        expectedServer.ifPresent(server -> requireEfficiency(
+                client.hintDelay().admits("lab2.cost.hint", now - expectedSince),
+                () -> Text.of(
+                        "kv-spec.client-ignores-hint",
+                        server,
+                        client.hintDelay().value() / MILLI)));
         pendingCommand().ifPresent(command -> checkProgress(command, now));
     }
 
@@ -526,30 +588,37 @@ final class ClientJudge implements Observer {
         Text name = command.name();
         long age = now - command.startMicros();
         require(
-                age <= deadline + DEADLINE_TOLERANCE,
+                age <= deadline + client.deadlineTolerance().value(),
                 LIVENESS,
                 () -> Text.of("kv-spec.client-misses-deadline", name, deadline / MILLI, age / MILLI, beginEvent));
         long idle = now - lastActivity;
+        long immediately = client.resultDelay().value();
         Attempt last = command.lastAttempt().orElse(null);
         if (last == null) {
             // 4A 14: a client that has waited for a configuration may first finish its pause
             boolean hasWaited = groupKnownSince > command.startMicros() + backoff;
             // 2B 14: a client may also keep the backoff between two commands
-            long limit = hasWaited ? cluster.maxPauseMicros() + IMMEDIATELY : backoff + cluster.startDelayMicros();
+            long limit = hasWaited ? cluster.maxPauseMicros() + immediately : backoff + cluster.startDelayMicros();
             require(
                     idle <= limit,
                     LIVENESS,
-                    () -> Text.of("kv-spec.client-does-not-begin", name, idle / MILLI, beginEvent));
+                    () -> Text.of("kv-spec.client-does-not-begin", name, idle / MILLI, beginEvent)
+                            .breaking("2B.14", cluster.areConfigServersDown() ? "4A.12" : "4A.11"));
             return;
         }
         Optional<ErrorCode> error = last.reply().map(KvReply::getError);
         last.reply().filter(reply -> isAnsweredInTime(last)).ifPresent(reply -> {
             Reaction reaction = reactionTo(last, reply);
             require(
-                    idle <= IMMEDIATELY || (reaction != Reaction.REPORT_RESULT && reaction != Reaction.GIVE_UP),
+                    idle <= immediately || (reaction != Reaction.REPORT_RESULT && reaction != Reaction.GIVE_UP),
                     LIVENESS,
                     () -> Text.of(
-                            "kv-spec.client-withholds-result", name, last.server(), error.get(), IMMEDIATELY / MILLI));
+                                    "kv-spec.client-withholds-result",
+                                    name,
+                                    last.server(),
+                                    error.get(),
+                                    immediately / MILLI)
+                            .breaking(reaction == Reaction.GIVE_UP ? "2B.client" : "2B.19", "4A.shard-client"));
         });
         if (cluster.areConfigServersDown() && error.equals(Optional.of(ErrorCode.WRONG_GROUP))) {
             lastActivity = now; // waiting for the config servers does not count as idle time
@@ -557,10 +626,21 @@ final class ClientJudge implements Observer {
         }
         // 2B 17: the pauses may grow, but not without a limit
         long pause =
-                attemptsWithoutResult > 1 || cluster.mayPauseLongAtFirst() ? cluster.maxPauseMicros() + IMMEDIATELY : 0;
+                attemptsWithoutResult > 1 || cluster.mayPauseLongAtFirst() ? cluster.maxPauseMicros() + immediately : 0;
         require(
                 idle <= attemptTimeout + Math.max(attemptTimeout, pause),
                 LIVENESS,
-                () -> Text.of("kv-spec.client-does-not-retry", name, idle / MILLI, attemptTimeout / MILLI));
+                () -> Text.of("kv-spec.client-does-not-retry", name, idle / MILLI, attemptTimeout / MILLI)
+                        .breaking(rulesOfRetry(command)));
+    }
+
+    /** A long pause looks like a missing retry. If the client has retried before, the pause is more likely. */
+    private String[] rulesOfRetry(ClientCommand command) {
+        if (command.attempts().size() > 2) {
+            return new String[] {"2B.17", "2B.15", "4A.14", "4A.shard-client"};
+        }
+        return cluster.areConfigServersDown()
+                ? new String[] {"4A.12", "4A.shard-client"}
+                : new String[] {"2B.15", "2B.17", "4A.shard-client", "4A.14"};
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab1.spec.GroupSize;
@@ -72,8 +73,13 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     /** Shorter than the timeout of an attempt. */
     private static final long TRAFFIC_PAUSE = 90 * MILLI;
 
-    /** Twice the longest pause of rule 4A.14. */
-    private static final long MAX_TIME_WITHOUT_QUERY = 2_000 * MILLI;
+    private static final Limit MAX_TIME_WITHOUT_QUERY = new Limit("4A.12", 2, Limit.Unit.SECONDS);
+
+    /** More than fit into a byte, and enough to make a doubling pause overflow. */
+    private static final int MAX_REPEATED_ERRORS = 270;
+
+    /** The address of no server. */
+    static final String STRANGER = "unknown-server";
 
     private final boolean endsWithSilence;
     private final KvClientOptions options;
@@ -162,17 +168,6 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         });
     }
 
-    /** A command that ends during a pause. No attempt times out, because each is answered at once. */
-    static RandomSteps<?> endingInPause(
-            ErrorCode error, Duration deadline, long seed, Function<Simulation, ScriptedCluster> newCluster) {
-        return ofStage(
-                ClientStage.COMPLETE,
-                List.of(new ClientStep.Execute(0), new ClientStep.ErrorsUntilDeadline(error)),
-                USUAL_OPTIONS.withDeadline(deadline),
-                seed,
-                newCluster);
-    }
-
     @Override
     protected Folding folding() {
         return Folding.NONE
@@ -202,14 +197,16 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             if (step instanceof ClientStep.UnhandledError last) {
                 replyWithUnhandled(last.error());
                 return;
-            } else if (step instanceof ClientStep.ErrorsUntilDeadline last) {
-                failUntilDeadline(last.error());
+            } else if (step instanceof ClientStep.RepeatedError last) {
+                judge.pendingCommand().ifPresent(command -> repeatError(command, last.reply()));
                 return;
             }
             execute(step);
         }
         if (endsWithSilence) {
-            advanceAndCheck(options.deadline().toNanos() / 1_000 + 600 * MILLI);
+            advanceAndCheck(options.deadline().toNanos() / 1_000
+                    + cluster.client().deadlineTolerance().value()
+                    + 100 * MILLI);
         }
         if (stage.handles(ErrorCode.OK)) {
             recoverAndCheckLiveness();
@@ -254,9 +251,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             ClientCommand command = newCommand(followUps);
             judge.submitted(command);
             client.execute(command.command(), result -> {
-                command.complete(result, simulation.nowMicros());
-                record(Text.of("kv-spec.client-reports", command.name(), ClientCommand.describe(result)));
                 judge.completed(command, result);
+                record(Text.of("kv-spec.client-reports", command.name(), ClientCommand.describe(result)));
                 completed.add(command);
                 if (followUps > 0) {
                     execute(followUps - 1);
@@ -362,7 +358,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         completed.forEach(judge::judgeResult);
         completed.clear();
         if (stage == ClientStage.ROUTING_QUEUE || stage == ClientStage.ROUTING_REQUESTS) {
-            long since = simulation.nowMicros() - MAX_TIME_WITHOUT_QUERY;
+            long since = simulation.nowMicros() - MAX_TIME_WITHOUT_QUERY.value();
             Violation.require(
                     judge.pendingCommand()
                                     .filter(command -> command.startMicros() < since
@@ -371,17 +367,19 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                                     .isEmpty()
                             || !cluster.hasOmittedQuerySince(since),
                     Property.LIVENESS,
-                    () -> Text.of("kv-spec.client-stops-querying", MAX_TIME_WITHOUT_QUERY / MILLI));
+                    () -> Text.of("kv-spec.client-stops-querying", MAX_TIME_WITHOUT_QUERY.value() / MILLI));
         }
     }
 
     /** The judge ends this if the client misses its deadline, or sends the command again after it. */
-    private void failUntilDeadline(ErrorCode error) {
-        while (judge.pendingCommand().isPresent()) {
-            if (requests.isEmpty()) {
+    private void repeatError(ClientCommand command, ClientStep.Reply error) {
+        while (command.result().isEmpty()) {
+            if (command.attempts().size() > MAX_REPEATED_ERRORS) {
+                return;
+            } else if (requests.isEmpty()) {
                 advanceAndCheck(MILLI);
             } else {
-                reply(requests.remove(0), KvReply.newBuilder().setError(error).build());
+                reply(error);
             }
         }
         advanceAndCheck(cluster.maxPauseMicros() + MILLI);
@@ -452,10 +450,13 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     private KvReply newReply(Message request, ClientStep.Reply step) {
         String server = request.to().text();
+        List<String> group = cluster.groupOf(server).servers();
         String hint = switch (step.hint()) {
             case NOBODY -> "";
-            case MEMBER -> step.hintedMember().from(cluster.groupOf(server).servers());
+            case MEMBER -> step.hintedMember().from(group);
             case ITSELF -> server;
+            case NEXT -> new Pick(group.indexOf(server) + 1).from(group);
+            case STRANGER -> STRANGER;
         };
         KvReply.Builder reply = KvReply.newBuilder().setError(step.error());
         return switch (step.error()) {
@@ -511,8 +512,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         replyUntilDone();
         ClientCommand last = commands.get(commands.size() - 1);
         if (last.result().orElseThrow() instanceof KvResult.GaveUp gaveUp) {
-            throw new Violation(
-                    Property.LIVENESS, Text.of("kv-spec.client-gives-up-without-faults", last.name(), gaveUp.reason()));
+            Text facts = Text.of("kv-spec.client-gives-up-without-faults", last.name(), gaveUp.reason())
+                    .breaking("2B.15", cluster.groupFor(last.command()).isEmpty() ? "4A.12" : "4A.shard-client");
+            throw new Violation(Property.LIVENESS, cluster.client().withOwnRules(facts));
         }
         advanceAndCheck(options.deadline().toNanos() / 1_000 + 100 * MILLI);
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * How a client must react to a reply, as functions: rules 16 to 19 of step 2B, apart from their timing.
  * {@link ClientJudge} checks how long a client waits.
  */
-final class ClientSpecification {
+public final class ClientSpecification {
     private ClientSpecification() {}
 
     /** What a client does after a reply to its latest attempt. */
@@ -45,7 +45,7 @@ final class ClientSpecification {
     }
 
     /** 2B 18 and 19: the result that a reply contains, if there is one. */
-    static Optional<KvResult> result(Operation operation, KvReply reply) {
+    public static Optional<KvResult> result(Operation operation, KvReply reply) {
         return switch (reply.getError()) {
             case OK ->
                 Optional.of(operation == Operation.GET ? new KvResult.Found(reply.getValue()) : new KvResult.Done());

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
+import static io.multiraft.grader.lab2.spec.ClientCases.AWAIT_RESULT;
+import static io.multiraft.grader.lab2.spec.ClientCases.EXECUTE;
 import static io.multiraft.grader.lab2.spec.ClientCases.FIRST_ATTEMPT;
+import static io.multiraft.grader.lab2.spec.ClientCases.UNASSIGN;
 
 import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ClientStep.Execute;
@@ -19,18 +22,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** The inputs of the {@link ClientModelTest} with which a task is checked: cases first, and then random steps. */
 public final class ClientStageInputs {
     private static final int RANDOM_INPUTS = 48;
-    private static final ClientStep EXECUTE = new Execute(0);
     private static final ClientStep PAUSE = new Wait(10);
-    private static final ClientStep AWAIT_RESULT = new Traffic(List.of());
-
-    /** The choice after the three groups is "no group". */
-    private static final ClientStep UNASSIGN = new ClientStep.MoveBucket(Pick.FIRST, new Pick(3));
 
     /** For lab 4: the only bucket has no owner for a while, so the client receives several configurations. */
     public static final List<List<ClientStep>> WITHOUT_OWNER = List.of(
@@ -51,20 +48,36 @@ public final class ClientStageInputs {
     public static List<RandomSteps<?>> ofOneGroup(ClientStage stage, KvClientFactory factory, long seed) {
         Function<Simulation, ScriptedCluster> oneToFive =
                 run -> new SingleGroup(factory, 1 + Math.floorMod(run.seed(), 5));
-        List<ClientPartitionTest.OldLeader> oldLeaders =
-                stage == ClientStage.RETRIES ? List.of(ClientPartitionTest.OldLeader.HAS_STEPPED_DOWN) : List.of();
         Function<Simulation, ScriptedCluster> three = ignored -> new SingleGroup(factory, 3);
-        // two deadlines, because one might coincide with the end of a pause
-        List<RandomSteps<?>> endingInPause = stage == ClientStage.RETRIES
-                ? List.of(
-                        ClientModelTest.endingInPause(ErrorCode.TIMEOUT, Duration.ofMillis(75), seed, three),
-                        ClientModelTest.endingInPause(ErrorCode.NOT_LEADER, Duration.ofMillis(110), seed, three))
-                : List.of();
-        return Cases.concat(
-                cases(stage, ClientCases.OF_ONE_GROUP, seed, three),
-                endingInPause,
-                ClientPartitionTest.all(factory, oldLeaders, seed),
-                random(stage, ClientStepGenerator.KINDS, seed, oneToFive));
+        List<RandomSteps<?>> inputs = cases(stage, ClientCases.OF_ONE_GROUP, seed, three);
+        if (stage == ClientStage.RETRIES) {
+            // two deadlines, because one might coincide with the end of a pause
+            inputs.add(endingInPause(ErrorCode.TIMEOUT, Duration.ofMillis(75), factory, seed));
+            inputs.add(endingInPause(ErrorCode.NOT_LEADER, Duration.ofMillis(110), factory, seed));
+            inputs.addAll(RepeatedReplyTest.ofPartitions(
+                    TestedClient.OF_LAB_2, factory, List.of(RepeatedReplyTest.Answer.NO_HINT), seed));
+        }
+        inputs.addAll(random(stage, ClientStepGenerator.KINDS, seed, oneToFive));
+        return inputs;
+    }
+
+    /** A command that ends during a pause. No attempt times out, because each is answered at once. */
+    private static RandomSteps<?> endingInPause(
+            ErrorCode error, Duration deadline, KvClientFactory factory, long seed) {
+        List<ClientStep> steps = List.of(EXECUTE, new ClientStep.RepeatedError(ClientCases.reply(error)));
+        KvClientOptions options = ClientModelTest.USUAL_OPTIONS.withDeadline(deadline);
+        return ofSteps(ClientStage.COMPLETE, /* servers= */ 3, options, steps, factory, seed);
+    }
+
+    /** Fixed {@code steps} for a client of lab 2. */
+    public static RandomSteps<?> ofSteps(
+            ClientStage stage,
+            int servers,
+            KvClientOptions options,
+            List<ClientStep> steps,
+            KvClientFactory factory,
+            long seed) {
+        return ClientModelTest.ofStage(stage, steps, options, seed, ignored -> new SingleGroup(factory, servers));
     }
 
     /** For lab 4 with several buckets: commands on one without an owner let the client learn of a group's new server. */
@@ -90,8 +103,7 @@ public final class ClientStageInputs {
             cases.add(List.of(EXECUTE, PAUSE, FIRST_ATTEMPT, new ClientStep.UnhandledError(error)));
         }
         // the first command is given up, and then its reply arrives
-        ClientStep lateResult =
-                new ClientStep.Reply(Optional.of(Pick.FIRST), ErrorCode.OK, ClientStep.Hint.NOBODY, Pick.FIRST, false);
+        ClientStep lateResult = ClientCases.lateReply(ErrorCode.OK, ClientStep.Hint.NOBODY);
         cases.add(List.of(EXECUTE, EXECUTE, AWAIT_RESULT, lateResult, AWAIT_RESULT));
         cases.add(ClientCases.anErrorArrivesAfterTheTimeout(ErrorCode.TIMEOUT));
         cases.addAll(given);

@@ -34,8 +34,8 @@ public sealed interface ClientStep {
     /** The last step: an error for the latest request, which the client need not handle yet, but must not take for a result. */
     record UnhandledError(ErrorCode error) implements ClientStep {}
 
-    /** The last step: each attempt fails at once with {@code error}, so the deadline of the command comes in a pause. */
-    record ErrorsUntilDeadline(ErrorCode error) implements ClientStep {}
+    /** The last step: each attempt gets this {@code reply} at once, until the command ends or has had hundreds of attempts. */
+    record RepeatedError(Reply reply) implements ClientStep {}
 
     /** The client gets so many commands at once, and the servers reply correctly until all have a result. */
     record ManyCommands(@Plain({"1", "2"}) int count) implements ClientStep {}
@@ -71,6 +71,10 @@ public sealed interface ClientStep {
     enum Hint {
         NOBODY,
         MEMBER,
-        ITSELF
+        ITSELF,
+        /** The next server of its group. */
+        NEXT,
+        /** An address that the client does not know. */
+        STRANGER
     }
 }

@@ -3,8 +3,10 @@ package io.multiraft.grader.lab2.spec;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.sim.RunningCommand;
 import io.multiraft.grader.sim.Scripted;
+import io.multiraft.kv.KvLimits;
 import io.multiraft.node.Address;
 import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
@@ -22,6 +24,7 @@ import io.multiraft.storage.Durability;
 import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,8 +104,15 @@ public final class GroupMember implements Raft {
         this.failsReadsFirst = failsReadsFirst;
     }
 
+    /** The only member with a service in a group of three, for a test that does not compare it with the specification. */
+    public static GroupMember withoutModel(Address address) {
+        ServiceSpecification unused = new ServiceSpecification(KvLimits.DEFAULT, /* scopes= */ List.of(0L));
+        ScriptedRaftGroup group = new ScriptedRaftGroup(unused, RaftHarness.address(3), /* term= */ 0);
+        return new GroupMember(group, address, /* isAlone= */ false, Integer.MAX_VALUE, /* failsReadsFirst= */ false);
+    }
+
     /** The factory that the service under test receives when the member starts. */
-    RaftFactory factory() {
+    public RaftFactory factory() {
         return (config, newStateMachine, newRoleListener) -> {
             stateMachine = newStateMachine;
             roleListener = newRoleListener;
@@ -204,7 +214,7 @@ public final class GroupMember implements Raft {
     // ==== What the test decides ======================================================================================
 
     /** Makes this member the leader of a new term. */
-    void becomeLeader() {
+    public void becomeLeader() {
         if (role == Role.LEADER) {
             group.beginTerm(Optional.empty());
             follow(Optional.empty());
@@ -263,7 +273,7 @@ public final class GroupMember implements Raft {
      * applies up to {@code applyCount} entries. The last committed entry must be of the leader's own term, so the
      * leader may have to commit further entries or append a no-op.
      */
-    void commit(int commitCount, int applyCount) {
+    public void commit(int commitCount, int applyCount) {
         long last = Math.min(log.size(), group.committedIndex() + commitCount);
         while (last < log.size() && !isOfCurrentTerm(last)) {
             last++;
@@ -275,6 +285,11 @@ public final class GroupMember implements Raft {
         group.commit(List.copyOf(log.subList((int) group.committedIndex(), (int) last)));
         commitIndex = group.committedIndex();
         apply(applyCount);
+    }
+
+    /** As the leader, appends entries that do not come from the service. */
+    public void appendNoOps(int count) {
+        log.addAll(Collections.nCopies(count, GroupEntry.noOp(term)));
     }
 
     private boolean isOfCurrentTerm(long index) {
@@ -312,7 +327,7 @@ public final class GroupMember implements Raft {
     }
 
     /** Confirms the leadership for all pending reads. This member must be the leader of the latest term. */
-    void confirmReads() {
+    public void confirmReads() {
         if (!isOfCurrentTerm(commitIndex)) {
             commit(/* commitCount= */ 0, /* applyCount= */ 0);
         }
@@ -452,6 +467,11 @@ public final class GroupMember implements Raft {
     /** Whether a requested read index has not been returned yet, or a returned one is above the applied index. */
     public boolean hasPendingReadIndex() {
         return !pendingReads.isEmpty() || highestReadIndex > lastApplied;
+    }
+
+    /** The highest read index that the service has got since its start. */
+    long highestReadIndex() {
+        return highestReadIndex;
     }
 
     /** Size of all commands that are applied and not compacted. */

@@ -46,9 +46,18 @@ final class ProposalTracker {
         current = outer;
     }
 
+    /** Whether the service is being given a request right now. */
+    boolean isReceiving() {
+        return current.isPresent();
+    }
+
     /** Records that the service asks for a read index, and so does not put reads into the log. */
     void readIndexRequested() {
         usesReadIndex = true;
+    }
+
+    boolean usesReadIndex() {
+        return usesReadIndex;
     }
 
     /** Forgets the requests, as a crash does. */

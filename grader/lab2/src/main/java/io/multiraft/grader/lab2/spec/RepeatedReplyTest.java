@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
-import static io.multiraft.grader.lab2.spec.ClientPartitionTest.reply;
-
+import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab2.harness.ClientNode;
 import io.multiraft.grader.sim.DiskModel;
-import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
@@ -30,19 +29,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * No reply may hold a client forever. Scripted servers execute one command. Then some of them, among them the leader
- * that the client knows, keep giving the same reply, and the client must reach one of the others.
+ * Scripted servers keep giving the same replies, and a client must still get its result. Unlike a {@link
+ * ClientModelTest}, this test judges only the result, because some of its failures are only warnings.
  */
 public final class RepeatedReplyTest extends ModelBasedTest<Void> {
     /** Enough for a client that chooses servers at random, almost certainly. */
-    private static final int MAX_ATTEMPTS = 100;
+    private static final int ATTEMPTS_PER_SERVER = 30;
 
     /** The deadline allows all these attempts, even with the longest pauses. */
     private static final KvClientOptions OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofMinutes(5));
 
-    private static final long REPLY_DELAY_MICROS = 1_000;
+    private static final int LISTED_ATTEMPTS = 6;
+    private static final Duration USUAL_DELAY = Duration.ofMillis(1);
     private static final Address CLIENT = new Address("c1");
 
     public static final List<Address> SERVERS = ScriptedCluster.addresses(5);
@@ -50,7 +52,7 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
     /** A minority of {@link #SERVERS}, or a whole group that loses its bucket to the other three. */
     public static final List<Address> FAILING = SERVERS.subList(0, 2);
 
-    /** What the failing servers keep replying. */
+    /** What a failing server keeps replying. */
     public enum Answer {
         NOTHING,
         NO_HINT,
@@ -66,31 +68,125 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
         KvClient create(KvClientOptions options, BooleanSupplier hasFailed);
     }
 
-    private final ClientFactory factory;
-    private final Answer answer;
-    private final Simulation simulation;
-    private boolean hasFailed;
-    private int attempts;
+    /**
+     * The leader that the client knows has failed, perhaps together with a follower.
+     *
+     * @param failing the old leader, and perhaps that follower
+     * @param isNewLeaderKnown whether the other followers name the new leader
+     */
+    private record Outage(
+            List<Address> servers,
+            List<Address> failing,
+            Answer ofOldLeader,
+            Answer ofFollower,
+            Address newLeader,
+            boolean isNewLeaderKnown) {
+        Optional<KvReply> replyOf(Address server) {
+            int position = failing.indexOf(server);
+            if (position < 0) {
+                return replyOfHealthy(server, newLeader, isNewLeaderKnown);
+            }
+            return switch (position == 0 ? ofOldLeader : ofFollower) {
+                case NOTHING -> Optional.empty();
+                case NO_HINT -> reply(ErrorCode.NOT_LEADER, "");
+                case HINT_TO_ITSELF -> reply(ErrorCode.NOT_LEADER, server.text());
+                case HINT_TO_STRANGER -> reply(ErrorCode.NOT_LEADER, ClientModelTest.STRANGER);
+                case HINT_TO_EACH_OTHER ->
+                    reply(ErrorCode.NOT_LEADER, failing.get(1 - position).text());
+                case TIMEOUT -> reply(ErrorCode.TIMEOUT, "");
+                case WRONG_GROUP -> reply(ErrorCode.WRONG_GROUP, "");
+            };
+        }
+    }
 
-    private RepeatedReplyTest(ClientFactory factory, Answer answer, long seed) {
+    private final TestedClient tested;
+    private final ClientFactory factory;
+    private final Consumer<RepeatedReplyTest> script;
+    private final Simulation simulation;
+    private final List<Address> asked = new ArrayList<>();
+    private ClientNode<KvCommand, KvResult> client;
+    private Function<Address, Optional<KvReply>> replies;
+    private boolean hasFailed;
+
+    private RepeatedReplyTest(
+            TestedClient tested, ClientFactory factory, Consumer<RepeatedReplyTest> script, long seed) {
+        this.tested = tested;
         this.factory = factory;
-        this.answer = answer;
+        this.script = script;
         this.simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
+    }
+
+    private static RandomSteps<?> test(
+            TestedClient tested, ClientFactory factory, Consumer<RepeatedReplyTest> script, long seed) {
+        return new RandomSteps<Void>(List.of(), () -> new RepeatedReplyTest(tested, factory, script, seed));
+    }
+
+    /**
+     * A test for every minority of three and of five servers, with every old and every new leader. The old leader's
+     * follower still names it. Only a client of lab 2 may stay with an old leader that replies {@code TIMEOUT}.
+     */
+    public static List<RandomSteps<?>> ofPartitions(TestedClient tested, KvClientFactory factory, long seed) {
+        List<Answer> answers = tested == TestedClient.OF_LAB_2
+                ? List.of(Answer.NOTHING, Answer.NO_HINT)
+                : List.of(Answer.NOTHING, Answer.NO_HINT, Answer.TIMEOUT);
+        return ofPartitions(tested, factory, answers, seed);
+    }
+
+    /** Only the partitions in which the old leader gives one of these {@code answers}. */
+    static List<RandomSteps<?>> ofPartitions(
+            TestedClient tested, KvClientFactory factory, List<Answer> answers, long seed) {
+        List<RandomSteps<?>> tests = new ArrayList<>();
+        for (Answer answer : answers) {
+            for (Outage outage : Cases.concat(partitionsOf(3, answer), partitionsOf(5, answer))) {
+                ClientFactory clients = (options, hasFailed) -> factory.create(outage.servers(), options);
+                tests.add(test(tested, clients, test -> test.overcome(outage), seed));
+            }
+        }
+        return tests;
+    }
+
+    private static List<Outage> partitionsOf(int size, Answer ofOldLeader) {
+        List<Address> servers = ScriptedCluster.addresses(size);
+        List<Outage> partitions = new ArrayList<>();
+        for (List<Address> pair : Lists.cartesianProduct(servers, servers)) {
+            List<Address> minority = pair.stream().distinct().toList();
+            for (Address newLeader : servers) {
+                if (2 * minority.size() < size && !minority.contains(newLeader)) {
+                    for (boolean isKnown : List.of(true, false)) {
+                        partitions.add(new Outage(
+                                servers, minority, ofOldLeader, Answer.HINT_TO_EACH_OTHER, newLeader, isKnown));
+                    }
+                }
+            }
+        }
+        return partitions;
     }
 
     /** A test for each reply that a server of lab 2 can give. */
     public static List<RandomSteps<?>> ofOneGroup(KvClientFactory factory, long seed) {
         return of(
+                TestedClient.OF_LAB_2,
                 (options, hasFailed) -> factory.create(SERVERS, options),
                 EnumSet.complementOf(EnumSet.of(Answer.WRONG_GROUP)),
                 seed);
     }
 
-    public static List<RandomSteps<?>> of(ClientFactory factory, Set<Answer> answers, long seed) {
+    /** A test for each of the {@code answers}, which both {@link #FAILING} servers give. */
+    public static List<RandomSteps<?>> of(TestedClient tested, ClientFactory factory, Set<Answer> answers, long seed) {
+        Address newLeader = SERVERS.get(SERVERS.size() - 1);
         return answers.stream()
-                .<RandomSteps<?>>map(
-                        answer -> new RandomSteps<Void>(List.of(), () -> new RepeatedReplyTest(factory, answer, seed)))
+                .map(answer -> new Outage(SERVERS, FAILING, answer, answer, newLeader, /* isNewLeaderKnown= */ true))
+                .<RandomSteps<?>>map(outage -> test(tested, factory, test -> test.overcome(outage), seed))
                 .toList();
+    }
+
+    /** A test in which each server executes a command, but replies only shortly before the attempt times out. */
+    public static RandomSteps<?> ofSlowServers(TestedClient tested, KvClientFactory factory, long seed) {
+        return test(
+                tested,
+                (options, hasFailed) -> factory.create(SERVERS, options),
+                RepeatedReplyTest::awaitSlowReply,
+                seed);
     }
 
     @Override
@@ -100,53 +196,83 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
 
     @Override
     public void execute(List<Void> none) {
-        ReplyingServers.addTo(simulation, SERVERS, REPLY_DELAY_MICROS, this::recordAndReply);
-        ClientNode<KvCommand, KvResult> client =
-                ClientNode.ofStore(simulation, CLIENT, () -> factory.create(OPTIONS, () -> hasFailed));
-        requireResult(client);
+        script.accept(this);
+    }
+
+    private void start(List<Address> servers, Duration replyDelay) {
+        ReplyingServers.addTo(simulation, servers, replyDelay.toNanos() / 1_000, request -> {
+            asked.add(request.to());
+            return replies.apply(request.to());
+        });
+        client = ClientNode.ofStore(simulation, CLIENT, () -> factory.create(OPTIONS, () -> hasFailed));
+    }
+
+    private void awaitSlowReply() {
+        Duration delay = OPTIONS.attemptTimeout().multipliedBy(4).dividedBy(5);
+        start(SERVERS, delay);
+        replies = server -> reply(ErrorCode.OK, "");
+        put(/* maxAttempts= */ 2);
+        Violation.require(
+                asked.size() <= 1,
+                Property.RPC_BUDGET,
+                () -> tested.withOwnRules(Text.of("kv-spec.client-retries-early", asked.size(), delay.toMillis())));
+    }
+
+    /** The client executes one command before the outage, and one during it. */
+    private void overcome(Outage outage) {
+        Address oldLeader = outage.failing().get(0);
+        int size = outage.servers().size();
+        start(outage.servers(), USUAL_DELAY);
+        replies = server -> replyOfHealthy(server, oldLeader, /* isLeaderKnown= */ true);
+        record(Text.of("kv-spec.partition.leads", oldLeader, size));
+        requireDone(put(ATTEMPTS_PER_SERVER * size), oldLeader);
+
         hasFailed = true;
-        requireResult(client);
+        replies = outage::replyOf;
+        record(Text.of("kv-spec.partition.begins", Text.list(outage.failing()), outage.newLeader()));
+        record(outage.replyOf(oldLeader)
+                .map(reply -> Text.of("kv-spec.partition.replies", oldLeader, reply.getError()))
+                .orElse(Text.of("kv-spec.partition.silent", oldLeader)));
+        if (outage.failing().size() > 1 && outage.ofFollower() == Answer.HINT_TO_EACH_OTHER) {
+            recordResult(
+                    Text.of("kv-spec.partition.stale-hint", outage.failing().get(1), oldLeader));
+        }
+        requireDone(put(ATTEMPTS_PER_SERVER * size), outage.newLeader());
     }
 
-    private Address leader() {
-        return SERVERS.get(hasFailed ? SERVERS.size() - 1 : 0);
-    }
-
-    private void requireResult(ClientNode<KvCommand, KvResult> client) {
-        attempts = 0;
+    /** Returns the result of a Put; empty if there is none after so many attempts. */
+    private Optional<KvResult> put(int maxAttempts) {
+        record(Text.of("kv-spec.partition.put", CLIENT));
+        asked.clear();
         List<KvResult> results = new ArrayList<>();
         client.execute(KvCommands.command(Operation.PUT, "k", "v"), results::add);
         simulation.runUntil(
                 simulation.nowMicros() + OPTIONS.deadline().toNanos() / 1_000,
-                () -> !results.isEmpty() || attempts >= MAX_ATTEMPTS);
-        Violation.require(
-                results.contains(new KvResult.Done()),
-                Property.LIVENESS,
-                () -> Text.of("kv-spec.partition.no-result", CLIENT, leader(), attempts));
+                () -> !results.isEmpty() || asked.size() >= maxAttempts);
+        return results.stream().findFirst();
     }
 
-    private Optional<KvReply> recordAndReply(Message request) {
-        attempts++;
-        return replyOf(request.to());
-    }
-
-    private Optional<KvReply> replyOf(Address server) {
-        if (server.equals(leader())) {
-            return reply(ErrorCode.OK, "");
-        } else if (!hasFailed || !FAILING.contains(server)) {
-            return reply(ErrorCode.NOT_LEADER, leader().text());
+    private void requireDone(Optional<KvResult> result, Address leader) {
+        if (result.equals(Optional.of(new KvResult.Done()))) {
+            return;
         }
-        return switch (answer) {
-            case NOTHING -> Optional.empty();
-            case NO_HINT -> reply(ErrorCode.NOT_LEADER, "");
-            case HINT_TO_ITSELF -> reply(ErrorCode.NOT_LEADER, server.text());
-            case HINT_TO_STRANGER -> reply(ErrorCode.NOT_LEADER, "unknown-server");
-            case HINT_TO_EACH_OTHER ->
-                reply(
-                        ErrorCode.NOT_LEADER,
-                        FAILING.get(1 - FAILING.indexOf(server)).text());
-            case TIMEOUT -> reply(ErrorCode.TIMEOUT, "");
-            case WRONG_GROUP -> reply(ErrorCode.WRONG_GROUP, "");
-        };
+        Text last = Text.list(asked.subList(Math.max(0, asked.size() - LISTED_ATTEMPTS), asked.size()));
+        boolean isTrapped = result.isEmpty() && asked.size() > LISTED_ATTEMPTS && !asked.contains(leader);
+        Text facts = isTrapped
+                ? Text.of("kv-spec.partition.trapped", CLIENT, leader, asked.size(), last)
+                : Text.of("kv-spec.partition.no-result", CLIENT, leader, asked.size())
+                        .breaking(result.isEmpty() ? "2B.15" : "2B.client", "4A.shard-client");
+        throw new Violation(Property.LIVENESS, tested.withOwnRules(facts));
+    }
+
+    private static Optional<KvReply> replyOfHealthy(Address server, Address leader, boolean isLeaderKnown) {
+        return server.equals(leader)
+                ? reply(ErrorCode.OK, "")
+                : reply(ErrorCode.NOT_LEADER, isLeaderKnown ? leader.text() : "");
+    }
+
+    private static Optional<KvReply> reply(ErrorCode error, String leaderHint) {
+        return Optional.of(
+                KvReply.newBuilder().setError(error).setLeaderHint(leaderHint).build());
     }
 }

@@ -41,7 +41,8 @@ final class ScopedStore extends StoreWrapper {
     /** The beginning of the key that marks a scope as closed. */
     static final String CLOSED = PREFIX + "closed";
 
-    private static final ByteString WRONG_GROUP =
+    /** The reply in a closed scope. */
+    static final ByteString WRONG_GROUP =
             KvReply.newBuilder().setError(ErrorCode.WRONG_GROUP).build().toByteString();
 
     private final List<Long> scopes;

@@ -30,6 +30,11 @@ public interface ScriptedCluster {
         return IntStream.rangeClosed(1, count).mapToObj(RaftHarness::address).toList();
     }
 
+    /** The client that these servers test. */
+    default TestedClient client() {
+        return this instanceof SingleGroup ? TestedClient.OF_LAB_2 : TestedClient.OF_LAB_4;
+    }
+
     /** All servers of all groups. */
     List<Address> servers();
 
@@ -90,7 +95,7 @@ public interface ScriptedCluster {
      * for one attempt timeout.
      */
     default long maxPauseMicros() {
-        return 0;
+        return TestedClient.MAX_PAUSE.value();
     }
 
     /** Whether even the first pause may be that long, because waiting for a configuration has made it grow. */
@@ -100,7 +105,7 @@ public interface ScriptedCluster {
 
     /** How long a client may take, beyond one backoff, until it sends a new command for the first time. */
     default long startDelayMicros() {
-        return 20_000;
+        return TestedClient.START_DELAY.value();
     }
 
     /**
@@ -119,11 +124,6 @@ public interface ScriptedCluster {
 
         SingleGroup(KvClientFactory factory, int size) {
             this(factory, addresses(size));
-        }
-
-        @Override
-        public long maxPauseMicros() {
-            return 1_000_000;
         }
 
         @Override

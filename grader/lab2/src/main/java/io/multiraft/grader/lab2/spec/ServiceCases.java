@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab2.campaign.KvDimensions;
+import io.multiraft.grader.lab2.spec.ScopedStore.Change;
 import io.multiraft.grader.lab2.spec.ServiceStep.Apply;
 import io.multiraft.grader.lab2.spec.ServiceStep.Command;
 import io.multiraft.grader.lab2.spec.ServiceStep.Commit;
@@ -21,14 +22,17 @@ import io.multiraft.grader.lab2.spec.ServiceStep.Wait;
 import io.multiraft.grader.lab2.spec.ServiceStep.Write;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.TestInput;
 import io.multiraft.kv.rpc.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The {@link Cases} of a {@link ServiceModelTest}. Nearly all commands use the same key. */
+/** The fixed steps of a {@link ServiceModelTest}: its {@link Cases} and its examples. Nearly all commands use the same key. */
 public final class ServiceCases {
     static final Situation SITUATION = ServiceSituation.complete(KvDimensions.PLAIN)
             .with(ServiceSituation.PLAIN_KEYS, true)
@@ -46,18 +50,24 @@ public final class ServiceCases {
     private static final Pick READER = new Pick(2);
     private static final Pick SCOPE = Pick.FIRST;
     private static final Receiver LEADER = new Receiver(/* prefersLeader= */ true, N1);
+    private static final Receiver AT_N1 = new Receiver(/* prefersLeader= */ false, N1);
+    private static final Receiver AT_N2 = new Receiver(/* prefersLeader= */ false, N2);
     private static final ServiceStep.Key KEY = new ServiceStep.Key(Pick.FIRST, /* isTooLong= */ false);
 
     private static final ServiceStep APPEND = command(CLIENT, Operation.APPEND, Value.UNIQUE);
     private static final ServiceStep DELETE = command(CLIENT, Operation.DELETE, Value.EMPTY);
+    private static final ServiceStep PUT = command(CLIENT, Operation.PUT, Value.UNIQUE);
     private static final ServiceStep OTHER_PUT = command(OTHER_CLIENT, Operation.PUT, Value.UNIQUE);
     private static final ServiceStep REJECTED = command(OTHER_CLIENT, Operation.PUT, Value.ABOVE_RAFT_LIMIT);
     private static final ServiceStep DUPLICATE = new Repeat(LEADER, CLIENT, /* back= */ 0);
-    private static final ServiceStep INTERNAL =
-            new InternalCommand(LEADER, new Write(Operation.APPEND, KEY, Value.UNIQUE));
+    private static final ServiceStep OLDER = new Repeat(LEADER, CLIENT, /* back= */ 1);
+    private static final ServiceStep INTERNAL = new InternalCommand(LEADER, appendTo(KEY.which()));
+    private static final ServiceStep CLOSE = change(Change.CLOSE);
+    private static final ServiceStep OPEN = change(Change.OPEN);
     private static final ServiceStep GET = new Read(LEADER, READER, KEY);
 
     private static final ServiceStep COMMIT = new Commit(ALL_ENTRIES, ALL_ENTRIES);
+    private static final ServiceStep COMMIT_ONLY = new Commit(ALL_ENTRIES, /* entriesToApply= */ 0);
     private static final ServiceStep CONFIRM = new ConfirmReads();
     private static final ServiceStep TIMEOUT = new Wait(6_100);
     private static final ServiceStep ELECT_N1 = new Elect(Optional.of(N1));
@@ -78,6 +88,72 @@ public final class ServiceCases {
     public static Stream<List<ServiceStep>> ofRun(ServiceTestProfile profile, long seed) {
         boolean hasFewRuns = profile == ServiceTestProfile.SNAPSHOTS || profile == ServiceTestProfile.READS;
         return Cases.ofRun(CASES.get(profile), hasFewRuns ? RUNS / 2 : RUNS, seed);
+    }
+
+    /** The case that goes once through the rules of the task that leads to {@code stage}. It needs no later task. */
+    static List<ServiceStep> ofTask(ServiceStage stage) {
+        Write append = appendTo(KEY.which());
+        return switch (stage) {
+            case PROPOSALS ->
+                List.of(
+                        command(AT_N2, append),
+                        new Apply(N2, 0),
+                        command(AT_N2, append),
+                        new InternalCommand(AT_N2, append),
+                        command(CLIENT, Operation.APPEND, Value.ABOVE_RAFT_LIMIT));
+            case PENDING -> List.of(APPEND, new Wait(1_500), INTERNAL, new Wait(1_600), TIMEOUT);
+            case EXECUTION -> List.of(APPEND, INTERNAL, TIMEOUT, new Commit(2, 2), new Apply(N2, 2));
+            case SCOPES -> sessionsAreCopiedAndDropped();
+            case READS -> readsWaitForTheirIndex();
+            default -> throw new IllegalArgumentException("no case for " + stage);
+        };
+    }
+
+    /** The client numbers its commands from 1 to 4. Those with odd numbers belong to the first scope. */
+    private static List<ServiceStep> sessionsAreCopiedAndDropped() {
+        ServiceStep inSecondScope = command(LEADER, appendTo(new Pick(1)));
+        ServiceStep copy = change(Change.COPY_SESSIONS);
+        return eachCommitted(Cases.concat(
+                List.of(INTERNAL, INTERNAL),
+                List.of(APPEND, DUPLICATE, inSecondScope, OLDER),
+                List.of(CLOSE, APPEND, DUPLICATE, OPEN, DUPLICATE),
+                List.of(OTHER_PUT, copy, OLDER, inSecondScope, copy, DUPLICATE),
+                List.of(change(Change.DROP_SESSIONS), DUPLICATE, OLDER)));
+    }
+
+    /** A Get that goes through the log has a reply that is as long as the value. */
+    static List<ServiceStep> theLongestReplyIsRepeated() {
+        ServiceStep fill = command(CLIENT, Operation.PUT, Value.AT_LIMIT);
+        return eachCommitted(List.of(fill, command(CLIENT, Operation.GET, Value.EMPTY), DUPLICATE));
+    }
+
+    private static List<ServiceStep> eachCommitted(List<ServiceStep> requests) {
+        return requests.stream().flatMap(request -> Stream.of(request, COMMIT)).toList();
+    }
+
+    /** Two reads wait for two entries. Then a third read waits for the no-op of a new term. */
+    private static List<ServiceStep> readsWaitForTheirIndex() {
+        ServiceStep applyOne = new Apply(N1, 1);
+        return Cases.concat(
+                List.of(PUT, COMMIT, PUT, PUT, COMMIT_ONLY, GET, GET, CONFIRM, CONFIRM, applyOne, applyOne),
+                List.of(ELECT_N1, GET, CONFIRM, applyOne),
+                FINISH);
+    }
+
+    /** Steps that show what the best-known bugs of a service do to its clients; see {@code RandomSteps.withExamples}. */
+    static List<TestInput<ServiceStep>> examples(ServiceTestProfile profile) {
+        ServiceStep readAtN1 = new Read(AT_N1, OTHER_CLIENT, KEY);
+        List<ServiceStep> replacedEntry = List.of(PUT, ELECT_N2, OTHER_PUT, COMMIT, new Apply(N1, 1));
+        List<ServiceStep> staleRead = List.of(PUT, COMMIT, ELECT_N2, PUT, COMMIT, readAtN1);
+        List<ServiceStep> repeatedPut = eachCommitted(List.of(PUT, OTHER_PUT, DUPLICATE));
+        List<List<ServiceStep>> examples = switch (profile) {
+            case OPERATIONS -> List.of(replacedEntry, staleRead);
+            case SESSIONS, SNAPSHOTS -> List.of(repeatedPut);
+            case READS -> List.of(staleRead);
+        };
+        return examples.stream()
+                .map(steps -> new TestInput<>(SITUATION.with(ServiceSituation.EXAMPLE, true), steps, Set.of()))
+                .toList();
     }
 
     private static List<List<ServiceStep>> of(ServiceTestProfile profile) {
@@ -118,7 +194,7 @@ public final class ServiceCases {
         List<List<ServiceStep>> interludes = List.of(
                 List.of(),
                 List.of(TIMEOUT),
-                List.of(OTHER_PUT, new Commit(ALL_ENTRIES, /* entriesToApply= */ 0), CONFIRM),
+                List.of(OTHER_PUT, COMMIT_ONLY, CONFIRM),
                 List.of(ELECT_N1),
                 List.of(ELECT_N2, OTHER_PUT, COMMIT, catchUp, ELECT_N1));
         List<List<ServiceStep>> cases = new ArrayList<>();
@@ -155,18 +231,11 @@ public final class ServiceCases {
 
     /** A client repeats its commands after one for another scope, or after one that a closed scope has not recorded. */
     private static List<List<ServiceStep>> commandsAreRepeatedAcrossScopes() {
-        ServiceStep close = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.CLOSE, SCOPE, SCOPE);
-        ServiceStep open = new ServiceStep.ChangeScope(LEADER, ScopedStore.Change.OPEN, SCOPE, SCOPE);
-        ServiceStep older = new Repeat(LEADER, CLIENT, /* back= */ 1);
-        List<List<ServiceStep>> cases = new ArrayList<>();
-        for (int key = 0; key < 3; key++) {
-            Write write = new Write(
-                    Operation.APPEND, new ServiceStep.Key(new Pick(key), /* isTooLong= */ false), Value.UNIQUE);
-            ServiceStep next = new Command(LEADER, CLIENT, /* increment= */ 1, write, /* followUps= */ 0);
-            cases.add(
-                    List.of(APPEND, close, next, open, COMMIT, older, COMMIT, DUPLICATE, COMMIT, GET, COMMIT, CONFIRM));
-        }
-        return cases;
+        return IntStream.range(0, 3)
+                .mapToObj(key -> command(LEADER, appendTo(new Pick(key))))
+                .map(next -> List.of(
+                        APPEND, CLOSE, next, OPEN, COMMIT, OLDER, COMMIT, DUPLICATE, COMMIT, GET, COMMIT, CONFIRM))
+                .toList();
     }
 
     /** Nothing that belongs to the installation of a snapshot can wait for a later event. */
@@ -179,7 +248,7 @@ public final class ServiceCases {
                 COMMIT,
                 command,
                 OTHER_PUT,
-                new Commit(ALL_ENTRIES, /* entriesToApply= */ 0),
+                COMMIT_ONLY,
                 new ServiceStep.InstallAndApply(N1));
     }
 
@@ -199,5 +268,18 @@ public final class ServiceCases {
 
     private static ServiceStep command(Pick client, Operation operation, Value value) {
         return new Command(LEADER, client, /* increment= */ 1, new Write(operation, KEY, value), /* followUps= */ 0);
+    }
+
+    private static ServiceStep command(Receiver receiver, Write write) {
+        return new Command(receiver, CLIENT, /* increment= */ 1, write, /* followUps= */ 0);
+    }
+
+    private static Write appendTo(Pick key) {
+        return new Write(Operation.APPEND, new ServiceStep.Key(key, /* isTooLong= */ false), Value.UNIQUE);
+    }
+
+    /** A change of the first scope. Its sessions are copied to the second. */
+    private static ServiceStep change(Change change) {
+        return new ServiceStep.ChangeScope(LEADER, change, SCOPE, SCOPE.plus(change == Change.COPY_SESSIONS ? 1 : 0));
     }
 }

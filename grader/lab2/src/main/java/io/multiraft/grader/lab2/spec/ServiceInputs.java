@@ -35,7 +35,7 @@ public final class ServiceInputs {
                                     situation.get(ServiceSituation.EXAMPLE) ? Checks.STATES : Checks.EXAMINATION;
                             return new ServiceModelTest(profile, Optional.empty(), situation, checks, code, seed);
                         })
-                .withExamples(ServiceExamples.forProfile(profile));
+                .withExamples(ServiceCases.examples(profile));
     }
 
     /** The cases that belong to the run with this seed. */
@@ -43,14 +43,25 @@ public final class ServiceInputs {
         return ServiceCases.ofRun(profile, seed).map(steps -> ofCase(profile, Optional.empty(), steps, code, seed));
     }
 
-    /** The case that checks one of the first tasks. Nothing happens after its last step. */
-    public static RandomSteps<?> of(ServiceTaskCase taskCase, Implementations code, long seed) {
+    /** The case that goes through the rules of the task that leads to {@code stage}. Nothing happens after its last step. */
+    public static RandomSteps<?> ofTask(ServiceStage stage, Implementations code, long seed) {
+        Situation situation = ServiceCases.SITUATION.with(KvDimensions.SCOPES, stage == ServiceStage.SCOPES);
+        return withStates(stage.profile(), situation, ServiceCases.ofTask(stage), code, seed);
+    }
+
+    /** Cases in which a session stores a reply with a length at which a varint or a byte rolls over. */
+    public static List<RandomSteps<?>> withLongReplies(Implementations code, long seed) {
+        return Stream.of(125, 126, 253, 256, 16_384, 65_536)
+                .map(bytes -> ServiceCases.SITUATION.with(KvDimensions.VALUE_BYTES, bytes))
+                .<RandomSteps<?>>map(situation -> withStates(
+                        ServiceTestProfile.SESSIONS, situation, ServiceCases.theLongestReplyIsRepeated(), code, seed))
+                .toList();
+    }
+
+    private static RandomSteps<?> withStates(
+            ServiceTestProfile profile, Situation situation, List<ServiceStep> steps, Implementations code, long seed) {
         return new RandomSteps<>(
-                taskCase.steps(),
-                ServiceSituation.complete(KvDimensions.PLAIN),
-                ServiceSituation.PLAIN_VALUES,
-                situation -> new ServiceModelTest(
-                        ServiceTestProfile.OPERATIONS, Optional.empty(), situation, Checks.STATES, code, seed));
+                steps, () -> new ServiceModelTest(profile, Optional.empty(), situation, Checks.STATES, code, seed));
     }
 
     /** The cases and some random inputs, restricted to what the service can handle at {@code stage}. */

@@ -8,14 +8,19 @@ import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.lab2.spec.ServiceLimits.COMPACTIONS_PER_INTERVAL;
+import static io.multiraft.grader.lab2.spec.ServiceLimits.COMPACTIONS_PER_START;
+import static io.multiraft.grader.lab2.spec.ServiceLimits.LOG_RATIO;
+import static io.multiraft.grader.lab2.spec.ServiceLimits.REPLY_DELAY;
+import static io.multiraft.grader.lab2.spec.ServiceLimits.TIMEOUT_DELAY;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
-import io.multiraft.grader.lab2.harness.StoreWrapper;
 import io.multiraft.grader.lab2.spec.ServiceRequest.Completion;
 import io.multiraft.grader.lab2.spec.ServiceRequest.Method;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
@@ -27,14 +32,15 @@ import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.service.Application;
-import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.Outcome;
 import io.multiraft.service.ServiceOptions;
-import io.multiraft.service.State;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Compares the replicated service under test with {@link ServiceSpecification}: the outcomes of all requests, when they
@@ -48,33 +54,25 @@ final class ServiceJudge {
     /** One millisecond. All times are in microseconds. */
     private static final long MILLI = 1_000;
 
-    /** A request must complete within this time after its outcome is known. */
-    static final long REPLY_DELAY = 20 * MILLI;
-
-    /** A request may time out this much later than its timeout says. */
-    static final long TIMEOUT_TOLERANCE = 1_000 * MILLI;
-
-    /** The applied commands in the log may take up to this many times {@code compactAfterBytes}. */
-    static final long MAX_LOG_RATIO = 8;
-
     /** A server may compact its log this much later than it should, for example when a timer fires. */
     static final long COMPACTION_DELAY = 1_000 * MILLI;
 
     /** How many entries a leader may propose in each term for purposes of its own. */
-    private static final long OWN_ENTRIES_PER_TERM = 2;
+    private static final Limit OWN_ENTRIES_PER_TERM = new Limit("2A.6", 2);
 
-    /** An entry may be twice as large as its command, plus this many bytes. */
-    private static final long ENTRY_OVERHEAD_BYTES = 200;
+    /** An entry may be this many times as large as its command, plus {@link #ENTRY_OVERHEAD_BYTES}. */
+    private static final Limit ENTRY_SIZE_FACTOR = new Limit("2A.6", 2);
+
+    private static final Limit ENTRY_OVERHEAD_BYTES = new Limit("2A.6", 200);
 
     private final Simulation simulation;
     private final ServiceSpecification specification;
     private final ServiceOptions options;
-    private final boolean hasDuplicates;
+    private final ServiceTestProfile profile;
     private final List<KvCommand> inspections;
     private final List<ServiceRequest> requests = new ArrayList<>();
 
-    /** The last write whose result the store has returned as not recorded. */
-    private Optional<Operation> unrecorded = Optional.empty();
+    private final Map<GroupMember, ObservedStore> stores = new HashMap<>();
 
     /** Whether a command has arrived while the same one was pending. */
     private boolean hasEarlyDuplicate;
@@ -84,40 +82,48 @@ final class ServiceJudge {
     /**
      * Creates a judge.
      *
-     * @param hasDuplicates whether commands can arrive several times
      * @param inspections a Get for each key that the test uses
      */
     ServiceJudge(
             Simulation simulation,
             ServiceSpecification specification,
             ServiceOptions options,
-            boolean hasDuplicates,
+            ServiceTestProfile profile,
             List<KvCommand> inspections) {
         this.simulation = simulation;
         this.specification = specification;
         this.options = options;
-        this.hasDuplicates = hasDuplicates;
+        this.profile = profile;
         this.inspections = inspections;
     }
 
-    /** Wraps the store under test, so that a missing session is not blamed on the service if the store has caused it. */
-    Application<KvCommand> observe(Application<KvCommand> store) {
-        return new StoreWrapper(store) {
-            @Override
-            public ExecutionResult execute(KvCommand command, State state) {
-                ExecutionResult result = super.execute(command, state);
-                if (result != null && !result.isRecorded() && command.getOperation() != Operation.GET) {
-                    unrecorded = Optional.of(command.getOperation());
-                }
-                return result;
-            }
-        };
+    /** The application to pass to the service of {@code member}, which is starting. */
+    Application<KvCommand> observe(Application<KvCommand> application, GroupMember member, Consumer<Text> onEvent) {
+        stores.put(member, new ObservedStore(application, member, onEvent));
+        return stores.get(member);
     }
 
-    private Text describeUnrecorded() {
-        return unrecorded
-                .map(operation -> Text.of("kv-spec.store-does-not-record", operation))
-                .orElse(Text.EMPTY);
+    private ResultRules rulesFor(GroupMember member) {
+        return new ResultRules(
+                member, stores.get(member), profile.hasDuplicates(), hasEarlyDuplicate, simulation.nowMicros());
+    }
+
+    /** Whether the rules of step 2D apply to {@code request}. A service may follow them in the tests of earlier steps. */
+    private boolean isReadOfStep2D(ServiceRequest request) {
+        return isDirectRead(request)
+                && (profile.forbidsReadsInLog() || request.member().proposals().usesReadIndex());
+    }
+
+    private static boolean isDirectRead(ServiceRequest request) {
+        return request.method() == Method.READ && request.entry().isEmpty();
+    }
+
+    /** The rule that demands {@code NotLeader} for {@code request}, now that its member is not the leader. */
+    private String ruleOfNotLeader(ServiceRequest request) {
+        if (isReadOfStep2D(request)) {
+            return "2D.4";
+        }
+        return request.arrival().atLeader() ? "2A.2" : "2A.3";
     }
 
     // ==== Requests ===================================================================================================
@@ -133,7 +139,7 @@ final class ServiceJudge {
     /** Waits until the service has done what is due. A request that a callback sends meanwhile gets the full time. */
     void awaitSettled(BooleanSupplier hasActed) {
         long start = simulation.nowMicros();
-        while (!simulation.runUntil(start + REPLY_DELAY, () -> hasActed.getAsBoolean() && isSettled())
+        while (!simulation.runUntil(start + REPLY_DELAY.value(), () -> hasActed.getAsBoolean() && isSettled())
                 && lastArrivalMicros > start) {
             start = lastArrivalMicros;
         }
@@ -156,7 +162,7 @@ final class ServiceJudge {
     }
 
     private boolean hasTimedOut(ServiceRequest request) {
-        return simulation.nowMicros() - request.arrival().micros() > requestTimeout() + TIMEOUT_TOLERANCE;
+        return simulation.nowMicros() - request.arrival().micros() > requestTimeout() + TIMEOUT_DELAY.value();
     }
 
     private long requestTimeout() {
@@ -193,17 +199,20 @@ final class ServiceJudge {
         String member = request.member().address().text();
         if (!isDecided(request)) {
             long age = simulation.nowMicros() - request.arrival().micros();
-            return Text.of("kv-spec.no-timeout", member, request.text(), age / MILLI, requestTimeout() / MILLI);
+            Text facts = Text.of("kv-spec.no-timeout", member, request.text(), age / MILLI, requestTimeout() / MILLI);
+            return request.hasLostLeadership()
+                    ? facts.breaking(ruleOfNotLeader(request), "2A.1")
+                    : facts.breaking("2A.1");
         }
-        Text reason = Text.of("kv-spec.due-read");
+        Text reason = Text.of("kv-spec.due-read").breaking(request.hasLostLeadership() ? "2D.4" : "2D.5");
         if (request.entry().isPresent()) {
             reason = Text.of("kv-spec.due-applied", request.index()).breaking(rulesOfCompletion(request));
         } else if (!request.arrival().atLeader()) {
-            reason = Text.of("kv-spec.due-not-leader");
+            reason = Text.of("kv-spec.due-not-leader").breaking(ruleOfNotLeader(request));
         } else if (request.wasRejected()) {
             reason = Text.of("kv-spec.due-rejected");
         }
-        return Text.of("kv-spec.no-outcome", member, request.text(), reason, REPLY_DELAY / MILLI);
+        return Text.of("kv-spec.no-outcome", member, request.text(), reason, REPLY_DELAY.value() / MILLI);
     }
 
     /** The rules by which a request must complete when its index is applied. */
@@ -211,7 +220,8 @@ final class ServiceJudge {
         if (request.member().hasInstalled(request.index())) {
             return new String[] {"2C.7"};
         }
-        return new String[] {"2A.1", isApplied(request, request.index()) ? "2A.6" : "2A.2"};
+        // a request that is lost looks like one that is late
+        return request.hasLostLeadership() ? new String[] {"2A.2"} : new String[] {"2A.1", "2A.6"};
     }
 
     private void judge(ServiceRequest request, Completion completion) {
@@ -245,17 +255,19 @@ final class ServiceJudge {
                             limit,
                             request.member().address()));
         } else {
-            judgeResult(request, outcome, completion.appliedIndex());
+            judgeResult(request, completion);
         }
     }
 
     /** 2A 2 and 3: only a server that is not the leader, or has lost its leadership, returns NotLeader. */
-    private static void judgeNotLeader(ServiceRequest request, Outcome.NotLeader outcome, boolean isLeader) {
+    private void judgeNotLeader(ServiceRequest request, Outcome.NotLeader outcome, boolean isLeader) {
         String member = request.member().address().text();
+        String ruleOfLeader = isApplied(request, request.member().appliedIndex()) ? "2A.5" : ruleOfNotLeader(request);
         require(
                 !request.arrival().atLeader() || request.hasLostLeadership(),
                 LIVENESS,
-                () -> Text.of("kv-spec.leader-says-not-leader", request.text(), member));
+                () -> Text.of("kv-spec.leader-says-not-leader", request.text(), member)
+                        .breaking(ruleOfLeader));
         Optional<String> hint = outcome.leaderHint().map(Object::toString);
         Optional<String> known = request.arrival().leader().map(Object::toString);
         Efficiency.require(
@@ -263,16 +275,21 @@ final class ServiceJudge {
                 PROTOCOL,
                 RPC_BUDGET,
                 () -> Text.of("kv-spec.hint-names-itself", member, request.text())
-                        .breaking(request.arrival().atLeader() ? "2A.2" : "2A.3", "2D.4"));
+                        .breaking(ruleOfNotLeader(request)));
         Efficiency.require(
                 request.arrival().atLeader() || known.isEmpty() || hint.equals(known),
                 RPC_BUDGET,
-                () -> hint.isPresent()
-                        ? Text.of("kv-spec.wrong-hint", member, known.get(), request.text(), hint.get())
-                        : Text.of("kv-spec.no-hint", member, known.get(), request.text()));
+                () -> hint.map(named -> Text.of("kv-spec.wrong-hint", member, known.get(), request.text(), named))
+                        .orElse(Text.of("kv-spec.no-hint", member, known.get(), request.text()))
+                        .breaking(ruleOfNotLeader(request)));
     }
 
-    private void judgeResult(ServiceRequest request, Outcome outcome, long applied) {
+    private void judgeResult(ServiceRequest request, Completion completion) {
+        Outcome outcome = completion.outcome();
+        long applied = completion.appliedIndex();
+        if (outcome instanceof Outcome.Replied replied) {
+            decode(replied.reply(), ruleOfEncoding(request));
+        }
         List<Outcome> permitted = permittedResults(request, applied);
         if (permitted.stream()
                 .anyMatch(each -> isSame(request.command().command().getOperation(), each, outcome))) {
@@ -280,38 +297,70 @@ final class ServiceJudge {
         }
         Address server = request.member().address();
         Text actual = describe(request, outcome);
-        boolean isDirectRead =
-                request.method() == Method.READ && request.entry().isEmpty();
-        if (permitted.isEmpty() && isDirectRead) {
-            long index = request.arrival().commitIndex();
-            Text demand = request.arrival().atLeader()
-                    ? Text.of("kv-spec.read-too-early", index)
-                    : Text.of("kv-spec.follower-read-too-early", index);
-            Text facts = Text.of("kv-spec.early-outcome", request.text(), actual, demand, server, applied);
-            throw earlyRead(request, outcome, facts.asSentence());
-        }
         Text facts = permitted.isEmpty()
                 ? Text.of(
                         "kv-spec.early-outcome",
                         request.text(),
                         actual,
-                        Text.of("kv-spec.command-not-applied"),
+                        demandToWait(request, completion),
                         server,
                         applied)
-                : Text.of(
-                                "kv-spec.wrong-outcome",
-                                request.text(),
-                                actual,
-                                mustBe(request, permitted),
-                                server,
-                                applied,
-                                lastScopeChange(request.member()))
+                : Text.of("kv-spec.wrong-outcome", request.text(), actual, mustBe(request, permitted), server, applied)
                         .breaking(rulesOfOutcome(request, applied));
+        if (permitted.isEmpty() && isDirectRead(request)) {
+            throw earlyRead(request, outcome, facts.asSentence());
+        }
         Text explained =
                 Text.sentences(facts.asSentence(), logOf(request.member()).replacementOf(request));
-        throw hasDuplicates && request.method() != Method.READ
+        throw profile.hasDuplicates() && request.method() != Method.READ
                 ? new Violation(EXACTLY_ONCE, LINEARIZABILITY, explained)
                 : new Violation(LINEARIZABILITY, EXACTLY_ONCE, explained);
+    }
+
+    /** The rule by which the reply to {@code request} is one that the store has encoded. */
+    private String ruleOfEncoding(ServiceRequest request) {
+        if (isReadOfStep2D(request)) {
+            return "2D.store-read";
+        }
+        return isDuplicate(request, request.member().appliedIndex()) ? "2B.1" : "2A.operations";
+    }
+
+    /** Whether the outcome must come from the session, with or without an entry of the request's own. */
+    private boolean isDuplicate(ServiceRequest request, long applied) {
+        long before = isApplied(request, applied) ? request.index() - 1 : applied;
+        return specification
+                .duplicate(request.member().group().state(before), request.command())
+                .isPresent();
+    }
+
+    /** Says what a request had to wait for. The event that has completed it instead decides the rule. */
+    private Text demandToWait(ServiceRequest request, Completion completion) {
+        boolean isTimeout = completion.micros() - request.arrival().micros() >= requestTimeout() - MILLI;
+        if (!isDirectRead(request)) {
+            Text demand = Text.of("kv-spec.command-not-applied");
+            if (request.entry().isEmpty() && profile.hasDuplicates()) {
+                return demand.breaking(rulesFor(request.member()).ofDuplicate());
+            } else if (request.member().hasInstalled(request.index())
+                    && request.entry().isPresent()) {
+                return demand.breaking("2C.7");
+            } else if (request.hasLostLeadership() && completion.appliedIndex() < request.index()) {
+                return demand.breaking("2A.2");
+            }
+            return demand.breaking(isTimeout ? "2A.1" : "2A.5");
+        }
+        long index = request.arrival().commitIndex();
+        if (!request.arrival().atLeader()) {
+            return Text.of("kv-spec.follower-read-too-early", index).breaking(ruleOfNotLeader(request));
+        }
+        Text demand = Text.of("kv-spec.read-too-early", index);
+        if (!isReadOfStep2D(request)) {
+            return demand.breaking("2A.5");
+        } else if (request.hasLostLeadership()) {
+            return demand.breaking("2D.4");
+        } else if (isTimeout) {
+            return demand.breaking("2D.7");
+        }
+        return demand.breaking(request.member().highestReadIndex() >= index ? "2D.5" : "2D.3");
     }
 
     private static Text mustBe(ServiceRequest request, List<Outcome> permitted) {
@@ -322,15 +371,19 @@ final class ServiceJudge {
         return Text.of("kv-spec.must-be", Text.join("text.join.or", outcomes));
     }
 
-    /** Without an entry of its own, a request is a read, or a duplicate that is answered from the session. */
     private String[] rulesOfOutcome(ServiceRequest request, long applied) {
-        LogFacts log = logOf(request.member());
-        if (isApplied(request, applied)) {
-            return log.rulesOfOutcome(request);
+        ResultRules rules = rulesFor(request.member());
+        if (isDirectRead(request)) {
+            return isReadOfStep2D(request) ? rules.ofResult("2D.5", "2D.store-read") : rules.ofResult("2A.5");
+        } else if (!isApplied(request, applied)) {
+            return rules.ofDuplicate();
         }
-        return request.method() == Method.READ
-                ? log.rules(request.member(), "2D.5", "2D.store-read")
-                : log.rules(request.member(), "2B.1");
+        String rule = request.member()
+                .group()
+                .executions(request.index())
+                .get(request.position())
+                .rule();
+        return rule.startsWith("2B") ? rules.ofDuplicate() : rules.ofResult(rule, "2A.5");
     }
 
     private LogFacts logOf(GroupMember member) {
@@ -348,16 +401,6 @@ final class ServiceJudge {
                         LINEARIZABILITY,
                         EXACTLY_ONCE,
                         Text.sentences(facts, Text.of("kv-spec.read-is-stale", describe(request, correct))));
-    }
-
-    /** For the choice of a hint: the last change of a scope that the member has applied. */
-    private static String lastScopeChange(GroupMember member) {
-        return member.group().committed().stream()
-                .limit(member.appliedIndex())
-                .flatMap(entry -> entry.commands().stream().map(LoggedCommand::command))
-                .filter(ScopedStore::changesScope)
-                .map(command -> ScopedStore.change(command).name())
-                .reduce("NONE", (earlier, later) -> later);
     }
 
     /** Whether the request's own entry is among the first {@code applied} ones. */
@@ -386,8 +429,7 @@ final class ServiceJudge {
             }
         }
         // 2D 5 and 7: a read returns a state that contains everything that was committed when it arrived
-        boolean isRead = request.method() == Method.READ && request.entry().isEmpty();
-        for (long index = request.arrival().commitIndex(); isRead && index <= applied; index++) {
+        for (long index = request.arrival().commitIndex(); isDirectRead(request) && index <= applied; index++) {
             permitted.add(specification.read(group.state(index), command.command()));
         }
         return permitted;
@@ -406,10 +448,18 @@ final class ServiceJudge {
     }
 
     static KvReply decode(ByteString reply) {
+        return decode(reply, "2A.operations");
+    }
+
+    /** Fails the run with {@code rule} unless {@code reply} is an encoded {@code KvReply}. */
+    static KvReply decode(ByteString reply, String rule) {
         try {
             return KvReply.parseFrom(reply);
         } catch (InvalidProtocolBufferException e) {
-            throw new Violation(PROTOCOL, Text.of("kv-spec.reply-not-encoded", FieldText.describe(reply)));
+            throw new Violation(
+                    PROTOCOL,
+                    Text.of("kv-spec.reply-not-encoded", FieldText.describe(reply))
+                            .breaking(rule));
         }
     }
 
@@ -451,9 +501,6 @@ final class ServiceJudge {
             require(actual.equals(correct), property, property == EXACTLY_ONCE ? LINEARIZABILITY : EXACTLY_ONCE, () -> {
                 String key = FieldText.ofData(get.getKey());
                 Text duplicate = logOf(member).duplicateWrite(get.getKey(), member.appliedIndex());
-                String[] rules = duplicate.isEmpty()
-                        ? logOf(member).rules(member, "2A.7", hasDuplicates ? "2B.1" : "2A.8")
-                        : logOf(member).rules(member, hasEarlyDuplicate ? "2B.2" : "2B.1", "2B.1");
                 Text facts = Text.of(
                                 "kv-spec.wrong-state",
                                 server,
@@ -461,16 +508,15 @@ final class ServiceJudge {
                                 member.appliedIndex(),
                                 key,
                                 describeValue(correct),
-                                describeValue(actual),
-                                lastScopeChange(member))
-                        .breaking(rules);
+                                describeValue(actual))
+                        .breaking(rulesFor(member).ofValue());
                 return duplicate.isEmpty()
                         ? facts
                         : Text.sentences(
                                 facts.asSentence(),
                                 duplicate,
                                 hasEarlyDuplicate ? Text.of("kv-spec.early-duplicate") : Text.EMPTY,
-                                describeUnrecorded());
+                                stores.get(member).unrecorded());
             });
         }
         if (!node.mistakes().isEmpty()) {
@@ -494,13 +540,14 @@ final class ServiceJudge {
                                 member.appliedIndex(),
                                 scope,
                                 correct,
-                                actual,
-                                lastScopeChange(member))
-                        .breaking(logOf(member).rules(member, "2B.8", actual > correct ? "2B.7" : "2B.1"))
+                                actual)
+                        .breaking(rulesFor(member).ofSessionCount(actual > correct))
                         .asSentence();
                 throw actual > correct
                         ? new Violation(PROTOCOL, EXACTLY_ONCE, facts)
-                        : new Violation(EXACTLY_ONCE, Text.sentences(facts, describeUnrecorded()));
+                        : new Violation(
+                                EXACTLY_ONCE,
+                                Text.sentences(facts, stores.get(member).unrecorded()));
             }
         }
     }
@@ -514,9 +561,11 @@ final class ServiceJudge {
     /** 2A 6: a request adds at most one entry to the log, which is not much larger than its command. */
     void checkProposals(GroupMember member) {
         ProposalTracker proposals = member.proposals();
-        long maxEntries = proposals.requests() + OWN_ENTRIES_PER_TERM * member.termsLed();
+        long ownEntries = OWN_ENTRIES_PER_TERM.value() * member.termsLed();
+        long maxEntries = proposals.requests() + ownEntries;
         Efficiency.require(
-                proposals.entries() <= maxEntries,
+                OWN_ENTRIES_PER_TERM.admits(
+                        "lab2.cost.extra-entries", Math.max(0, proposals.entries() - proposals.requests()), ownEntries),
                 SIZE_BUDGET,
                 () -> Text.of(
                         "kv-spec.too-many-entries",
@@ -524,9 +573,13 @@ final class ServiceJudge {
                         proposals.entries(),
                         proposals.requests(),
                         maxEntries));
-        long maxBytes = 2 * proposals.commandBytes() + ENTRY_OVERHEAD_BYTES * maxEntries;
+        long maxBytes =
+                ENTRY_SIZE_FACTOR.value() * proposals.commandBytes() + ENTRY_OVERHEAD_BYTES.value() * maxEntries;
         Efficiency.require(
-                proposals.entryBytes() <= maxBytes,
+                ENTRY_OVERHEAD_BYTES.admits(
+                        "lab2.cost.entry-overhead",
+                        proposals.entryBytes() - proposals.commandBytes(),
+                        maxBytes - proposals.commandBytes()),
                 SIZE_BUDGET,
                 () -> Text.of(
                         "kv-spec.entries-too-large",
@@ -538,7 +591,7 @@ final class ServiceJudge {
 
     /** Whether the member must compact its log. */
     boolean isLogTooLong(GroupMember member) {
-        return member.bytesSinceCompaction() > MAX_LOG_RATIO * options.compactAfterBytes();
+        return member.bytesSinceCompaction() > LOG_RATIO.value() * options.compactAfterBytes();
     }
 
     /** 2C 3 and 4: each server compacts its log, but not more often than necessary. */
@@ -547,12 +600,17 @@ final class ServiceJudge {
         long kept = member.bytesSinceCompaction();
         long applied = member.bytesSinceStart();
         Efficiency.require(
-                !isLogTooLong(member),
+                LOG_RATIO.admits("lab2.cost.log", kept, LOG_RATIO.value() * limit),
                 SIZE_BUDGET,
                 () -> Text.of(
-                        "kv-spec.log-not-compacted", member.address(), kept, MAX_LOG_RATIO * limit, MAX_LOG_RATIO));
+                        "kv-spec.log-not-compacted",
+                        member.address(),
+                        kept,
+                        LOG_RATIO.value() * limit,
+                        LOG_RATIO.value()));
+        long maxCompactions = COMPACTIONS_PER_START.value() + COMPACTIONS_PER_INTERVAL.value() * applied / limit;
         Efficiency.require(
-                member.compactions() <= 2 + 4 * applied / limit,
+                COMPACTIONS_PER_INTERVAL.admits("lab2.cost.compactions", member.compactions(), maxCompactions),
                 PROTOCOL,
                 RPC_BUDGET,
                 () -> Text.of("kv-spec.compacted-too-often", member.address(), member.compactions(), applied, limit));

@@ -8,7 +8,6 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
 
-import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
@@ -17,7 +16,6 @@ import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.spec.GroupSize;
 import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.harness.KvHarness;
-import io.multiraft.grader.lab2.harness.StoreWrapper;
 import io.multiraft.grader.lab2.spec.GroupMember.TransferredSnapshot;
 import io.multiraft.grader.lab2.spec.ScopedStore.Change;
 import io.multiraft.grader.lab2.spec.ServiceRequest.Method;
@@ -39,10 +37,8 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeRuntime;
 import io.multiraft.service.Application;
-import io.multiraft.service.ExecutionResult;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.service.ServiceOptions;
-import io.multiraft.service.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,8 +125,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
                 .toList();
         this.finalLeaderIndex = random.nextInt(members.size());
         this.clients = new ScriptedClients(situation);
-        this.judge =
-                new ServiceJudge(simulation, specification, options, profile.hasDuplicates(), clients.inspections());
+        this.judge = new ServiceJudge(simulation, specification, options, profile, clients.inspections());
     }
 
     @Override
@@ -188,30 +183,15 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
 
     private ServiceNode newNode(GroupMember member, Simulation host) {
         List<Address> addresses = ScriptedCluster.addresses(situation.get(KvDimensions.SERVERS));
-        Application<KvCommand> store = judge.observe(implementations.kvStore().create(situation.limits()));
+        Application<KvCommand> store = implementations.kvStore().create(situation.limits());
         List<Text> mistakes = new ArrayList<>();
-        Application<KvCommand> application = new CachingStore(
-                situation.hasScopes()
-                        ? tellingRejections(new ScopedStore(store, situation.scopes(), mistakes::add), member)
-                        : store,
-                mistakes::add);
+        Application<KvCommand> scoped =
+                situation.hasScopes() ? new ScopedStore(store, situation.scopes(), mistakes::add) : store;
+        Application<KvCommand> application =
+                judge.observe(new CachingStore(scoped, member, mistakes::add), member, this::recordResult);
         ReplicatedService service = implementations.service().create(member.factory(), addresses, application, options);
         KvHarness.showStore(implementations, () -> service.state());
         return new ServiceNode(member, service, application, mistakes, this::nextCommandOfSameClient, host);
-    }
-
-    /** The test itself sends Gets to inspect the state, so only the results of other commands are events. */
-    private Application<KvCommand> tellingRejections(Application<KvCommand> store, GroupMember member) {
-        return new StoreWrapper(store) {
-            @Override
-            public ExecutionResult execute(KvCommand command, State state) {
-                ExecutionResult result = super.execute(command, state);
-                if (result != null && !result.isRecorded() && command.getOperation() != Operation.GET) {
-                    recordResult(Text.of("kv-spec.not-recorded", member.appliedIndex()));
-                }
-                return result;
-            }
-        };
     }
 
     // ==== Steps ======================================================================================================
@@ -271,8 +251,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     /** Lets a member do something, and waits until it has completed all requests whose outcome is known. */
     private void act(GroupMember member, Runnable action) {
         boolean[] isDone = {false};
-        nodes.get(member).addAction(action);
-        simulation.submit(member.address(), ServiceNode.ACTION, ByteString.EMPTY, ignored -> isDone[0] = true);
+        nodes.get(member).submit(action, () -> isDone[0] = true);
         judge.awaitSettled(() -> isDone[0]);
         judgeAll();
     }
@@ -364,8 +343,9 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void repeatUntilTimeouts(List<ServiceStep> traffic) {
-        long end =
-                simulation.nowMicros() + options.requestTimeout().toMillis() * MILLI + ServiceJudge.TIMEOUT_TOLERANCE;
+        long end = simulation.nowMicros()
+                + options.requestTimeout().toMillis() * MILLI
+                + ServiceLimits.TIMEOUT_DELAY.value();
         Cases.repeat(
                 this,
                 () -> traffic.forEach(this::execute),
@@ -626,7 +606,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void waitForTimeouts() {
-        waitFor(options.requestTimeout().toMillis() + ServiceJudge.TIMEOUT_TOLERANCE / MILLI + 1);
+        waitFor(options.requestTimeout().toMillis() + ServiceLimits.TIMEOUT_DELAY.value() / MILLI + 1);
     }
 
     private void applyAll() {

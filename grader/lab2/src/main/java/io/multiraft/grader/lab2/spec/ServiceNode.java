@@ -2,6 +2,7 @@
 package io.multiraft.grader.lab2.spec;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.lab2.harness.NodeActions;
 import io.multiraft.grader.lab2.harness.ReadOnlyState;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.sim.RunningCommand;
@@ -18,17 +19,12 @@ import io.multiraft.service.ClientRequest;
 import io.multiraft.service.Outcome;
 import io.multiraft.service.ReplicatedService;
 import io.multiraft.storage.Cursor;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A node with the replicated service under test on top of a {@link GroupMember}. */
 final class ServiceNode implements Node {
-
-    /** Task that runs the next action of {@link #addAction}. */
-    static final String ACTION = "action";
 
     private final GroupMember member;
     private final ReplicatedService service;
@@ -42,7 +38,7 @@ final class ServiceNode implements Node {
 
     private final Simulation simulation;
 
-    private final Deque<Runnable> actions = new ArrayDeque<>();
+    private final NodeActions actions = new NodeActions();
     private long requestCount;
 
     ServiceNode(
@@ -62,10 +58,7 @@ final class ServiceNode implements Node {
 
     @Override
     public void start(NodeContext context, Services services) {
-        services.handleTask(ACTION, (ignored, reply) -> {
-            actions.remove().run();
-            reply.send(ByteString.EMPTY);
-        });
+        actions.register(services);
         simulation.recordScripted(() -> new Scripted.RaftLayer(member::shownState));
         for (String keyPart : List.of(CachingStore.WRITES, ScopedStore.CLOSED, GroupMember.SNAPSHOT_KEYSPACE)) {
             simulation.recordScripted(() -> new Scripted.Records(keyPart));
@@ -73,9 +66,9 @@ final class ServiceNode implements Node {
         service.start(context, services);
     }
 
-    /** Adds something that the next task {@link #ACTION} will do on the node's event loop. */
-    void addAction(Runnable action) {
-        actions.add(action);
+    /** Schedules {@code action} on the node's event loop; {@code onDone} runs after its event. */
+    void submit(Runnable action, Runnable onDone) {
+        actions.submit(simulation, member.address(), action, onDone);
     }
 
     /** Passes a request to the service. If the request has follow-ups, its callback sends the next one. */

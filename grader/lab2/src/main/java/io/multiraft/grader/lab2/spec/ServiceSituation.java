@@ -22,7 +22,7 @@ record ServiceSituation(Situation values) {
     /** The same for client ids and scopes, which then count from 1. */
     static final Dimension<Boolean> PLAIN_IDS = Dimension.of("plainIds", false);
 
-    /** Whether the steps are one of the {@link ServiceExamples}. */
+    /** Whether the steps are one of the {@link ServiceCases#examples}. */
     static final Dimension<Boolean> EXAMPLE = Dimension.of("example", false);
 
     static final List<PlainValues<?>> PLAIN_VALUES = List.of(
@@ -131,8 +131,8 @@ record ServiceSituation(Situation values) {
     /** How many commands with the longest value are more than a server may keep in its log; 0 if too many. */
     int commandsThatOverfillLog() {
         return switch (get(KvDimensions.LOG)) {
-            case SHORT -> (int) ServiceJudge.MAX_LOG_RATIO + 1;
-            case MEDIUM -> 4 * (int) ServiceJudge.MAX_LOG_RATIO + 1;
+            case SHORT -> (int) ServiceLimits.LOG_RATIO.value() + 1;
+            case MEDIUM -> 4 * (int) ServiceLimits.LOG_RATIO.value() + 1;
             case LONG, UNLIMITED -> 0;
         };
     }

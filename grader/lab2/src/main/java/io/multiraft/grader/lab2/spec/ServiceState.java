@@ -27,6 +27,11 @@ record ServiceState(
     /** The last command of a client, and its outcome. */
     record Session(long sequence, Outcome outcome) {}
 
+    /** In how many scopes there are sessions. */
+    long scopesWithSessions() {
+        return sessions.keySet().stream().map(SessionKey::scope).distinct().count();
+    }
+
     /** The same state with another value for {@code key}; {@code Optional.empty()} removes the key. */
     ServiceState withValue(ByteString key, Optional<ByteString> value) {
         Map<ByteString, ByteString> next = new HashMap<>(data);

@@ -18,6 +18,7 @@ import io.multiraft.storage.Keys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Chooses the steps of each {@link StoreModelTest}: random ones, and all short sequences of commands on a key. */
 public final class StoreInputs {
@@ -36,7 +37,7 @@ public final class StoreInputs {
             List.of(ByteString.EMPTY, BINARY, Keys.ofText("/\0"), Keys.ofText("éa"));
 
     private static final List<List<KvCommand>> SINGLE_COMMANDS = inputs(/* maxLength= */ 1);
-    private static final List<List<KvCommand>> SEQUENCES = inputs(/* maxLength= */ 3);
+    private static final List<List<KvCommand>> SEQUENCES = Cases.concat(ordinaryInputs(), inputs(/* maxLength= */ 3));
 
     private static final ServiceSituation PLAIN = new ServiceSituation(ServiceSituation.complete(KvDimensions.PLAIN));
 
@@ -58,7 +59,7 @@ public final class StoreInputs {
                 });
     }
 
-    /** Every sequence of up to three commands in every state of a key, followed by a Get. The shortest come first. */
+    /** Every sequence of up to three commands in every state of a key, followed by a Get. Ordinary ones come first, and then the shortest. */
     public static List<RandomSteps<?>> ofExecute(KvStoreFactory factory) {
         return Lists.transform(SEQUENCES, commands -> ofCase(factory, executed(commands)));
     }
@@ -97,6 +98,20 @@ public final class StoreInputs {
 
     private static RandomSteps<?> ofCase(KvStoreFactory factory, List<StoreStep> steps) {
         return new RandomSteps<>(List.copyOf(steps), () -> new StoreModelTest(factory, LIMITS, PLAIN));
+    }
+
+    /** Commands with short text as their values, so that a wrong reply is not blamed on a special case. */
+    private static List<List<KvCommand>> ordinaryInputs() {
+        KvCommand get = KvCommands.command(Operation.GET, "k", "");
+        List<KvCommand> commands = List.of(
+                KvCommands.command(Operation.PUT, "k", "a"),
+                KvCommands.command(Operation.APPEND, "k", "b"),
+                KvCommands.command(Operation.DELETE, "k", ""));
+        return IntStream.rangeClosed(0, 3)
+                .boxed()
+                .flatMap(length -> Cases.sequences(commands, length).stream())
+                .map(sequence -> Cases.<KvCommand>concat(sequence, List.of(get)))
+                .toList();
     }
 
     private static List<List<KvCommand>> inputs(int maxLength) {

@@ -7,7 +7,9 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.MemoryState;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.Execution;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
+import io.multiraft.grader.load.CodeUnderTest;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.sim.ThrowableSummary;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvLimits;
@@ -15,13 +17,16 @@ import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
+import io.multiraft.node.TodoException;
 import io.multiraft.service.Application;
 import io.multiraft.service.Outcome;
 import io.multiraft.service.State;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.MemoryStorage;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -45,7 +50,9 @@ final class StoreModelTest extends ModelBasedTest<StoreStep> {
     private Application<KvCommand> store;
     private ServiceState expectedState = ServiceState.EMPTY;
 
-    /** The rule of the last command that was too large, or had an empty or binary key or value. */
+    private final Set<ByteString> keys = new HashSet<>();
+
+    /** The rule of the last command that was too large, had an empty or binary key or value, or had another key. */
     private Optional<String> ruleOfSpecialCase = Optional.empty();
 
     StoreModelTest(KvStoreFactory factory, KvLimits limits, ServiceSituation situation) {
@@ -78,9 +85,20 @@ final class StoreModelTest extends ModelBasedTest<StoreStep> {
             executeElsewhere(elsewhere);
         } else if (step instanceof StoreStep.ExecuteInvalid) {
             record(Text.of("kv-spec.store-gets-invalid"));
-            INVALID_COMMANDS.forEach(bytes -> store.execute(store.decode(bytes), state));
+            INVALID_COMMANDS.forEach(this::executeInvalid);
         } else {
             clients.inspections().forEach(this::execute);
+        }
+    }
+
+    private void executeInvalid(ByteString command) {
+        try {
+            store.execute(store.decode(command), state);
+        } catch (TodoException | Violation e) {
+            throw e;
+        } catch (RuntimeException e) {
+            Text exception = CodeUnderTest.description(ThrowableSummary.of(e));
+            throw new Violation(Property.CRASH, Text.of("kv-spec.invalid-command-throws", exception));
         }
     }
 
@@ -109,11 +127,14 @@ final class StoreModelTest extends ModelBasedTest<StoreStep> {
     private Text check(KvCommand command, ByteString encodedReply, boolean isRead) {
         Execution expected = specification.apply(expectedState, new LoggedCommand(0, 0, command));
         expectedState = expected.next();
+        boolean isOtherKey = keys.add(command.getKey()) && keys.size() > 1;
         if (expected.rule().equals("2A.10")) {
             ruleOfSpecialCase = Optional.of(expected.rule());
-        } else if (!isText(command.getKey()) || (hasValue(command) && !isText(command.getValue()))) {
+        } else if (isOtherKey || !isText(command.getKey()) || (hasValue(command) && !isText(command.getValue()))) {
             ruleOfSpecialCase = Optional.of("2A.9");
         }
+        ErrorCode error = ServiceJudge.decode(encodedReply, isRead ? "2D.store-read" : "2A.operations")
+                .getError();
         Outcome.Replied actual = new Outcome.Replied(encodedReply);
         Operation operation = command.getOperation();
         Text input = ScriptedClients.describe(command);
@@ -127,13 +148,13 @@ final class StoreModelTest extends ModelBasedTest<StoreStep> {
                     return isRead
                             ? Text.of("kv-spec.wrong-store-read", input, correct, reply)
                             : Text.of("kv-spec.wrong-store-reply", input, correct, reply)
-                                    .breaking(rulesOf(expected, encodedReply));
+                                    .breaking(rulesOf(expected, error));
                 });
         return Text.of("kv-spec.store-executes", input, reply);
     }
 
-    private String[] rulesOf(Execution expected, ByteString reply) {
-        if (ServiceJudge.decode(reply).getError() == ErrorCode.TOO_LARGE) {
+    private String[] rulesOf(Execution expected, ErrorCode error) {
+        if (error == ErrorCode.TOO_LARGE) {
             return new String[] {"2A.10"};
         }
         return Stream.concat(ruleOfSpecialCase.stream(), Stream.of(expected.rule()))

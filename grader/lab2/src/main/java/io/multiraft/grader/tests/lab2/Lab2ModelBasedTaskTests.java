@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
-import io.multiraft.grader.lab2.spec.ServiceTaskCase;
+import io.multiraft.grader.lab2.spec.ServiceStage;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvTrial;
 import org.junit.jupiter.api.Order;
@@ -22,16 +22,16 @@ final class Lab2ModelBasedTaskTests {
 
     @Graded(step = "2A", points = 1, rules = "2A.3 2A.4", runs = 2)
     void commandsThatRaftRejectsCompleteImmediately(KvTrial trial) {
-        trial.runEvents(ServiceTaskCase.REJECTIONS);
+        trial.runEvents(ServiceStage.PROPOSALS);
     }
 
     @Graded(step = "2A", points = 1, rules = "2A.1", runs = 10)
     void eachPendingRequestTimesOut(KvTrial trial) {
-        trial.runEvents(ServiceTaskCase.TIMEOUTS);
+        trial.runEvents(ServiceStage.PENDING);
     }
 
     @Graded(step = "2A", points = 1, rules = "2A.7 2A.8", runs = 2)
     void everyCommittedCommandIsExecuted(KvTrial trial) {
-        trial.runEvents(ServiceTaskCase.EXECUTION);
+        trial.runEvents(ServiceStage.EXECUTION);
     }
 }

@@ -18,6 +18,7 @@ import static io.multiraft.kv.rpc.Operation.GET;
 import static io.multiraft.kv.rpc.Operation.PUT;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
@@ -25,7 +26,6 @@ import io.multiraft.grader.tests.KvTrial;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.StoreClient;
 import io.multiraft.grader.text.Text;
-import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.KvCommand;
@@ -43,6 +43,13 @@ import java.util.stream.IntStream;
 /** Tests for commands that go through the log, with clients that send each command once. */
 final class Lab2OperationTests {
     private static final Duration SHORT_TIME = Duration.ofMillis(200);
+
+    private static final Limit KEY_SIZE = new Limit("2A.10", 4, Limit.Unit.KIB);
+    private static final Limit VALUE_SIZE = new Limit("2A.10", 512, Limit.Unit.KIB);
+    private static final Limit COMMAND_TIME = new Limit("2A.6", 20, Limit.Unit.MILLIS);
+
+    /** Three requests to each of two followers, and one more as a margin. */
+    private static final Limit REQUESTS_PER_COMMAND = new Limit("2A.6", 7);
 
     /** A character that has two bytes as UTF-8. All limits are in bytes. */
     private static final String TWO_BYTES = "\u00fc";
@@ -128,8 +135,8 @@ final class Lab2OperationTests {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         GraderClient<KvRequest> graderClient = cluster.graderClient(5);
-        int maxKeyBytes = KvLimits.DEFAULT.maxKeyBytes();
-        int maxValueBytes = KvLimits.DEFAULT.maxValueBytes();
+        int maxKeyBytes = (int) KEY_SIZE.value();
+        int maxValueBytes = (int) VALUE_SIZE.value();
         String longestKey = "k".repeat(maxKeyBytes);
         int[] sequence = {0};
         Function<KvCommand, KvReply> send = command -> call(cluster, graderClient, leader, ++sequence[0], command);
@@ -220,17 +227,16 @@ final class Lab2OperationTests {
             }
             long millis = cluster.now().minus(begin).toMillis() / 100;
             cluster.require(
-                    millis <= 20,
+                    COMMAND_TIME.admits("lab2.cost.command-time", millis * 1_000),
                     RPC_BUDGET,
                     size == 1
-                            ? Text.of("kv-tests.slow-put-alone", millis)
-                            : Text.of("kv-tests.slow-put", size, millis));
+                            ? Text.of("kv-tests.slow-put-alone", millis, COMMAND_TIME.amount())
+                            : Text.of("kv-tests.slow-put", size, millis, COMMAND_TIME.amount()));
             long requestsPerPut = (cluster.requestsSent() - requestsBefore) / 100;
-            long maxRequestsPerPut = 1 + 3L * (size - 1); // 3 to each follower, and one more as a margin
             cluster.require(
-                    requestsPerPut <= maxRequestsPerPut,
+                    REQUESTS_PER_COMMAND.admits("lab2.cost.command-requests", requestsPerPut),
                     RPC_BUDGET,
-                    Text.of("kv-tests.too-many-requests-for-puts", size, maxRequestsPerPut, requestsPerPut));
+                    Text.of("kv-tests.too-many-requests-for-puts", size, REQUESTS_PER_COMMAND.value(), requestsPerPut));
         }
     }
 
@@ -258,7 +264,8 @@ final class Lab2OperationTests {
         cluster.require(
                 get.isPresent() && get.get().getError() != ErrorCode.OK,
                 get.isPresent() ? LINEARIZABILITY : LIVENESS,
-                Text.of("kv-tests.deposed-leader-reads", address(oldLeader), observed));
+                Text.of("kv-tests.deposed-leader-reads", address(oldLeader), observed)
+                        .breaking(get.isPresent() ? "2A.5" : "2A.1"));
         cluster.healNetwork();
         cluster.awaitAllCaughtUp();
         client.expectValue("k", "new", LINEARIZABILITY, Text.of("kv-tests.last-acknowledged-write"));
@@ -272,14 +279,7 @@ final class Lab2OperationTests {
         int oldLeader = cluster.awaitLeader();
         client.put("k", "0");
         cluster.isolate(oldLeader);
-        GraderClient<KvRequest> graderClient = cluster.graderClient(13);
-        List<KvReply> replies = new ArrayList<>();
-        for (int i = 1; i <= 3; i++) {
-            graderClient.send(
-                    cluster.address(oldLeader),
-                    graderClient.request(i, command(APPEND, "k", "lost" + i)),
-                    replies::add);
-        }
+        List<KvReply> replies = Requests.sendThreeAppends(cluster, cluster.graderClient(13), oldLeader);
         cluster.awaitLeader();
         for (int i = 1; i <= 4; i++) {
             client.append("k", "kept" + i);

@@ -13,14 +13,14 @@ import static io.multiraft.grader.lab1.spec.Peer.N5;
 import static io.multiraft.grader.lab1.spec.Peer.peer;
 import static io.multiraft.grader.tests.RaftNodeUnderTest.entry;
 import static io.multiraft.grader.tests.lab2.Requests.awaitAll;
-import static io.multiraft.grader.tests.lab2.Requests.describe;
 import static io.multiraft.grader.tests.lab2.Requests.hasValue;
 import static io.multiraft.kv.KvCommands.command;
 import static io.multiraft.kv.rpc.Operation.GET;
-import static io.multiraft.kv.rpc.Operation.PUT;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab2.campaign.GraderClient;
+import io.multiraft.grader.lab2.spec.ServiceStage;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
@@ -42,15 +42,22 @@ import io.multiraft.raft.rpc.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Tests for linearizable reads that write nothing to the log: ReadIndex in Raft, and how the service uses it. */
 final class Lab2ReadTests {
-    private static final int CONCURRENT_READS = 60;
+    private static final Limit READ_TIME = new Limit("2D.6", 20, Limit.Unit.MILLIS);
+    private static final Limit CONCURRENT_READS = new Limit("2D.6", 60);
 
-    /** How long a server may take to act on a read or a reply (rules 2D.4 and 2D.6). */
-    private static final Duration REACTION_TIME = Duration.ofMillis(20);
+    /** For each of the concurrent reads, three requests to each of two followers, and one more as a margin. */
+    private static final Limit REQUESTS_FOR_READS = new Limit("2D.6", 420);
+
+    /** How long Raft may take to act on a read, a reply or the loss of its leadership. */
+    private static final Limit REACTION = new Limit("2D.4", 20, Limit.Unit.MILLIS);
+
+    private static final Duration REACTION_TIME = Duration.ofMillis(REACTION.amount());
 
     /** How long a leader may take to make up for lost entries (rule 1B.14). */
     private static final Duration CATCH_UP_TIME = Duration.ofSeconds(10);
@@ -62,6 +69,7 @@ final class Lab2ReadTests {
 
     private static final Text CURRENT_TERM_RULE = Text.of("kv-tests.rule-commit-own-term");
 
+    private static final Text ONE_NO_OP_RULE = Text.of("kv-tests.rule-one-no-op");
     private static final Text CONFIRMING_REQUEST = Text.of("kv-tests.confirming-request");
 
     // ---- ReadIndex in Raft ----------------------------------------------------------------------------------------
@@ -110,13 +118,10 @@ final class Lab2ReadTests {
         return read;
     }
 
-    private static void expectAtMostOneNoOpPerTerm(RaftNodeUnderTest n1) {
+    private static void expectAtMostOneNoOpPerTerm(RaftNodeUnderTest n1, Text rule) {
         n1.noOpsByTerm()
                 .forEach((term, count) -> n1.requireEfficiency(
-                        count <= 1,
-                        SIZE_BUDGET,
-                        Text.of("kv-tests.rule-one-no-op"),
-                        Text.of("kv-tests.too-many-no-ops", term, count)));
+                        count <= 1, SIZE_BUDGET, rule, Text.of("kv-tests.too-many-no-ops", term, count)));
     }
 
     private static boolean isReady(PendingResult<ReadIndex> read) {
@@ -279,7 +284,7 @@ final class Lab2ReadTests {
                 Text.of("kv-tests.read-index-not-applied", index(read), n1.lastApplied()));
         startRead(n1);
         respond(n1, followers);
-        expectAtMostOneNoOpPerTerm(n1);
+        expectAtMostOneNoOpPerTerm(n1, ONE_NO_OP_RULE);
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.4", runs = 2)
@@ -320,8 +325,11 @@ final class Lab2ReadTests {
                 Text.sentences(CURRENT_TERM_RULE, Text.of("kv-tests.append-no-op")),
                 Text.of("kv-tests.nothing-committed-for-read"));
 
+        var noOpsBefore = Map.copyOf(n1.noOpsByTerm());
         List<PendingResult<ReadIndex>> waiting = List.of(startRead(n1), startRead(n1));
-        expectAtMostOneNoOpPerTerm(n1);
+        // a leader that has committed an entry of its term cannot believe that rule 2D.1 demands another one
+        boolean appendsForEachRead = !n1.noOpsByTerm().equals(noOpsBefore);
+        expectAtMostOneNoOpPerTerm(n1, appendsForEachRead ? ONE_NO_OP_RULE.breaking("2D.6", "2D.1") : ONE_NO_OP_RULE);
         n1.receive(peer(N4).inTerm(term + 1).heartbeat());
         n1.run(REACTION_TIME);
         for (PendingResult<ReadIndex> read : waiting) {
@@ -348,37 +356,9 @@ final class Lab2ReadTests {
 
     // ---- reads in the service -------------------------------------------------------------------------------------
 
-    @Graded(step = "2D", points = 1, rules = "2B.5 2D.5")
+    @Graded(step = "2D", points = 1, rules = "2B.5 2D.5 2D.6")
     void aReadWaitsUntilItsReadIndexIsApplied(KvTrial trial) {
-        ServerUnderTest n1 = trial.serverOnScriptedRaft();
-        PendingResult<KvReply> first = n1.doCommand(command(PUT, "k", "1"));
-        n1.awaitReaction();
-        n1.applyNext(Long.MAX_VALUE);
-        n1.require(first.result().isPresent(), LIVENESS, Text.of("kv-tests.no-reply-when-applied"));
-        n1.doCommand(command(PUT, "k", "2"));
-        n1.awaitReaction();
-        n1.doCommand(command(PUT, "k", "3"));
-        PendingResult<KvReply> read = n1.doCommand(command(GET, "k", ""));
-        PendingResult<KvReply> another = n1.doCommand(command(GET, "k", ""));
-        n1.awaitReaction();
-        n1.confirmLeadership();
-        n1.confirmLeadership(); // the server may request the read index for the second read only now
-        String early = read.result().map(Requests::describe).orElse("");
-        n1.require(!read.isDone(), LINEARIZABILITY, Text.of("kv-tests.read-two-entries-early", early));
-        n1.applyNext(1);
-        n1.require(read.result().isEmpty(), LINEARIZABILITY, Text.of("kv-tests.read-one-entry-early"));
-        n1.applyNext(1);
-        n1.require(read.isDone(), LIVENESS, Text.of("kv-tests.no-read-when-applied"));
-        KvReply reply = read.result().get();
-        Text facts = Text.of("kv-tests.wrong-read-when-applied", describe(reply));
-        n1.require(reply.getValue().toStringUtf8().equals("3"), LINEARIZABILITY, facts);
-        n1.require(another.result().isPresent(), LIVENESS, Text.of("kv-tests.waiting-read-forgotten"));
-        n1.appendNoOp();
-        PendingResult<KvReply> last = n1.doCommand(command(GET, "k", ""));
-        n1.awaitReaction();
-        n1.confirmLeadership();
-        n1.applyNext(1);
-        n1.require(last.result().isPresent(), LIVENESS, Text.of("kv-tests.read-not-run-after-no-op"));
+        trial.runEvents(ServiceStage.READS);
 
         ServerUnderTest full = trial.serverOnScriptedRaft();
         new WorkBudget(full)
@@ -407,21 +387,26 @@ final class Lab2ReadTests {
         Text growth =
                 Text.of("kv-tests.log-grows-with-reads", committed, laterIndex, address(leader), bytes, laterBytes);
         cluster.require(laterIndex == committed && laterBytes < bytes + 50, SIZE_BUDGET, growth);
-        cluster.require(millis <= 20, RPC_BUDGET, Text.of("kv-tests.slow-reads", millis));
+        cluster.require(
+                READ_TIME.admits("lab2.cost.read-time", millis * 1_000),
+                RPC_BUDGET,
+                Text.of("kv-tests.slow-reads", millis, READ_TIME.amount()));
         List<StoreClient> readers = Stream.generate(cluster::nonRetryingClient)
-                .limit(CONCURRENT_READS)
+                .limit(CONCURRENT_READS.value())
                 .toList();
         long requestsBefore = cluster.requestsSent();
         List<PendingResult<KvResult>> pending = new ArrayList<>();
         readers.forEach(reader -> pending.add(reader.submit(command(GET, "k", ""))));
-        awaitAll(cluster, pending, Duration.ofSeconds(2), Text.of("kv-tests.concurrent-reads-fail", CONCURRENT_READS));
+        awaitAll(cluster, pending, Duration.ofSeconds(2), Text.of("kv-tests.concurrent-reads-fail", readers.size()));
         long sentByServers = cluster.requestsSent() - requestsBefore;
-        // for each read, 3 requests to each of the 2 followers, and one more as a margin
-        long maxSentByServers = CONCURRENT_READS * (2 * 3 + 1);
         cluster.require(
-                sentByServers <= maxSentByServers,
+                REQUESTS_FOR_READS.admits("lab2.cost.read-requests", sentByServers),
                 RPC_BUDGET,
-                Text.of("kv-tests.too-many-requests-for-reads", CONCURRENT_READS, maxSentByServers, sentByServers));
+                Text.of(
+                        "kv-tests.too-many-requests-for-reads",
+                        readers.size(),
+                        REQUESTS_FOR_READS.value(),
+                        sentByServers));
         cluster.expectReadsConfirmed();
     }
 

@@ -2,7 +2,6 @@
 package io.multiraft.grader.tests.lab2;
 
 import static io.multiraft.grader.check.Property.EXACTLY_ONCE;
-import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.harness.RaftHarness.address;
 import static io.multiraft.grader.tests.lab2.Requests.REPLY_TIMEOUT;
@@ -17,11 +16,12 @@ import static io.multiraft.kv.rpc.Operation.GET;
 import static io.multiraft.kv.rpc.Operation.PUT;
 
 import com.google.common.base.Strings;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.lab2.campaign.GraderClient;
+import io.multiraft.grader.lab2.spec.ServiceStage;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;
-import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.ServerUnderTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvLimits;
@@ -37,6 +37,11 @@ import java.util.List;
 /** Tests for exactly-once execution on the servers: duplicate and late commands, and clients with similar ids. */
 final class Lab2SessionTests {
     private static final int SHOWN_CHARACTERS = 30;
+
+    /** After {@link #MANY_COMMANDS} of one client, of which one key remains. */
+    private static final Limit STATE_BYTES = new Limit("2B.5", 2_000);
+
+    private static final Limit MANY_COMMANDS = new Limit("2B.5", 1_000);
 
     private static void expectOk(KvCluster cluster, KvReply reply, Text request) {
         cluster.require(
@@ -102,26 +107,43 @@ final class Lab2SessionTests {
 
         // a duplicate of a command that has failed gets the same error again
         KvRequest earlyDelete = client.request(4, command(DELETE, "late", ""));
-        expectError(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY, describe(earlyDelete));
-        prepare(cluster, other, leader, other.request(2, command(PUT, "late", "v3")));
-        expectError(cluster, call(cluster, client, leader, earlyDelete), ErrorCode.NO_SUCH_KEY, copyOf(earlyDelete));
+        KvRequest create = other.request(2, command(PUT, "late", "v3"));
+        expectErrorTwice(
+                cluster,
+                client,
+                leader,
+                earlyDelete,
+                ErrorCode.NO_SUCH_KEY,
+                () -> prepare(cluster, other, leader, create));
         expectValue(cluster, leader, "late", "v3", Text.of("kv-tests.failed-delete-repeated"));
         String moreThanHalf = "v".repeat(KvLimits.DEFAULT.maxValueBytes() / 2 + 1);
         prepare(cluster, other, leader, other.request(3, command(PUT, "big", moreThanHalf)));
         KvRequest tooMuch = client.request(5, command(APPEND, "big", moreThanHalf));
-        expectError(cluster, call(cluster, client, leader, tooMuch), ErrorCode.TOO_LARGE, describe(tooMuch));
-        prepare(cluster, other, leader, other.request(4, command(PUT, "big", "short")));
-        expectError(cluster, call(cluster, client, leader, tooMuch), ErrorCode.TOO_LARGE, copyOf(tooMuch));
+        KvRequest shorten = other.request(4, command(PUT, "big", "short"));
+        expectErrorTwice(
+                cluster, client, leader, tooMuch, ErrorCode.TOO_LARGE, () -> prepare(cluster, other, leader, shorten));
         expectValue(cluster, leader, "big", "short", Text.of("kv-tests.failed-append-repeated"));
     }
 
-    private static Text copyOf(KvRequest request) {
-        return Text.of("kv-spec.copy-of", describe(request));
-    }
-
-    private static void expectError(KvCluster cluster, KvReply reply, ErrorCode error, Text request) {
-        ErrorCode actual = reply.getError();
-        cluster.require(actual == error, EXACTLY_ONCE, Text.of("kv-tests.error-not-repeated", request, error, actual));
+    /** Sends a request that fails with {@code error}, lets {@code change} remove the cause, and sends a copy. */
+    private static void expectErrorTwice(
+            KvCluster cluster,
+            GraderClient<KvRequest> client,
+            int leader,
+            KvRequest request,
+            ErrorCode error,
+            Runnable change) {
+        ErrorCode first = call(cluster, client, leader, request).getError();
+        Text facts = Text.of("kv-tests.error-not-repeated", describe(request), error, first);
+        cluster.require(
+                first == error, EXACTLY_ONCE, facts.breaking(error == ErrorCode.TOO_LARGE ? "2A.10" : "2A.operations"));
+        change.run();
+        ErrorCode second = call(cluster, client, leader, request).getError();
+        Text copy = Text.of("kv-spec.copy-of", describe(request));
+        cluster.require(
+                second == error,
+                EXACTLY_ONCE,
+                Text.of("kv-tests.error-not-repeated", copy, error, second).breaking("2B.3"));
     }
 
     @Graded(step = "2B", points = 2, rules = "2B.2", runs = 10)
@@ -235,18 +257,18 @@ final class Lab2SessionTests {
         expectOk(cluster, late, Text.of("kv-tests.very-late-duplicate", otherClients));
         expectValue(cluster, cluster.awaitLeader(), "k", "a", Text.of("kv-tests.very-late-append"));
         expectEqualCommandTakesEffect(cluster, client, append, "a");
-        checkSessionOutlastsALongLog(trial.serverOnScriptedRaft(new ScopedSessionStore()));
+        checkSessionOutlastsALongLog(trial.serverOnScriptedRaft());
     }
 
     /** A scripted Raft makes it affordable to pass the round numbers at which a session might expire. */
     private static void checkSessionOutlastsALongLog(ServerUnderTest n1) {
-        KvCommand append = command(APPEND, "0/k", "a");
-        expectReply(n1, n1.doCommand(1, append), "a", Text.of("kv-tests.once-in-each-scope"));
+        KvCommand append = command(APPEND, "k", "a");
+        Requests.complete(n1, n1.doCommand(1, append));
         int otherClients = 10_100;
         int clientsPerBatch = 100;
         int entriesPerClient = 10;
         for (int number = 1; number <= otherClients; number++) {
-            n1.doFirstCommandOf(1L + number, command(PUT, "0/other", "x"));
+            n1.doFirstCommandOf(1L + number, command(PUT, "other", "x"));
             if (number % clientsPerBatch == 0) {
                 n1.awaitReaction();
                 n1.applyNoOps(clientsPerBatch * (entriesPerClient - 1));
@@ -255,63 +277,23 @@ final class Lab2SessionTests {
         n1.runMillis(500); // a service may collect commands before it proposes them
         n1.applyNoOps(1);
         Text why = Text.of("kv-tests.duplicate-after-long-log", otherClients, otherClients * entriesPerClient);
-        expectReply(n1, n1.doCommand(1, append), "a", why);
+        KvReply late = Requests.complete(n1, n1.doCommand(1, append));
+        n1.require(
+                late.getError() == ErrorCode.OK,
+                EXACTLY_ONCE,
+                Text.of("kv-tests.wrong-reply", ErrorCode.OK, why, describe(late)));
+        expectOnce(n1, Requests.complete(n1, n1.doCommand(2, command(GET, "k", ""))), why);
+    }
+
+    /** Checks the reply to a Get of a key to which "a" was appended once. */
+    private static void expectOnce(ServerUnderTest n1, KvReply reply, Text why) {
+        n1.require(hasValue(reply, "a"), EXACTLY_ONCE, Text.of("kv-tests.wrong-reply", "a", why, describe(reply)));
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.7 2B.8 2B.9 2B.10 2B.11", runs = 2)
     void sessionsHaveScopesAndCanBeCopiedAndDropped(KvTrial trial) {
-        ServerUnderTest n1 = trial.serverOnScriptedRaft(new ScopedSessionStore());
-        for (int i = 1; i <= 2; i++) {
-            Text why = Text.of("kv-tests.internal-command-repeats");
-            expectReply(n1, n1.propose(command(APPEND, "0/own", "x")), "x".repeat(i), why);
-        }
-        Text once = Text.of("kv-tests.once-in-each-scope");
-        expectReply(n1, n1.doCommand(1, command(APPEND, "1/k", "a")), "a", once);
-        expectReply(n1, n1.doCommand(1, command(APPEND, "1/k", "a")), "a", once);
-        expectReply(n1, n1.doCommand(1, command(APPEND, "2/k", "b")), "b", Text.of("kv-tests.session-in-each-scope"));
-        expectReply(n1, n1.doCommand(1, command(APPEND, "1/k", "a")), "a", once);
-
-        Text notRecorded = Text.of("kv-tests.not-recorded");
-        expectReply(n1, n1.propose(command(PUT, "1/closed", "yes")), "yes", Text.of("kv-tests.internal-put"));
-        expectReply(n1, n1.doCommand(2, command(APPEND, "1/k", "c")), ScopedSessionStore.CLOSED, notRecorded);
-        expectReply(n1, n1.doCommand(2, command(APPEND, "1/k", "c")), ScopedSessionStore.CLOSED, notRecorded);
-        expectReply(n1, n1.propose(command(DELETE, "1/closed", "")), "", Text.of("kv-tests.internal-delete"));
-        expectReply(n1, n1.doCommand(2, command(APPEND, "1/k", "c")), "ac", notRecorded);
-
-        Text merged = Text.of("kv-tests.merged-session");
-        expectReply(n1, n1.propose(ScopedSessionStore.copySessions(1, 3)), "", Text.of("kv-tests.can-copy-sessions"));
-        expectReply(n1, n1.doCommand(2, command(APPEND, "3/k", "c")), "ac", merged);
-        expectReply(n1, n1.doCommand(5, command(APPEND, "3/k", "d")), "d", merged);
-        expectReply(n1, n1.propose(ScopedSessionStore.copySessions(1, 3)), "", Text.of("kv-tests.can-copy-sessions"));
-        expectReply(n1, n1.doCommand(5, command(APPEND, "3/k", "d")), "d", merged);
-
-        Text dropped = Text.of("kv-tests.drop-one-scope");
-        expectReply(n1, n1.propose(ScopedSessionStore.dropSessions(1)), "", Text.of("kv-tests.can-drop-sessions"));
-        expectReply(n1, n1.doCommand(1, command(APPEND, "1/k", "e")), "ace", dropped);
-        expectReply(n1, n1.doCommand(5, command(APPEND, "3/k", "d")), "d", dropped);
-        expectReply(n1, n1.doCommand(1, command(APPEND, "2/k", "b")), "b", dropped);
-
-        // the reply is the value, so its length passes the numbers at which a varint or a byte rolls over
-        Text whole = Text.of("kv-tests.long-reply");
-        for (int bytes : new int[] {125, 126, 253, 256, 16_384, 65_536}) {
-            KvCommand put = command(PUT, "4/k", "v".repeat(bytes));
-            for (int copy = 0; copy < 2; copy++) {
-                expectReply(n1, n1.doCommand(bytes, put), put.getValue().toStringUtf8(), whole);
-            }
-        }
-    }
-
-    /** Applies the log, and checks the reply to the last command. */
-    private static void expectReply(ServerUnderTest n1, PendingResult<KvReply> pending, String expected, Text why) {
-        n1.awaitReaction();
-        n1.applyNext(Long.MAX_VALUE);
-        n1.require(pending.result().isPresent(), LIVENESS, Text.of("kv-tests.no-reply-when-applied"));
-        KvReply reply = pending.result().get();
-        boolean isRight = hasValue(reply, expected);
-        n1.require(
-                isRight,
-                EXACTLY_ONCE,
-                Text.of("kv-tests.wrong-reply", Requests.abbreviate(expected), why, describe(reply)));
+        trial.runEvents(ServiceStage.SCOPES);
+        trial.runLongReplies();
     }
 
     @Graded(step = "2B", points = 1, rules = "2B.5")
@@ -322,8 +304,7 @@ final class Lab2SessionTests {
         for (KvReply reply : budget.check(
                 Text.of("kv-tests.a-short-command", GET),
                 client -> n1.doCommand(command(GET, WorkBudget.keyOf(client), "")))) {
-            Text why = Text.of("kv-tests.appended-with-duplicate");
-            n1.require(hasValue(reply, "a"), EXACTLY_ONCE, Text.of("kv-tests.wrong-reply", "a", why, describe(reply)));
+            expectOnce(n1, reply, Text.of("kv-tests.appended-with-duplicate"));
         }
         for (Operation operation : List.of(PUT, APPEND, DELETE)) {
             budget.check(
@@ -337,7 +318,8 @@ final class Lab2SessionTests {
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         GraderClient<KvRequest> client = cluster.graderClient(33);
-        for (int i = 1; i <= 1_000; i++) {
+        int count = (int) MANY_COMMANDS.value();
+        for (int i = 1; i <= count; i++) {
             // a key that is deleted again must leave nothing behind
             KvCommand command = switch (i % 4) {
                 case 1 -> command(PUT, "temporary " + i, "x");
@@ -346,15 +328,18 @@ final class Lab2SessionTests {
             };
             call(cluster, client, leader, i, command);
         }
-        KvRequest append = client.request(1_001, command(APPEND, "k", "!"));
+        KvRequest append = client.request(count + 1L, command(APPEND, "k", "!"));
         call(cluster, client, leader, append);
         call(cluster, client, leader, append);
-        expectValue(cluster, leader, "k", "value 1000!", Text.of("kv-tests.duplicate-after-many-commands"));
-        expectEqualCommandTakesEffect(cluster, client, append, "value 1000!");
+        expectValue(cluster, leader, "k", "value " + count + "!", Text.of("kv-tests.duplicate-after-many-commands"));
+        expectEqualCommandTakesEffect(cluster, client, append, "value " + count + "!");
         cluster.awaitAllCaughtUp();
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.dataBytes(node);
-            cluster.require(bytes <= 2_000, SIZE_BUDGET, Text.of("kv-tests.session-too-large", address(node), bytes));
+            cluster.require(
+                    STATE_BYTES.admits("lab2.cost.one-key", bytes),
+                    SIZE_BUDGET,
+                    Text.of("kv-tests.session-too-large", address(node), bytes, STATE_BYTES.value(), count));
         }
     }
 }

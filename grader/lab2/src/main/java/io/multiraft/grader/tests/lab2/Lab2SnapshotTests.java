@@ -8,6 +8,9 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.harness.RaftHarness.address;
+import static io.multiraft.grader.lab2.spec.ServiceLimits.COMPACTIONS_PER_INTERVAL;
+import static io.multiraft.grader.lab2.spec.ServiceLimits.COMPACTIONS_PER_START;
+import static io.multiraft.grader.lab2.spec.ServiceLimits.LOG_RATIO;
 import static io.multiraft.grader.tests.lab2.Requests.awaitAll;
 import static io.multiraft.grader.tests.lab2.Requests.prepare;
 import static io.multiraft.kv.KvCommands.command;
@@ -16,6 +19,7 @@ import static io.multiraft.kv.rpc.Operation.GET;
 import static io.multiraft.kv.rpc.Operation.PUT;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.tests.Graded;
@@ -38,6 +42,9 @@ import java.util.List;
 final class Lab2SnapshotTests {
 
     private static final ServiceOptions SHORT_LOG = ServiceOptions.DEFAULT.withCompactAfterBytes(1_000);
+
+    /** With five short keys and one client. */
+    private static final Limit STATE_BYTES = new Limit("2B.5", 3_000);
 
     @Graded(step = "2C", points = 3, rules = "2C.1", runs = 10)
     void aRestartLosesNoCommandAndRepeatsNone(KvTrial trial) {
@@ -107,7 +114,8 @@ final class Lab2SnapshotTests {
                 cluster.rejoin(currentLeader);
             }
             cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
-            reader.expectValue("k", "aa", EXACTLY_ONCE, Text.of("kv-tests.duplicate-after-snapshot"));
+            Text why = Text.of("kv-tests.duplicate-after-snapshot").breaking(round == 0 ? "2C.6" : "2C.1", "2C.5");
+            reader.expectValue("k", "aa", EXACTLY_ONCE, why);
         }
     }
 
@@ -124,7 +132,10 @@ final class Lab2SnapshotTests {
         }
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.dataBytes(node);
-            cluster.require(bytes <= 3_000, SIZE_BUDGET, Text.of("kv-tests.state-too-large", address(node), bytes));
+            cluster.require(
+                    STATE_BYTES.admits("lab2.cost.five-keys", bytes),
+                    SIZE_BUDGET,
+                    Text.of("kv-tests.state-too-large", address(node), bytes, STATE_BYTES.value()));
         }
     }
 
@@ -136,26 +147,37 @@ final class Lab2SnapshotTests {
         for (int i = 0; i < 200; i++) {
             client.put("k" + i % 5, "value " + i);
         }
+        long allowedAtStart = 3 * COMPACTIONS_PER_START.value();
         cluster.require(
-                cluster.compactions() <= 6,
+                COMPACTIONS_PER_START.admits("lab2.cost.compactions", cluster.compactions(), allowedAtStart),
                 RPC_BUDGET,
-                Text.of("kv-tests.compacted-below-limit", longLog.compactAfterBytes(), cluster.compactions()));
+                Text.of(
+                        "kv-tests.compacted-below-limit",
+                        longLog.compactAfterBytes(),
+                        cluster.compactions(),
+                        allowedAtStart));
         for (int i = 0; i < 200; i++) {
             client.put("k" + i % 5, "x".repeat(2_000) + i);
         }
         cluster.awaitAllCaughtUp();
         int compactions = cluster.compactions();
         cluster.require(compactions >= 3, SIZE_BUDGET, Text.of("kv-tests.too-few-compactions", compactions));
-        cluster.require(compactions <= 120, RPC_BUDGET, Text.of("kv-tests.too-many-compactions", compactions));
+        long allowed = 3 * 10 * COMPACTIONS_PER_INTERVAL.value(); // three servers have applied the limit ten times
+        cluster.require(
+                COMPACTIONS_PER_INTERVAL.admits("lab2.cost.compactions", compactions, allowed),
+                RPC_BUDGET,
+                Text.of("kv-tests.too-many-compactions", compactions, allowed));
         expectShortLogs(cluster, longLog);
     }
 
     private static void expectShortLogs(KvCluster cluster, ServiceOptions options) {
-        long limit = 8 * options.compactAfterBytes();
+        long limit = LOG_RATIO.value() * options.compactAfterBytes();
         for (int node = 1; node <= 3; node++) {
             long bytes = cluster.raftStateBytes(node);
             cluster.require(
-                    bytes <= limit, SIZE_BUDGET, Text.of("kv-tests.log-too-large", limit, address(node), bytes));
+                    LOG_RATIO.admits("lab2.cost.log", bytes, limit),
+                    SIZE_BUDGET,
+                    Text.of("kv-tests.log-too-large", limit, address(node), bytes));
         }
     }
 
@@ -216,7 +238,10 @@ final class Lab2SnapshotTests {
         cluster.awaitAllCaughtUp();
         List<ByteString> storedKeys = cluster.dataKeys(cluster.awaitLeader());
         ByteString value = ByteString.copyFromUtf8("a client's value");
-        storedKeys.forEach(key -> client.execute(command(PUT, key, value)));
+        for (ByteString key : storedKeys) {
+            client.execute(command(PUT, key, value));
+            expectOwnValue(cluster, reader, key, value);
+        }
         Text why = Text.of("kv-tests.keys-look-internal");
         if (!storedKeys.contains(ByteString.copyFromUtf8("k"))) {
             reader.expectValue("k", "aa", LINEARIZABILITY, why);
@@ -229,13 +254,16 @@ final class Lab2SnapshotTests {
         String before = reader.get("k").orElse("");
         cluster.call(graderClient, cluster.awaitLeader(), append, Duration.ofSeconds(3));
         reader.expectValue("k", before, EXACTLY_ONCE, Text.of("kv-tests.duplicate-after-restart", why));
-        for (ByteString key : storedKeys) {
-            KvResult found = reader.execute(command(GET, key, ByteString.EMPTY));
-            cluster.require(
-                    found.equals(new KvResult.Found(value)),
-                    LINEARIZABILITY,
-                    Text.of("kv-tests.internal-key-read", value.toStringUtf8(), why, ResultText.of(found)));
-        }
+        storedKeys.forEach(key -> expectOwnValue(cluster, reader, key, value));
+    }
+
+    private static void expectOwnValue(KvCluster cluster, StoreClient reader, ByteString key, ByteString value) {
+        KvResult found = reader.execute(command(GET, key, ByteString.EMPTY));
+        Text why = Text.of("kv-tests.keys-look-internal");
+        cluster.require(
+                found.equals(new KvResult.Found(value)),
+                LINEARIZABILITY,
+                Text.of("kv-tests.internal-key-read", value.toStringUtf8(), why, ResultText.of(found)));
     }
 
     @Graded(step = "2C", points = 1, rules = "2C.7", runs = 10)
@@ -248,12 +276,7 @@ final class Lab2SnapshotTests {
         client.put("k", "0");
         int oldLeader = cluster.awaitLeader();
         cluster.isolate(oldLeader);
-        GraderClient<KvRequest> graderClient = cluster.graderClient(43);
-        List<KvReply> replies = new ArrayList<>();
-        for (int i = 1; i <= 3; i++) {
-            graderClient.send(
-                    cluster.address(oldLeader), graderClient.request(i, command(APPEND, "k", "lost")), replies::add);
-        }
+        List<KvReply> replies = Requests.sendThreeAppends(cluster, cluster.graderClient(43), oldLeader);
         cluster.awaitLeader();
         fillLog(cluster, client, oldLeader);
         cluster.rejoin(oldLeader);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab2;
 
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.tests.PendingResult;
 import io.multiraft.grader.tests.ServerUnderTest;
@@ -18,7 +19,7 @@ final class WorkBudget {
     static final int CLIENTS = 1_100;
 
     private static final int REQUESTS = 20;
-    private static final long MAX_BYTES_PER_REQUEST = 4_000;
+    private static final Limit BYTES_PER_REQUEST = new Limit("2B.5", 4_000);
 
     private final ServerUnderTest n1;
 
@@ -26,9 +27,9 @@ final class WorkBudget {
     WorkBudget(ServerUnderTest n1) {
         this.n1 = n1;
         for (int client = 0; client < CLIENTS; client++) {
-            sendFirstCommand(client);
+            PendingResult<KvReply> pending = sendFirstCommand(client);
             if (client % 100 == 99) {
-                applyAll();
+                Requests.complete(n1, pending);
             }
         }
     }
@@ -41,27 +42,18 @@ final class WorkBudget {
         return n1.doFirstCommandOf(CLIENTS + client, KvCommands.command(Operation.APPEND, keyOf(client), "a"));
     }
 
-    private void applyAll() {
-        n1.awaitReaction();
-        n1.confirmLeadership();
-        n1.applyNext(CLIENTS);
-    }
-
     /** Sends requests that concern clients from all over the state, and returns their replies. */
     List<KvReply> check(Text kind, IntFunction<PendingResult<KvReply>> sendFor) {
         long before = n1.bytesAccessed();
         List<KvReply> replies = new ArrayList<>();
         for (int i = 0; i < REQUESTS; i++) {
-            PendingResult<KvReply> pending = sendFor.apply(i * CLIENTS / REQUESTS);
-            applyAll();
-            n1.require(pending.isDone(), Property.LIVENESS, Text.of("kv-tests.no-reply-when-applied"));
-            replies.add(pending.result().orElseThrow());
+            replies.add(Requests.complete(n1, sendFor.apply(i * CLIENTS / REQUESTS)));
         }
         long bytes = (n1.bytesAccessed() - before) / REQUESTS;
         n1.require(
-                bytes <= MAX_BYTES_PER_REQUEST,
+                BYTES_PER_REQUEST.admits("lab2.cost.work", bytes),
                 Property.SIZE_BUDGET,
-                Text.of("kv-tests.too-much-work", CLIENTS, kind, MAX_BYTES_PER_REQUEST, bytes));
+                Text.of("kv-tests.too-much-work", CLIENTS, kind, BYTES_PER_REQUEST.value(), bytes));
         return replies;
     }
 }

@@ -10,8 +10,9 @@ import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.spec.GroupSize;
 import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ClientModelTest;
-import io.multiraft.grader.lab2.spec.ClientPartitionTest;
 import io.multiraft.grader.lab2.spec.ClientStepGenerator;
+import io.multiraft.grader.lab2.spec.RepeatedReplyTest;
+import io.multiraft.grader.lab2.spec.TestedClient;
 import io.multiraft.grader.lab4.campaign.ShardDimensions;
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
 import io.multiraft.grader.load.Implementations;
@@ -190,11 +191,11 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return of(ShardTestProfile.AVAILABILITY, input.situation(), input.steps(), implementations, seed);
     }
 
-    /** Each {@link ClientPartitionTest}, for a client of lab 4 whose only group has all keys. */
+    /** Each partition of a {@link RepeatedReplyTest}, for a client of lab 4 whose only group has all keys. */
     public static List<RandomSteps<?>> partitionsForClient(ShardClientFactory factory, long seed) {
-        return ClientPartitionTest.all(
+        return RepeatedReplyTest.ofPartitions(
+                TestedClient.OF_LAB_4,
                 (servers, options) -> factory.create(new FixedConfigClient(servers), options),
-                List.of(ClientPartitionTest.OldLeader.values()),
                 seed);
     }
 

@@ -4,7 +4,7 @@ package io.multiraft.grader.lab4.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.lab2.spec.RepeatedReplyTest;
-import io.multiraft.grader.lab2.spec.SlowReplyTest;
+import io.multiraft.grader.lab2.spec.TestedClient;
 import io.multiraft.grader.spec.RandomSteps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,8 @@ class RepeatedRepliesTest {
 
     @Test
     void bothClientsWaitForASlowReply() {
-        assertAllPass(List.of(SlowReplyTest.of(PairTable.REFERENCE.kvClient(), 1)));
+        assertAllPass(
+                List.of(RepeatedReplyTest.ofSlowServers(TestedClient.OF_LAB_2, PairTable.REFERENCE.kvClient(), 1)));
         assertAllPass(RepeatedShardReplies.ofSlowGroup(PairTable.REFERENCE.shardClient(), 1));
     }
 
