@@ -48,6 +48,7 @@ final class ServiceStepGenerator {
     }
 
     private static final int MAX_STEPS = 30;
+    private static final int ALL_ENTRIES = 100;
 
     /** How long nothing happens, in milliseconds. */
     private static final List<Long> WAITS = List.of(5L, 500L, 1_900L, 2_050L, 3_100L);
@@ -69,13 +70,19 @@ final class ServiceStepGenerator {
     /** Id of the random stream of this class, see {@link SimRandom#of}. */
     private static final long RANDOM_STREAM = 0x4C4F4E47;
 
-    private ServiceStepGenerator() {}
+    /** The values of one step. Each step has a stream of its own, so a seed keeps its steps if one kind of step changes. */
+    private final SimRandom random;
+
+    ServiceStepGenerator(Draw draw) {
+        this.random = SimRandom.of(draw.selector(), draw.choice(), draw.amount());
+    }
 
     static List<ServiceStep> drawSteps(ServiceTestProfile profile, Situation situation, long seed) {
         List<Kind> kinds = profile.kinds().stream()
                 .filter(kind -> kind != Kind.CHANGE_SCOPE || situation.get(KvDimensions.SCOPES))
                 .toList();
-        List<ServiceStep> steps = Draw.steps(kinds, MAX_STEPS, seed, (kind, draw) -> toStep(profile, kind, draw));
+        List<ServiceStep> steps =
+                Draw.steps(kinds, MAX_STEPS, seed, (kind, draw) -> new ServiceStepGenerator(draw).step(profile, kind));
         SimRandom random = SimRandom.of(seed, RANDOM_STREAM);
         if (situation.get(KvDimensions.LONG_RUN)) {
             // the following steps take the indices and the number of sessions past 128 or 256
@@ -89,46 +96,65 @@ final class ServiceStepGenerator {
         return steps;
     }
 
-    private static ServiceStep toStep(ServiceTestProfile profile, Kind kind, Draw draw) {
-        int choice = draw.choice();
-        int amount = draw.amount();
-        Pick member = new Pick(draw.selector());
-        Pick client = new Pick(draw.selector() / 2);
-        Pick byChoice = new Pick(choice);
-        Receiver receiver = new Receiver(draw.selector() % 10 < 7, member);
+    private ServiceStep step(ServiceTestProfile profile, Kind kind) {
         return switch (kind) {
             case COMMAND -> {
-                long increment = profile.hasDuplicates() && amount % 7 == 0 ? byChoice.from(LARGE_INCREMENTS) : 1;
-                yield new Command(receiver, client, increment, write(draw), choice % 8 == 0 ? 2 : 0);
+                boolean skipsNumbers = profile.hasDuplicates() && oneIn(7);
+                long increment = skipsNumbers ? pick().from(LARGE_INCREMENTS) : 1;
+                int followUps = oneIn(8) ? 2 : 0;
+                yield new Command(receiver(), /* client= */ pick(), increment, write(), followUps);
             }
-            case DUPLICATE -> new Repeat(receiver, client, 0);
-            case OLDER_COMMAND -> new Repeat(receiver, client, 1 + choice % 2);
-            case INTERNAL_COMMAND -> new InternalCommand(receiver, write(draw));
-            case CHANGE_SCOPE ->
-                new ChangeScope(
-                        receiver, byChoice.from(List.of(Change.values())), new Pick(amount), new Pick(amount / 3));
-            case READ -> new Read(receiver, client, new ServiceStep.Key(byChoice, amount % 10 == 0));
-            case COMMIT -> new Commit(1 + choice % 4, amount % 3 == 0 ? amount / 3 % 3 : 100);
-            case APPLY -> new Apply(member, choice % 3 == 0 ? 1 : 100);
-            case ELECT -> new Elect(member.onlyIf(draw.selector() % 5 != 0));
-            case DEPOSE -> new Depose(member);
+            case DUPLICATE -> new Repeat(receiver(), /* client= */ pick(), /* back= */ 0);
+            case OLDER_COMMAND -> new Repeat(receiver(), /* client= */ pick(), /* back= */ random.nextInt(1, 3));
+            case INTERNAL_COMMAND -> new InternalCommand(receiver(), write());
+            case CHANGE_SCOPE -> {
+                Change change = pick().from(List.of(Change.values()));
+                yield new ChangeScope(receiver(), change, /* scope= */ pick(), /* target= */ pick());
+            }
+            case READ -> new Read(receiver(), /* client= */ pick(), key(/* isTooLong= */ oneIn(10)));
+            case COMMIT -> {
+                int entriesToCommit = random.nextInt(1, 5);
+                int entriesToApply = oneIn(3) ? random.nextInt(3) : ALL_ENTRIES;
+                yield new Commit(entriesToCommit, entriesToApply);
+            }
+            case APPLY -> new Apply(/* member= */ pick(), /* entries= */ oneIn(3) ? 1 : ALL_ENTRIES);
+            case ELECT -> {
+                boolean hasService = !oneIn(5);
+                yield new Elect(pick().onlyIf(hasService));
+            }
+            case DEPOSE -> new Depose(/* member= */ pick());
             case CONFIRM_READS -> new ConfirmReads();
-            case RESTART -> new Restart(member, choice % 2 == 0, amount);
-            case INSTALL_SNAPSHOT -> new InstallSnapshot(member, choice % 3 == 0);
-            case WAIT -> new Wait(byChoice.from(WAITS));
+            case RESTART ->
+                new Restart(
+                        /* member= */ pick(), /* isFlushed= */ oneIn(2), /* survivalPermille= */ random.nextInt(1_000));
+            case INSTALL_SNAPSHOT -> new InstallSnapshot(/* member= */ pick(), /* reusesEarlierSnapshot= */ oneIn(3));
+            case WAIT -> new Wait(pick().from(WAITS));
         };
     }
 
-    static Write write(Draw draw) {
-        Pick key = new Pick(draw.choice());
-        int special = draw.amount() % 40;
-        if (special < LONG_VALUES.size()) {
-            Operation operation = draw.selector() % 2 == 0 ? Operation.PUT : Operation.APPEND;
-            return new Write(operation, new ServiceStep.Key(key, false), LONG_VALUES.get(special));
+    Write write() {
+        boolean hasLongValue = oneIn(7);
+        if (hasLongValue) {
+            Operation operation = oneIn(2) ? Operation.PUT : Operation.APPEND;
+            return new Write(operation, key(/* isTooLong= */ false), pick().from(LONG_VALUES));
         }
-        return new Write(
-                new Pick(draw.choice() / 10).from(OPERATIONS),
-                new ServiceStep.Key(key, special < LONG_VALUES.size() + 2),
-                draw.amount() % 6 == 5 ? Value.EMPTY : Value.UNIQUE);
+        Value value = oneIn(6) ? Value.EMPTY : Value.UNIQUE;
+        return new Write(pick().from(OPERATIONS), key(/* isTooLong= */ oneIn(17)), value);
+    }
+
+    private Receiver receiver() {
+        return new Receiver(/* prefersLeader= */ random.chancePermille(700), /* member= */ pick());
+    }
+
+    private ServiceStep.Key key(boolean isTooLong) {
+        return new ServiceStep.Key(pick(), isTooLong);
+    }
+
+    private Pick pick() {
+        return new Pick(Draw.number(random));
+    }
+
+    private boolean oneIn(int times) {
+        return random.nextInt(times) == 0;
     }
 }

@@ -46,7 +46,7 @@ public final class StoreInputs {
     /** The random steps that belong to {@code seed}. */
     public static RandomSteps<?> random(KvStoreFactory factory, long seed) {
         List<StoreStep> commands = Draw.steps(List.of(true, true, false), MAX_RANDOM_STEPS, seed, (isWrite, draw) -> {
-            Write write = ServiceStepGenerator.write(draw);
+            Write write = new ServiceStepGenerator(draw).write();
             return new StoreStep.ExecuteDrawn(isWrite ? write : new Write(Operation.GET, write.key(), write.value()));
         });
         return new RandomSteps<>(
