@@ -77,7 +77,7 @@ public final class ChangeOracle implements Observer {
         }
     }
 
-    /** The oracles that know the meaning of the data get to judge the event first. */
+    /** Reports a difference at the end of its event, after the oracles that know the meaning of the data have judged it. */
     @Override
     public void afterDurabilityBarrier(SimNode node) {
         if (violation.isPresent()) {

@@ -33,7 +33,7 @@ public final class ReadChecker implements Observer {
     private final Simulation simulation;
     private final List<Address> servers;
 
-    /** Without duplicates, because a server can make a client repeat a request. */
+    /** The reads that have got a result. Each counts once, because a server can make a client repeat a request. */
     private final Set<KvRequest> answeredReads = new HashSet<>();
 
     private long writeRequests;
@@ -90,7 +90,7 @@ public final class ReadChecker implements Observer {
         return String.format(Locale.ROOT, "%.3f", micros / 1e6);
     }
 
-    /** Any server counts, because a read that goes through the log may be committed by a later leader. */
+    /** Whether a majority has confirmed some server since then. A later leader may commit a read that goes through the log. */
     private boolean isConfirmedSince(long micros) {
         for (Address server : servers) {
             long peers = confirmations.row(server).values().stream()

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 public final class ChangeRecorder {
     private final Consumer<NodeEffect> report;
 
-    /** If the application keeps its state and writes to it between two entries, the write counts for the next entry. */
+    /** The writes of the current entry. A write between two entries counts for the next one. */
     private final List<WriteBatch.Operation> writes = new ArrayList<>();
 
     private final Map<EntryChanges.SessionKey, Optional<ByteString>> sessions = new LinkedHashMap<>();
@@ -104,7 +104,7 @@ public final class ChangeRecorder {
         return recording;
     }
 
-    /** The reader of most services is their state, so code can cast it, and write outside the log. */
+    /** Wraps a reader that is also a {@link State}, so that writes are recorded even if the code casts it. */
     private StateReader observeCasts(StateReader reader) {
         return reader instanceof State writable ? recordingOf(writable) : reader;
     }

@@ -306,7 +306,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         }
     }
 
-    /** The judge ends this if the client misses its deadline. */
+    /** Repeats {@code traffic} until the current command has a result, or the judge finds that it is overdue. */
     private void repeatUntilResult(List<ClientStep> traffic) {
         judge.pendingCommand()
                 .ifPresent(command -> Cases.repeat(
@@ -317,7 +317,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                         rounds -> command.result().isEmpty()));
     }
 
-    /** The judge ends this if the client is idle for too long. */
+    /** Waits for so many attempts of {@code command}, unless the judge finds that the client is idle for too long. */
     private void awaitAttempts(ClientCommand command, int count) {
         while (command.attempts().size() < count
                 && command.result().isEmpty()
@@ -331,7 +331,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         advanceAndCheck(MILLI);
     }
 
-    /** The transcript leaves out the details, unless the client fails meanwhile. */
+    /** Lets the client execute so many commands. They are one event in the transcript, unless the client fails meanwhile. */
     private void submitMany(int count) {
         cluster.recover();
         int start = sentences().size();
@@ -371,7 +371,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         }
     }
 
-    /** The judge ends this if the client misses its deadline, or sends the command again after it. */
+    /** Answers each attempt with {@code error}. If the command ends, waits for an attempt that a forgotten pause would cause. */
     private void repeatError(ClientCommand command, ClientStep.Reply error) {
         while (command.result().isEmpty()) {
             if (command.attempts().size() > MAX_REPEATED_ERRORS) {
@@ -385,7 +385,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         advanceAndCheck(cluster.maxPauseMicros() + MILLI);
     }
 
-    /** What else the client does with the error belongs to a later task, even if it is wrong. */
+    /** Checks only that the client does not take {@code error} for a result. The rest belongs to a later task. */
     private void replyWithUnhandled(ErrorCode error) {
         if (requests.isEmpty()) {
             return;

@@ -16,6 +16,7 @@ import io.multiraft.grader.lab2.spec.ServiceStep.InternalCommand;
 import io.multiraft.grader.lab2.spec.ServiceStep.Read;
 import io.multiraft.grader.lab2.spec.ServiceStep.Receiver;
 import io.multiraft.grader.lab2.spec.ServiceStep.Repeat;
+import io.multiraft.grader.lab2.spec.ServiceStep.Restart;
 import io.multiraft.grader.lab2.spec.ServiceStep.Traffic;
 import io.multiraft.grader.lab2.spec.ServiceStep.Value;
 import io.multiraft.grader.lab2.spec.ServiceStep.Wait;
@@ -57,6 +58,7 @@ public final class ServiceCases {
     private static final ServiceStep APPEND = command(CLIENT, Operation.APPEND, Value.UNIQUE);
     private static final ServiceStep DELETE = command(CLIENT, Operation.DELETE, Value.EMPTY);
     private static final ServiceStep PUT = command(CLIENT, Operation.PUT, Value.UNIQUE);
+    private static final ServiceStep FILL = command(CLIENT, Operation.PUT, Value.AT_LIMIT);
     private static final ServiceStep OTHER_PUT = command(OTHER_CLIENT, Operation.PUT, Value.UNIQUE);
     private static final ServiceStep REJECTED = command(OTHER_CLIENT, Operation.PUT, Value.ABOVE_RAFT_LIMIT);
     private static final ServiceStep DUPLICATE = new Repeat(LEADER, CLIENT, /* back= */ 0);
@@ -72,6 +74,8 @@ public final class ServiceCases {
     private static final ServiceStep TIMEOUT = new Wait(6_100);
     private static final ServiceStep ELECT_N1 = new Elect(Optional.of(N1));
     private static final ServiceStep ELECT_N2 = new Elect(Optional.of(N2));
+    private static final ServiceStep RESTART = new Restart(N1, /* isFlushed= */ true, /* survivalPermille= */ 0);
+    private static final ServiceStep N2_APPLIES = new Apply(N2, ALL_ENTRIES);
     private static final ServiceStep BY_LOG = new Apply(N1, ALL_ENTRIES);
     private static final ServiceStep BY_SNAPSHOT = new InstallSnapshot(N1, /* reusesEarlierSnapshot= */ false);
     private static final List<ServiceStep> FINISH = List.of(COMMIT, CONFIRM);
@@ -102,10 +106,22 @@ public final class ServiceCases {
                         new InternalCommand(AT_N2, append),
                         command(CLIENT, Operation.APPEND, Value.ABOVE_RAFT_LIMIT));
             case PENDING -> List.of(APPEND, new Wait(1_500), INTERNAL, new Wait(1_600), TIMEOUT);
-            case EXECUTION -> List.of(APPEND, INTERNAL, TIMEOUT, new Commit(2, 2), new Apply(N2, 2));
+            case EXECUTION -> List.of(INTERNAL, APPEND, TIMEOUT, COMMIT, N2_APPLIES);
+            case OUTCOMES -> List.of(APPEND, ELECT_N2, OTHER_PUT, COMMIT, BY_LOG);
+            case DUPLICATES ->
+                Cases.concat(eachCommitted(List.of(APPEND, DUPLICATE, APPEND, OLDER)), List.of(N2_APPLIES));
             case SCOPES -> sessionsAreCopiedAndDropped();
+            case RESTARTS ->
+                Cases.concat(
+                        List.of(APPEND, COMMIT, new Restart(N1, /* isFlushed= */ false, /* survivalPermille= */ 1_000)),
+                        List.of(BY_LOG, ELECT_N1, DUPLICATE, DELETE, COMMIT, RESTART));
+            case COMPACTION -> List.of(FILL, FILL, COMMIT, RESTART);
+            case SNAPSHOTS ->
+                Cases.concat(
+                        List.of(APPEND, DUPLICATE, COMMIT, N2_APPLIES),
+                        List.of(APPEND, COMMIT, OTHER_PUT, new InstallSnapshot(N2, /* reusesEarlierSnapshot= */ false)),
+                        List.of(DUPLICATE, COMMIT, N2_APPLIES));
             case READS -> readsWaitForTheirIndex();
-            default -> throw new IllegalArgumentException("no case for " + stage);
         };
     }
 
@@ -123,8 +139,7 @@ public final class ServiceCases {
 
     /** A Get that goes through the log has a reply that is as long as the value. */
     static List<ServiceStep> theLongestReplyIsRepeated() {
-        ServiceStep fill = command(CLIENT, Operation.PUT, Value.AT_LIMIT);
-        return eachCommitted(List.of(fill, command(CLIENT, Operation.GET, Value.EMPTY), DUPLICATE));
+        return eachCommitted(List.of(FILL, command(CLIENT, Operation.GET, Value.EMPTY), DUPLICATE));
     }
 
     private static List<ServiceStep> eachCommitted(List<ServiceStep> requests) {
@@ -211,9 +226,8 @@ public final class ServiceCases {
     /** n1 gets the same request as the leader of two terms. In between, n2 has changed the right answer. */
     private static List<List<ServiceStep>> aRequestIsRepeatedInALaterTerm(
             List<ServiceStep> requests, ServiceStep catchUp) {
-        ServiceStep fill = command(CLIENT, Operation.PUT, Value.AT_LIMIT);
         List<List<ServiceStep>> changes = List.of(
-                List.of(DELETE, APPEND), List.of(APPEND, DELETE), List.of(fill, OTHER_PUT), List.of(OTHER_PUT, fill));
+                List.of(DELETE, APPEND), List.of(APPEND, DELETE), List.of(FILL, OTHER_PUT), List.of(OTHER_PUT, FILL));
         List<List<ServiceStep>> cases = new ArrayList<>();
         for (ServiceStep request : requests) {
             for (List<ServiceStep> change : changes) {

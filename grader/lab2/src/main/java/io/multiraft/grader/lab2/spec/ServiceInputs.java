@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab2.campaign.KvDimensions;
+import io.multiraft.grader.lab2.campaign.KvDimensions.LogSize;
 import io.multiraft.grader.lab2.spec.ServiceModelTest.Checks;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.spec.RandomSteps;
@@ -45,8 +46,10 @@ public final class ServiceInputs {
 
     /** The case that goes through the rules of the task that leads to {@code stage}. Nothing happens after its last step. */
     public static RandomSteps<?> ofTask(ServiceStage stage, Implementations code, long seed) {
-        Situation situation = ServiceCases.SITUATION.with(KvDimensions.SCOPES, stage == ServiceStage.SCOPES);
-        return withStates(stage.profile(), situation, ServiceCases.ofTask(stage), code, seed);
+        Situation situation = stage.restrict(ServiceCases.SITUATION
+                .with(KvDimensions.SCOPES, stage == ServiceStage.SCOPES)
+                .with(KvDimensions.LOG, stage == ServiceStage.COMPACTION ? LogSize.SHORT : LogSize.UNLIMITED));
+        return withStates(stage, situation, ServiceCases.ofTask(stage), code, seed);
     }
 
     /** Cases in which a session stores a reply with a length at which a varint or a byte rolls over. */
@@ -54,14 +57,17 @@ public final class ServiceInputs {
         return Stream.of(125, 126, 253, 256, 16_384, 65_536)
                 .map(bytes -> ServiceCases.SITUATION.with(KvDimensions.VALUE_BYTES, bytes))
                 .<RandomSteps<?>>map(situation -> withStates(
-                        ServiceTestProfile.SESSIONS, situation, ServiceCases.theLongestReplyIsRepeated(), code, seed))
+                        ServiceStage.SCOPES, situation, ServiceCases.theLongestReplyIsRepeated(), code, seed))
                 .toList();
     }
 
     private static RandomSteps<?> withStates(
-            ServiceTestProfile profile, Situation situation, List<ServiceStep> steps, Implementations code, long seed) {
+            ServiceStage stage, Situation situation, List<ServiceStep> steps, Implementations code, long seed) {
+        // the stages of step 2A tolerate gaps and add waits, which a test with points must not do
+        Optional<ServiceStage> restriction =
+                Optional.of(stage).filter(each -> each.profile() != ServiceTestProfile.OPERATIONS);
         return new RandomSteps<>(
-                steps, () -> new ServiceModelTest(profile, Optional.empty(), situation, Checks.STATES, code, seed));
+                steps, () -> new ServiceModelTest(stage.profile(), restriction, situation, Checks.STATES, code, seed));
     }
 
     /** The cases and some random inputs, restricted to what the service can handle at {@code stage}. */

@@ -130,7 +130,8 @@ final class Lab2ClientTests {
 
     @Graded(step = "2B", points = 1, rules = "2B.14", runs = 2)
     void aClientSendsOneCommandAtATimeInOrder(KvTrial trial) {
-        List<ClientStep> steps = Cases.concat(repeated(3, EXECUTE), repeated(3, FIRST_ATTEMPT, REACTION, OK));
+        List<ClientStep> commands = List.of(new ClientStep.Execute(/* followUps= */ 1), EXECUTE, EXECUTE);
+        List<ClientStep> steps = Cases.concat(commands, repeated(4, FIRST_ATTEMPT, REACTION, OK));
         trial.runClientSteps(RESULTS, /* servers= */ 3, OPTIONS, steps);
     }
 

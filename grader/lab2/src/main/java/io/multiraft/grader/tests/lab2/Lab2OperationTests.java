@@ -20,6 +20,7 @@ import static io.multiraft.kv.rpc.Operation.PUT;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.lab2.campaign.GraderClient;
+import io.multiraft.grader.lab2.spec.ServiceStage;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;
@@ -274,6 +275,8 @@ final class Lab2OperationTests {
 
     @Graded(step = "2A", points = 2, rules = "2A.2 2A.5", runs = 20)
     void aDeposedLeaderRepliesToPendingRequestsSoonAndWithAnError(KvTrial trial) {
+        trial.runEvents(ServiceStage.OUTCOMES);
+
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.nonRetryingClient();
         int oldLeader = cluster.awaitLeader();

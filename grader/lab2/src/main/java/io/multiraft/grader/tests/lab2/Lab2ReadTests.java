@@ -69,7 +69,6 @@ final class Lab2ReadTests {
 
     private static final Text CURRENT_TERM_RULE = Text.of("kv-tests.rule-commit-own-term");
 
-    private static final Text ONE_NO_OP_RULE = Text.of("kv-tests.rule-one-no-op");
     private static final Text CONFIRMING_REQUEST = Text.of("kv-tests.confirming-request");
 
     // ---- ReadIndex in Raft ----------------------------------------------------------------------------------------
@@ -118,10 +117,13 @@ final class Lab2ReadTests {
         return read;
     }
 
-    private static void expectAtMostOneNoOpPerTerm(RaftNodeUnderTest n1, Text rule) {
+    /** {@code earlier} are the no-ops up to the first commit in the term, after which rule 2D.1 cannot explain another. */
+    private static void expectAtMostOneNoOpPerTerm(RaftNodeUnderTest n1, Map<Long, ?> earlier) {
+        Text rule = Text.of("kv-tests.rule-one-no-op");
+        Text broken = n1.noOpsByTerm().equals(earlier) ? rule.breaking("2D.1") : rule.breaking("2D.6", "2D.1");
         n1.noOpsByTerm()
                 .forEach((term, count) -> n1.requireEfficiency(
-                        count <= 1, SIZE_BUDGET, rule, Text.of("kv-tests.too-many-no-ops", term, count)));
+                        count <= 1, SIZE_BUDGET, broken, Text.of("kv-tests.too-many-no-ops", term, count)));
     }
 
     private static boolean isReady(PendingResult<ReadIndex> read) {
@@ -237,7 +239,7 @@ final class Lab2ReadTests {
                 isReady(read) || hasSteppedDown(n1, read),
                 LIVENESS,
                 LEADERSHIP_RULE,
-                Text.of("kv-tests.no-read-index-in-new-term", read.text()));
+                Text.of("kv-tests.no-read-index-in-new-term", read.text()).breaking("2D.3"));
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.1", runs = 3)
@@ -271,7 +273,8 @@ final class Lab2ReadTests {
                 isReady(read),
                 LIVENESS,
                 Text.sentences(CURRENT_TERM_RULE, LEADERSHIP_RULE),
-                Text.of("kv-tests.no-read-index-in-new-term", read.text()));
+                Text.of("kv-tests.no-read-index-in-new-term", read.text())
+                        .breaking(n1.lastApplied() > log.length ? "2D.3" : "2D.1"));
         n1.require(
                 index(read) >= 2,
                 LINEARIZABILITY,
@@ -282,9 +285,10 @@ final class Lab2ReadTests {
                 LIVENESS,
                 Text.sentences(CURRENT_TERM_RULE, Text.of("kv-tests.append-no-op")),
                 Text.of("kv-tests.read-index-not-applied", index(read), n1.lastApplied()));
+        var noOpsBefore = Map.copyOf(n1.noOpsByTerm());
         startRead(n1);
         respond(n1, followers);
-        expectAtMostOneNoOpPerTerm(n1, ONE_NO_OP_RULE);
+        expectAtMostOneNoOpPerTerm(n1, noOpsBefore);
     }
 
     @Graded(step = "2D", points = 1, rules = "2D.4", runs = 2)
@@ -327,9 +331,7 @@ final class Lab2ReadTests {
 
         var noOpsBefore = Map.copyOf(n1.noOpsByTerm());
         List<PendingResult<ReadIndex>> waiting = List.of(startRead(n1), startRead(n1));
-        // a leader that has committed an entry of its term cannot believe that rule 2D.1 demands another one
-        boolean appendsForEachRead = !n1.noOpsByTerm().equals(noOpsBefore);
-        expectAtMostOneNoOpPerTerm(n1, appendsForEachRead ? ONE_NO_OP_RULE.breaking("2D.6", "2D.1") : ONE_NO_OP_RULE);
+        expectAtMostOneNoOpPerTerm(n1, noOpsBefore);
         n1.receive(peer(N4).inTerm(term + 1).heartbeat());
         n1.run(REACTION_TIME);
         for (PendingResult<ReadIndex> read : waiting) {
@@ -350,7 +352,7 @@ final class Lab2ReadTests {
         single.require(
                 isReady(read),
                 LIVENESS,
-                Text.of("kv-tests.rule-single-server-majority"),
+                Text.of("kv-tests.rule-single-server-majority").breaking(single.lastApplied() > 0 ? "2D.3" : "2D.1"),
                 Text.of("kv-tests.single-server-returned", read.text()));
     }
 

@@ -85,6 +85,8 @@ final class Lab2SessionTests {
 
     @Graded(step = "2B", points = 2, rules = "2B.1 2B.3", runs = 5)
     void aDuplicateCommandGetsTheSameReplyAndIsNotExecutedAgain(KvTrial trial) {
+        trial.runEvents(ServiceStage.DUPLICATES);
+
         KvCluster cluster = trial.cluster(3);
         int leader = cluster.awaitLeader();
         GraderClient<KvRequest> client = cluster.graderClient(21);

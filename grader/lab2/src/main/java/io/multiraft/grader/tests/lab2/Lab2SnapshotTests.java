@@ -22,6 +22,7 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.harness.ResultText;
 import io.multiraft.grader.lab2.campaign.GraderClient;
+import io.multiraft.grader.lab2.spec.ServiceStage;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.KvCluster;
 import io.multiraft.grader.tests.KvTrial;
@@ -48,6 +49,8 @@ final class Lab2SnapshotTests {
 
     @Graded(step = "2C", points = 3, rules = "2C.1", runs = 10)
     void aRestartLosesNoCommandAndRepeatsNone(KvTrial trial) {
+        trial.runEvents(ServiceStage.RESTARTS);
+
         KvCluster cluster = trial.cluster(3);
         StoreClient client = cluster.client();
         StoreClient reader = cluster.retryingClient();
@@ -141,6 +144,8 @@ final class Lab2SnapshotTests {
 
     @Graded(step = "2C", points = 1, rules = "2C.3 2C.4", runs = 3)
     void theLogIsCompactedOnlyWhenItHasReachedTheLimit(KvTrial trial) {
+        trial.runEvents(ServiceStage.COMPACTION);
+
         ServiceOptions longLog = ServiceOptions.DEFAULT.withCompactAfterBytes(40_000);
         KvCluster cluster = trial.cluster(3, longLog);
         StoreClient client = cluster.client();
@@ -196,6 +201,8 @@ final class Lab2SnapshotTests {
 
     @Graded(step = "2C", points = 1, rules = "2C.6", runs = 10)
     void aSnapshotReplacesTheWholeState(KvTrial trial) {
+        trial.runEvents(ServiceStage.SNAPSHOTS);
+
         KvCluster cluster = trial.cluster(3, SHORT_LOG);
         StoreClient client = cluster.client();
         StoreClient reader = cluster.retryingClient();
