@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab2.campaign.KvDimensions;
+import io.multiraft.grader.lab2.campaign.KvDimensions.LogSize;
 import io.multiraft.grader.lab2.spec.ServiceModelTest.Checks;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.spec.RandomSteps;
@@ -35,7 +36,7 @@ public final class ServiceInputs {
                                     situation.get(ServiceSituation.EXAMPLE) ? Checks.STATES : Checks.EXAMINATION;
                             return new ServiceModelTest(profile, Optional.empty(), situation, checks, code, seed);
                         })
-                .withExamples(ServiceExamples.forProfile(profile));
+                .withExamples(ServiceCases.examples(profile));
     }
 
     /** The cases that belong to the run with this seed. */
@@ -43,14 +44,30 @@ public final class ServiceInputs {
         return ServiceCases.ofRun(profile, seed).map(steps -> ofCase(profile, Optional.empty(), steps, code, seed));
     }
 
-    /** The case that checks one of the first tasks. Nothing happens after its last step. */
-    public static RandomSteps<?> of(ServiceTaskCase taskCase, Implementations code, long seed) {
+    /** The case that goes through the rules of the task that leads to {@code stage}. Nothing happens after its last step. */
+    public static RandomSteps<?> ofTask(ServiceStage stage, Implementations code, long seed) {
+        Situation situation = stage.restrict(ServiceCases.SITUATION
+                .with(KvDimensions.SCOPES, stage == ServiceStage.SCOPES)
+                .with(KvDimensions.LOG, stage == ServiceStage.COMPACTION ? LogSize.SHORT : LogSize.UNLIMITED));
+        return withStates(stage, situation, ServiceCases.ofTask(stage), code, seed);
+    }
+
+    /** Cases in which a session stores a reply with a length at which a varint or a byte rolls over. */
+    public static List<RandomSteps<?>> withLongReplies(Implementations code, long seed) {
+        return Stream.of(125, 126, 253, 256, 16_384, 65_536)
+                .map(bytes -> ServiceCases.SITUATION.with(KvDimensions.VALUE_BYTES, bytes))
+                .<RandomSteps<?>>map(situation -> withStates(
+                        ServiceStage.SCOPES, situation, ServiceCases.theLongestReplyIsRepeated(), code, seed))
+                .toList();
+    }
+
+    private static RandomSteps<?> withStates(
+            ServiceStage stage, Situation situation, List<ServiceStep> steps, Implementations code, long seed) {
+        // the stages of step 2A tolerate gaps and add waits, which a test with points must not do
+        Optional<ServiceStage> restriction =
+                Optional.of(stage).filter(each -> each.profile() != ServiceTestProfile.OPERATIONS);
         return new RandomSteps<>(
-                taskCase.steps(),
-                ServiceSituation.complete(KvDimensions.PLAIN),
-                ServiceSituation.PLAIN_VALUES,
-                situation -> new ServiceModelTest(
-                        ServiceTestProfile.OPERATIONS, Optional.empty(), situation, Checks.STATES, code, seed));
+                steps, () -> new ServiceModelTest(stage.profile(), restriction, situation, Checks.STATES, code, seed));
     }
 
     /** The cases and some random inputs, restricted to what the service can handle at {@code stage}. */
