@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each step of a handout has its picture, its rules, a folded recipe and questions, in both languages. */
 class HandoutsTest {
-    private static final Pattern FOLDED = Pattern.compile("(?s)</summary>.*?</details>");
+    private static final Pattern FOLDED = Pattern.compile("(?s)(?<!If you push|如果采用推送)</summary>.*?</details>");
     private static final Pattern LABEL = Pattern.compile("<sub>([\\w.-]+)(?:, |，)(?!limit|限制)[^,，<]+</sub>");
     private static final Pattern LIMIT_LABEL = Pattern.compile("<sub>([\\w.-]+)[^<]*(?:limit|限制)</sub>");
     private static final Pattern NEXT_BLOCK = Pattern.compile("\n(?=- )|\n\n");
@@ -51,7 +51,7 @@ class HandoutsTest {
                         .map(language -> Arguments.of(Named.of(step.name(), step), language)));
     }
 
-    /** Reports and hints link to the step, and name the rule. */
+    /** Reports and hints link to the step, and name the rule. Only a rule for groups that push may be folded. */
     @ParameterizedTest
     @MethodSource("steps")
     void theLinkToAStepLeadsToEachOfItsRulesWithoutUnfolding(LabStep step, Language language) throws IOException {

@@ -7,6 +7,7 @@ import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -52,7 +53,14 @@ public record Rule(String id) {
 
     /** The section to read, as a path in the repository with an anchor. */
     public String section() {
-        return task().map(LabTask::handout).orElseGet(this::sectionOfStep);
+        return task().map(LabTask::handout)
+                .orElseGet(() -> heading().startsWith("### ") ? subsection() : sectionOfStep());
+    }
+
+    private String subsection() {
+        String title = heading().substring("### ".length()).toLowerCase(Locale.ROOT);
+        return sectionOfStep().replaceAll("#.*", "#")
+                + title.replaceAll("[^\\w -]", "").replace(' ', '-');
     }
 
     private String sectionOfStep() {
