@@ -35,8 +35,6 @@ class FindingsTest {
             // only optional steps use them
             "MembershipRules.change",
             "PreVoteRules.checkReply",
-            "TxnCalls.requireResults",
-            "TxnCauseText.explain",
             "TxnHistoryChecker.check");
 
     private static final List<String> GARBAGE = List.of(

@@ -14,7 +14,8 @@ import io.multiraft.grader.lab2.spec.ClientModelTest;
 import io.multiraft.grader.lab2.spec.ServiceInputs;
 import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.lab4.spec.ShardModelTest;
-import io.multiraft.grader.lab4.spec.ShardTask;
+import io.multiraft.grader.lab4.spec.ShardStage;
+import io.multiraft.grader.lab4.spec.ShardStageInputs;
 import io.multiraft.grader.lab4.spec.ShardTestProfile;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -51,7 +52,17 @@ class ShrunkStepsTest {
                 expectPass(ShardModelTest.random(profile, REFERENCE, seed), seed);
             }
             expectPass(
-                    ShardModelTest.of(new Pick((int) seed).from(List.of(ShardTask.values())), REFERENCE, seed), seed);
+                    ShardStageInputs.simplestOf(
+                            new Pick((int) seed)
+                                    .from(List.of(
+                                            ShardStage.POLLING,
+                                            ShardStage.OWNERSHIP,
+                                            ShardStage.VERSIONS,
+                                            ShardStage.INSTALLING,
+                                            ShardStage.DELETING)),
+                            REFERENCE,
+                            seed),
+                    seed);
             expectPass(ClientModelTest.random(REFERENCE.kvClient(), seed), seed);
             expectPass(ShardModelTest.randomForClient(REFERENCE.shardClient(), seed), seed);
         }

@@ -6,6 +6,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
+import io.multiraft.grader.check.Awaited;
 import io.multiraft.grader.lab4.spec.ShardSpecification;
 import io.multiraft.node.Address;
 import io.multiraft.shard.Key2BucketID;
@@ -36,6 +37,11 @@ final class ConfigHistory {
 
         long version() {
             return handover.version();
+        }
+
+        /** The requests with this {@code method} that belong to it. */
+        Awaited.Handover requests(String method) {
+            return new Awaited.Handover(method, bucket(), version());
         }
     }
 

@@ -66,20 +66,23 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
         boolean hasArrived = incoming.filter(
                         handover -> run.receivedChunks.records(handover).containsKey(item.key()))
                 .isPresent();
+        boolean hasRepetition = incoming.filter(run::hasRepeatedChunk).isPresent();
         if (before.status(bucket) == PULLING && hasArrived) {
             // the first chunk may replace an old copy of a key that a later chunk brings back
             suspicions.add(
                     bucket,
                     Harm.WRONG_DATA,
                     REMOVES,
-                    Text.of("diagnosis.removes-received-key", server, item.keyText(), bucket),
+                    Text.of("diagnosis.removes-received-key", server, item.keyText(), bucket)
+                            .breaking(run.orDeletion(hasRepetition ? "4B.10" : "4B.11", after, bucket)),
                     finding -> run.missingAfterArrival.containsEntry(incoming.get(), item));
         } else if (after.status(bucket) == SERVING && before.status(bucket) != PULLING) {
             suspicions.add(
                     bucket,
                     Harm.WRONG_DATA,
                     REMOVES,
-                    Text.of("diagnosis.removes-served-key", server, item.keyText(), bucket),
+                    Text.of("diagnosis.removes-served-key", server, item.keyText(), bucket)
+                            .breaking(run.orDeletion(hasRepetition ? "4B.10" : "4A.2", after, bucket)),
                     finding -> incoming.isEmpty() || hasArrived || names(finding, item));
         } else if (loss.filter(run::isCopyNeeded).isPresent()) {
             // a copy in another encoding still appears in the chunks
@@ -93,7 +96,7 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
                             server,
                             item.keyText(),
                             bucket,
-                            Text.of("diagnosis.copy-needed", handover.version())),
+                            run.explainCopy(after, handover)),
                     finding -> after.status(bucket) == ABSENT
                             || (Harm.WRONG_DATA.fits(finding)
                                     && !run.sentChunks.records(handover).containsKey(item.key())));

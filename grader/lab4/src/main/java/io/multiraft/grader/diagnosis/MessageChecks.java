@@ -6,11 +6,15 @@ import static io.multiraft.shard.rpc.BucketStatus.PULLING;
 import static io.multiraft.shard.rpc.BucketStatus.SERVING;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Awaited;
+import io.multiraft.grader.check.LastRequests;
+import io.multiraft.grader.check.shard.ChunkLog;
+import io.multiraft.grader.check.shard.HandoverMessages;
 import io.multiraft.grader.diagnosis.ClientData.Item;
 import io.multiraft.grader.diagnosis.ConfigHistory.Transfer;
-import io.multiraft.grader.diagnosis.Exchanges.Exchange;
 import io.multiraft.grader.diagnosis.Suspicions.Harm;
 import io.multiraft.grader.harness.FieldText;
+import io.multiraft.grader.lab4.spec.ShardSpecification;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
@@ -125,7 +129,11 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                             requestName(),
                             bucket(),
                             FieldText.ofData(cursor)));
-        } else if (run.exchanges.of(rpc.name(), handover).lastReply == TransferError.OK) {
+        } else if (run.requests
+                .of(rpc.purpose())
+                .flatMap(LastRequests.Exchange::reply)
+                .filter(last -> HandoverMessages.isOkReply(last, rpc.name()))
+                .isPresent()) {
             // repeating a request is harmless, unless the handover never gets any further
             chunks.stream()
                     .filter(chunk -> chunk.getCursor().equals(cursor) && !chunk.getDone())
@@ -173,7 +181,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
                 && isLastLoss()
                 && run.isCopyNeeded(handover)
                 && sender.status(bucket()) != SERVING) {
-            suspectReply(Harm.ANY, Text.of("diagnosis.must-have-copy"));
+            suspectReply(Harm.ANY, Text.of("diagnosis.must-have-copy").breaking(run.rulesOfCopy(sender, handover)));
         } else if (error == TransferError.OK) {
             checkSuccess();
         } else if (error == TransferError.GONE && rpc.request() instanceof DeleteRequest) {
@@ -183,16 +191,16 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
 
     /** A refusal only delays a handover, so it counts if no later request succeeds, or if many delays add up. */
     private void checkRefusal() {
-        Exchange exchange = run.exchanges.of(rpc.name(), handover);
-        int successes = exchange.successes;
-        exchange.needlessRefusals++;
+        Awaited.Handover purpose = rpc.purpose();
+        int successes = run.successes.count(purpose);
+        run.needlessRefusals.add(purpose);
         suspicions.add(
                 bucket(),
                 rpc.request() instanceof DeleteRequest ? Harm.GARBAGE : Harm.STALL,
                 rpc.action(),
                 describeReply(Text.of("diagnosis.adopted", sender.version())),
-                finding -> exchange.successes == successes
-                        || (exchange.needlessRefusals >= MIN_REPETITIONS
+                finding -> run.successes.count(purpose) == successes
+                        || (run.needlessRefusals.count(purpose) >= MIN_REPETITIONS
                                 && finding.facts().has("shard-tests.chunks-too-slow")));
     }
 
@@ -290,19 +298,34 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
     /** The name of the request, as a message that has the rules for sending it. */
     private Text requestName() {
         return switch (rpc.name()) {
-            case "Pull" -> Text.of("diagnosis.pull-request");
+            case "Pull" -> Text.of("diagnosis.pull-request").breaking(wasUnassigned() ? "4B.17" : "4B.13");
             case "Delete" -> Text.of("diagnosis.delete-request");
             default -> Text.of("diagnosis.push-request");
         };
     }
 
+    /** Whether the bucket had no owner before the sender's group last gained it. */
+    private boolean wasUnassigned() {
+        return run.configs
+                .transferTo(sender.gid(), bucket(), sender.version())
+                .filter(transfer -> transfer.version() < transfer.gainVersion())
+                .isPresent();
+    }
+
     /** The same with the rule that says when the reply is {@code NOT_YET}. */
     private Text nameForVersionRule() {
         return switch (rpc.name()) {
-            case "Pull" -> Text.of("diagnosis.version-of-pull");
+            case "Pull" -> Text.of("diagnosis.version-of-pull").breaking(ruleOfPullReply());
             case "Delete" -> Text.of("diagnosis.version-of-delete");
             default -> requestName();
         };
+    }
+
+    private String ruleOfPullReply() {
+        return rpc.error() == TransferError.NOT_YET && rpc.request() instanceof PullRequest pull
+                ? ShardSpecification.ruleOfRefusal(
+                        pull, !sender.bucketsThatAre(PULLING).isEmpty())
+                : "4B.5";
     }
 
     private void suspect(Harm harm, Text facts) {

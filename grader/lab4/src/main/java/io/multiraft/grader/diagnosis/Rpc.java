@@ -6,6 +6,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.grader.check.Awaited;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.shard.HandoverMessages;
 import io.multiraft.grader.sim.Message;
@@ -71,6 +72,14 @@ record Rpc(Address caller, Address callee, MessageLite request, Optional<Message
     /** The name of the method of a handover. */
     String name() {
         return request.getClass().getSimpleName().replace("Request", "");
+    }
+
+    /** What a request of a handover is sent for. */
+    Awaited.Handover purpose() {
+        return new Awaited.Handover(
+                name(),
+                handover().orElseThrow().bucket(),
+                handover().orElseThrow().version());
     }
 
     /** The reply to a request of a handover. */

@@ -5,12 +5,17 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
+import io.multiraft.config.Config;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
+import io.multiraft.grader.check.Awaited;
+import io.multiraft.grader.check.GroupRequests;
 import io.multiraft.grader.check.HandledEvent;
+import io.multiraft.grader.check.LastRequests;
 import io.multiraft.grader.check.config.ConfigReplies;
-import io.multiraft.grader.diagnosis.Exchanges.Exchange;
+import io.multiraft.grader.check.shard.ChunkLog;
 import io.multiraft.grader.sim.Simulation;
+import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
@@ -33,7 +38,7 @@ final class RunFacts {
 
     final ConfigHistory configs = new ConfigHistory();
     final ClientData clientData = new ClientData();
-    final Exchanges exchanges = new Exchanges();
+    final LastRequests requests;
     final ChunkLog sentChunks = new ChunkLog();
     final ChunkLog receivedChunks = new ChunkLog();
     final Map<Address, ServerView> views = new LinkedHashMap<>();
@@ -59,11 +64,17 @@ final class RunFacts {
     /** The chunks whose Pull or Push has got the reply OK. */
     final Multiset<Chunk> confirmedChunks = HashMultiset.create();
 
+    /** The number of replies OK, and of replies NOT_YET from a server that had adopted the version. */
+    final Multiset<Awaited.Handover> successes = HashMultiset.create();
+
+    final Multiset<Awaited.Handover> needlessRefusals = HashMultiset.create();
+
     private final Simulation simulation;
     private boolean pushes;
 
     RunFacts(Simulation simulation) {
         this.simulation = simulation;
+        this.requests = LastRequests.observe(simulation, GroupRequests::purposeOf);
     }
 
     boolean isScripted(Address node) {
@@ -89,6 +100,36 @@ final class RunFacts {
                                 && !receivedChunks.of(later.handover()).isEmpty());
     }
 
+    /** Says why {@code holder} must keep its frozen copy for {@code handover}. */
+    Text explainCopy(ServerView holder, Handover handover) {
+        return Text.of("diagnosis.copy-needed", handover.version()).breaking(rulesOfCopy(holder, handover));
+    }
+
+    /** The rules by which {@code holder} must keep its frozen copy for {@code handover}. */
+    String[] rulesOfCopy(ServerView holder, Handover handover) {
+        int bucket = handover.bucket();
+        if (configs.owner(holder.version(), bucket) == holder.gid()) {
+            return orDeletion("4B.14", holder, bucket);
+        }
+        return orDeletion(
+                configs.owner(handover.version(), bucket) == Config.UNASSIGNED ? "4B.15" : "4B.3", holder, bucket);
+    }
+
+    /**
+     * {@code rule} demands some data of {@code bucket}. If the group has deleted a copy of it, that may have been too
+     * much.
+     */
+    String[] orDeletion(String rule, ServerView holder, int bucket) {
+        boolean hasDeleted = configs.transfersOf(bucket)
+                .anyMatch(transfer -> transfer.fromGid() == holder.gid() && released.contains(transfer.handover()));
+        return hasDeleted ? new String[] {"4D.3", rule} : new String[] {rule};
+    }
+
+    /** Whether a chunk of {@code handover} has been sent more than once. */
+    boolean hasRepeatedChunk(Handover handover) {
+        return receivedChunks.of(handover).stream().anyMatch(chunk -> confirmedChunks.count(chunk) > 1);
+    }
+
     void onReceived(Rpc rpc) {
         if (rpc.reply().orElse(null) instanceof ConfigReply reply && reply.hasConfig()) {
             addConfig(rpc.caller(), reply);
@@ -107,9 +148,7 @@ final class RunFacts {
             if (confirmsLastChunk || rpc.request() instanceof DeleteRequest) {
                 released.add(handover);
             }
-            if (rpc.reply().isPresent() || simulation.isScripted(rpc.caller())) {
-                count(rpc, handover);
-            }
+            countSuccess(rpc);
         });
     }
 
@@ -134,22 +173,16 @@ final class RunFacts {
             pushes |= rpc.reply().isEmpty()
                     ? rpc.request() instanceof PushRequest
                     : rpc.request() instanceof PullRequest && rpc.error() == TransferError.REFUSED;
-            if (rpc.reply().isEmpty() || simulation.isScripted(rpc.caller())) {
-                count(rpc, handover);
+            if (simulation.isScripted(rpc.caller())) {
+                countSuccess(rpc);
             }
         });
     }
 
-    private void count(Rpc rpc, Handover handover) {
-        if (rpc.isForwarded()) {
-            return;
-        }
-        Exchange exchange = exchanges.of(rpc.name(), handover);
-        if (rpc.reply().isEmpty()) {
-            exchange.requests++;
-        } else {
-            exchange.addReply(rpc.callee(), rpc.error());
-            rpc.chunk().filter(chunk -> rpc.error() == TransferError.OK).ifPresent(confirmedChunks::add);
+    private void countSuccess(Rpc rpc) {
+        if (!rpc.isForwarded() && rpc.reply().isPresent() && rpc.error() == TransferError.OK) {
+            successes.add(rpc.purpose());
+            rpc.chunk().ifPresent(confirmedChunks::add);
         }
     }
 }

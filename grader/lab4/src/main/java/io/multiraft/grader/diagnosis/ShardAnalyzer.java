@@ -176,7 +176,7 @@ public final class ShardAnalyzer implements RunAnalyzer {
             }
         }
         if (before.version() != after.version() || !before.buckets().equals(after.buckets())) {
-            new StatusChecks(run, suspicions).check(after);
+            new StatusChecks(run, suspicions, before).check(after);
         }
     }
 
@@ -246,17 +246,29 @@ public final class ShardAnalyzer implements RunAnalyzer {
         if (isExecuted && !isRead) {
             changes.put(bucket, new Change(lastEvent, ChangeKind.WRITE));
         } else if (isUnchanged && isExecuted && now.status(bucket) != SERVING) {
-            suspicions.add(bucket, Harm.WRONG_DATA, rpc.action(), facts);
+            suspicions.add(
+                    bucket,
+                    Harm.WRONG_DATA,
+                    rpc.action(),
+                    facts.breaking(now.status(bucket) == PULLING ? "4B.12" : "4A.5"));
         } else if (isUnchanged && reply.getError() == ErrorCode.WRONG_GROUP && now.status(bucket) == SERVING) {
             // before step 4C, a group may reject all commands while it waits for a bucket
             suspicions.add(
                     bucket,
                     Harm.STALL,
                     rpc.action(),
-                    facts,
+                    facts.breaking(ruleOfService(now, bucket)),
                     finding ->
                             atArrival.bucketsThatAre(PULLING).isEmpty() || finding.property() == Property.AVAILABILITY);
         }
+    }
+
+    /** The rule by which a server must execute the commands on a bucket that it reports as SERVING. */
+    private String ruleOfService(ServerView view, int bucket) {
+        if (view.bucketsThatAre(PULLING).isEmpty()) {
+            return "4A.5";
+        }
+        return run.configs.owner(view.version() - 1, bucket) == view.gid() ? "4C.1" : "4C.2";
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.multiraft.grader.check.Diagnosis.WrongAction;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.diagnosis.ConfigHistory.Transfer;
-import io.multiraft.grader.diagnosis.Exchanges.Exchange;
 import io.multiraft.grader.diagnosis.Suspicions.Harm;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.Simulation;
@@ -80,14 +79,14 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
                         transfer.bucket(),
                         transfer.version(),
                         transfer.fromGid()),
-                new Awaited.Handover(rpcOfData(transfer), transfer.bucket(), transfer.version()),
+                transfer.requests(rpcOfData(transfer)),
                 run.configs.formerAddresses());
     }
 
     private Awaited deletionOf(Transfer transfer) {
         return new Awaited(
                 Text.of("diagnosis.awaits-deletion", transfer.fromGid(), transfer.bucket(), transfer.version()),
-                new Awaited.Handover(rpcOfDeletion(transfer), transfer.bucket(), transfer.version()),
+                transfer.requests(rpcOfDeletion(transfer)),
                 run.configs.formerAddresses());
     }
 
@@ -175,7 +174,8 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
                 .map(query -> new WrongAction(
                         query.event(),
                         queries,
-                        Text.of("diagnosis.wrong-query", query.event().node(), query.version(), next)));
+                        Text.of("diagnosis.wrong-query", query.event().node(), query.version(), next)
+                                .breaking(next == 1 ? "4A.one-query" : "4B.1")));
         return new Stall(
                 new MissingAction("g" + group.gid(), MissingAction.QUERY, queries, awaited), Optional.empty(), cause);
     }
@@ -191,13 +191,14 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
     }
 
     private boolean usesPush(Transfer transfer) {
-        return run.pushes() || run.exchanges.of("Push", transfer.handover()).successes > 0;
+        return run.pushes() || run.successes.contains(transfer.requests("Push"));
     }
 
     private boolean lacksDeletion(Transfer transfer) {
-        Exchange deletes = run.exchanges.of("Delete", transfer.handover());
-        boolean isUnconfirmed = deletes.successes == 0
-                && (deletes.requests > 0 || (run.installed.contains(transfer.handover()) && !usesPush(transfer)));
+        Awaited.Handover deletes = transfer.requests("Delete");
+        boolean isUnconfirmed = !run.successes.contains(deletes)
+                && (run.requests.count(deletes) > 0
+                        || (run.installed.contains(transfer.handover()) && !usesPush(transfer)));
         return isUnconfirmed
                 || group(transfer.fromGid())
                         .filter(owner ->
@@ -210,16 +211,17 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
     }
 
     private String rpcOfDeletion(Transfer transfer) {
-        return usesPush(transfer) && run.exchanges.of("Delete", transfer.handover()).requests == 0 ? "Push" : "Delete";
+        return usesPush(transfer) && run.requests.count(transfer.requests("Delete")) == 0 ? "Push" : "Delete";
     }
 
     private Stall ofExchange(Transfer transfer, String rpc, List<Awaited> awaited) {
-        Exchange exchange = run.exchanges.of(rpc, transfer.handover());
+        Awaited.Handover purpose = transfer.requests(rpc);
         long caller = rpc.equals("Push") ? transfer.fromGid() : transfer.toGid();
         long callee = rpc.equals("Push") ? transfer.toGid() : transfer.fromGid();
         // a caller that keeps asking a group under test has done its part, unless it ignores the reply OK
-        boolean isRefused =
-                exchange.successes == 0 && exchange.repliers.size() > 1 && exchange.requests >= MIN_REPETITIONS;
+        boolean isRefused = !run.successes.contains(purpose)
+                && run.requests.repliers(purpose).size() > 1
+                && run.requests.count(purpose) >= MIN_REPETITIONS;
         long actor = group(caller).isEmpty() || (isRefused && group(callee).isPresent()) ? callee : caller;
         return new Stall(
                 new MissingAction("g" + actor, rpc, Action.calling("ShardKvServiceGrpc.get" + rpc + "Method"), awaited),

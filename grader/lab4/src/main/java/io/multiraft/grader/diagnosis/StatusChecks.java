@@ -14,7 +14,7 @@ import io.multiraft.shard.rpc.BucketStatus;
 import java.util.Optional;
 
 /** Compares the status of each bucket with what the configurations and the chunks demand. */
-record StatusChecks(RunFacts run, Suspicions suspicions) {
+record StatusChecks(RunFacts run, Suspicions suspicions, ServerView before) {
 
     /** Checks a server whose status has changed. */
     void check(ServerView view) {
@@ -33,7 +33,13 @@ record StatusChecks(RunFacts run, Suspicions suspicions) {
                 run.configs.transferTo(view.gid(), bucket, view.version()).orElse(null);
         if (transfer == null) {
             if (status != SERVING) {
-                suspect(view, bucket, SERVING, Text.of("diagnosis.no-other-owner"));
+                boolean isFirst = view.version() == 1 && status != PULLING;
+                suspect(
+                        view,
+                        bucket,
+                        SERVING,
+                        Text.of("diagnosis.no-other-owner")
+                                .breaking(hasLost(view, bucket) ? "4B.16" : isFirst ? "4A.5" : "4B.4"));
             }
         } else if (status == SERVING
                 && (run.installed.contains(transfer.handover())
@@ -43,7 +49,7 @@ record StatusChecks(RunFacts run, Suspicions suspicions) {
                 .lastLoss(view.gid(), bucket, view.version())
                 .filter(loss -> loss.version() > transfer.gainVersion())
                 .isPresent()) {
-            suspect(view, bucket, SERVING, Text.of("diagnosis.no-other-owner"));
+            suspect(view, bucket, SERVING, Text.of("diagnosis.no-other-owner").breaking("4B.16"));
         } else if (status != PULLING && run.receivedChunks.isComplete(transfer.handover())) {
             suspect(view, bucket, SERVING, Text.of("diagnosis.all-arrived", transfer.fromGid()));
         } else if (status != PULLING) {
@@ -51,8 +57,27 @@ record StatusChecks(RunFacts run, Suspicions suspicions) {
                     view,
                     bucket,
                     PULLING,
-                    Text.of("diagnosis.not-all-arrived", transfer.fromGid(), transfer.version()));
+                    Text.of("diagnosis.not-all-arrived", transfer.fromGid(), transfer.version())
+                            .breaking(ruleOfWaiting(view, transfer)));
         }
+    }
+
+    /** The rule that a group breaks if it does not wait for the rest of {@code transfer}. */
+    private String ruleOfWaiting(ServerView view, Transfer transfer) {
+        boolean hasChunk = !run.receivedChunks.of(transfer.handover()).isEmpty();
+        if (hasChunk || (before.status(transfer.bucket()) == PULLING && before.version() >= transfer.gainVersion())) {
+            boolean hasOtherChunk = run.configs
+                    .transfersOf(transfer.bucket())
+                    .anyMatch(other -> other.toGid() == view.gid() && other.version() < transfer.version());
+            return !hasChunk && hasOtherChunk ? "4B.10" : "4B.12";
+        } else if (transfer.version() == transfer.gainVersion()) {
+            return "4B.4";
+        }
+        return before.status(transfer.bucket()) == FROZEN ? "4B.16" : "4B.17";
+    }
+
+    private boolean hasLost(ServerView view, int bucket) {
+        return run.configs.lastLoss(view.gid(), bucket, view.version()).isPresent();
     }
 
     private void checkForeign(ServerView view, int bucket) {
@@ -64,13 +89,10 @@ record StatusChecks(RunFacts run, Suspicions suspicions) {
                     bucket,
                     Harm.ANY,
                     Action.WRITING,
-                    Text.of("diagnosis.not-owned", view.server(), bucket, status, view.version()));
+                    Text.of("diagnosis.not-owned", view.server(), bucket, status, view.version())
+                            .breaking(hasLost(view, bucket) ? "4B.3" : "4A.5"));
         } else if (status != FROZEN && copy.isPresent()) {
-            suspect(
-                    view,
-                    bucket,
-                    FROZEN,
-                    Text.of("diagnosis.copy-needed", copy.get().version()));
+            suspect(view, bucket, FROZEN, run.explainCopy(view, copy.get()));
         }
     }
 

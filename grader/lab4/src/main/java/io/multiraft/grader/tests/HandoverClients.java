@@ -109,7 +109,8 @@ final class HandoverClients {
         cluster.require(
                 read.result().equals(Optional.of(new KvResult.Found(Keys.ofText(value)))),
                 StoreClient.isExecuted(read) ? Property.HANDOVER : Property.LIVENESS,
-                Text.of("handover.value-not-read", client.address(), KEY, value, why, read.text()));
+                Text.of("handover.value-not-read", client.address(), KEY, value, why, read.text())
+                        .breaking(StoreClient.isExecuted(read) ? "general.linearizable" : "general.progress"));
     }
 
     /** A failed server has missed the last Append. It need not reply, so the run does not wait for it. */

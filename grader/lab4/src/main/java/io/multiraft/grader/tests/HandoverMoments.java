@@ -4,6 +4,7 @@ package io.multiraft.grader.tests;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
+import io.multiraft.grader.check.GroupRequests;
 import io.multiraft.grader.check.shard.HandoverMessages;
 import io.multiraft.grader.lab4.campaign.SimulatedShardSystem;
 import io.multiraft.grader.sim.Message;
@@ -15,9 +16,6 @@ import io.multiraft.node.port.NodeEffect;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.shard.rpc.Chunk;
-import io.multiraft.shard.rpc.DeleteReply;
-import io.multiraft.shard.rpc.PullReply;
-import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -124,9 +122,12 @@ final class HandoverMoments implements Observer {
     private void handleMessageOfOtherGroup(Message message) {
         boolean isDelete = message.methodName().equals("Delete");
         hasDeletionBegun |= isDelete;
-        Optional<TransferError> error = errorIn(message);
+        Optional<TransferError> error = Optional.of(message)
+                .filter(each -> each.isReply()
+                        && GroupRequests.handoverOf(each.request()).isPresent())
+                .map(HandoverMessages::errorOf);
         boolean isOk = error.equals(Optional.of(TransferError.OK));
-        Optional<Chunk> chunk = HandoverMessages.chunkIn(message).filter(any -> isOk || !message.isReply());
+        Optional<Chunk> chunk = HandoverMessages.validChunkIn(message);
         if (chunk.filter(Chunk::getDone).isPresent()) {
             lastChunk = OptionalInt.of(lastChunk.orElse(count()));
             add(Text.of("handover.moment.last-chunk", message.to()));
@@ -138,18 +139,6 @@ final class HandoverMoments implements Observer {
             add(Text.of("handover.moment.request", message.to(), message.methodName()));
         }
         hasLastReplyArrived |= isOk && lastChunk.isPresent() && (isDelete || !includesDeletion);
-    }
-
-    private static Optional<TransferError> errorIn(Message message) {
-        if (!message.isReply()) {
-            return Optional.empty();
-        }
-        return switch (message.methodName()) {
-            case "Pull" -> Optional.of(message.parse(PullReply.parser()).getError());
-            case "Push" -> Optional.of(message.parse(PushReply.parser()).getError());
-            case "Delete" -> Optional.of(message.parse(DeleteReply.parser()).getError());
-            default -> Optional.empty();
-        };
     }
 
     @Override

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import static io.multiraft.grader.check.shard.ShardLimits.CONFIRMATION_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.DELETION_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
+
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab4.campaign.SimulatedShardSystem;
@@ -35,12 +40,6 @@ final class HandoverRun extends ModelBasedTest<Void> {
     static final long PREVIOUS_GID = 1;
     static final long NEW_GID = 2;
     static final int BUCKET = 0;
-
-    /** The limits of rules 4B.12 and 4D.8. */
-    private static final Duration SERVING_TIMEOUT = Duration.ofSeconds(15);
-
-    private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
 
     /** A group that has sent no Delete request for several polls has stopped sending them. */
     private static final Duration QUIET_TIME = Duration.ofMillis(350);
@@ -144,13 +143,13 @@ final class HandoverRun extends ModelBasedTest<Void> {
     }
 
     private void countMoments() {
-        cluster.await(DELETION_TIMEOUT, moments::hasLastReplyArrived);
+        cluster.await(duration(DELETION_TIME), moments::hasLastReplyArrived);
         cluster.run(COMMIT_TIME);
         momentCount = moments.count();
     }
 
     private void injectFaultAt(int chosen) {
-        if (!cluster.await(DELETION_TIMEOUT.plus(COMMIT_TIME), () -> moments.count() > chosen)) {
+        if (!cluster.await(duration(DELETION_TIME).plus(COMMIT_TIME), () -> moments.count() > chosen)) {
             return; // other code than that whose moments were counted may have fewer
         }
         Text event = moments.describe(chosen);
@@ -202,17 +201,17 @@ final class HandoverRun extends ModelBasedTest<Void> {
             return isServing(gid);
         };
         Supplier<Text> problem = cluster.notSettledFromNow(why);
-        if (!holdsWithin(SERVING_TIMEOUT, system.loops().guard(serves, problem))) {
-            throw system.stallViolation(problem.get());
+        if (!holdsWithin(duration(SETTLE_TIME), system.loops().guard(serves, problem))) {
+            throw system.stalls().violationFor(problem.get());
         }
     }
 
     private void awaitDeletion() {
         awaitCopyGone();
         cluster.require(
-                holdsWithin(CONFIRMATION_TIMEOUT, this::haveDeleteRequestsEnded),
+                holdsWithin(duration(CONFIRMATION_TIME), this::haveDeleteRequestsEnded),
                 Property.RPC_BUDGET,
-                Text.of("shard-tests.deletes-never-end", CONFIRMATION_TIMEOUT.toSeconds(), why));
+                Text.of("shard-tests.deletes-never-end", CONFIRMATION_TIME.amount(), why));
     }
 
     /** A leader in a minority cannot record the confirmation, so its requests do not count. */
@@ -225,11 +224,11 @@ final class HandoverRun extends ModelBasedTest<Void> {
     }
 
     private void awaitCopyGone() {
-        holdsWithin(DELETION_TIMEOUT, () -> findGarbage().isEmpty());
+        holdsWithin(duration(DELETION_TIME), () -> findGarbage().isEmpty());
         findGarbage().ifPresent(garbage -> {
             throw new Violation(
                     Property.SIZE_BUDGET,
-                    Text.of("shard.not-deleted", DELETION_TIMEOUT.toSeconds(), why, garbage.asSentence()));
+                    Text.of("shard.not-deleted", DELETION_TIME.amount(), why, garbage.asSentence()));
         });
     }
 

@@ -7,7 +7,11 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.shard.GarbageChecker.LARGE_VALUE_BYTES;
-import static io.multiraft.grader.check.shard.GarbageChecker.MAX_EMPTY_GROUP_BYTES;
+import static io.multiraft.grader.check.shard.ShardLimits.DELETION_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.EMPTY_GROUP_BYTES;
+import static io.multiraft.grader.check.shard.ShardLimits.METADATA_BYTES;
+import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
@@ -57,16 +61,8 @@ import java.util.stream.Stream;
  * everything written with the methods of this class can be read, whichever groups own the buckets by then.
  */
 public final class ShardCluster extends SystemUnderTest {
-    /** Within this time, all groups must have adopted the latest configuration and serve all buckets that they own. */
-    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-    /** Within this time, previous owners must have deleted the data of buckets that they have handed over. */
-    private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(20);
-
-    /** What a server may store in addition to values: keys, configurations and sessions. */
-    private static final int MAX_METADATA_BYTES = 8_000;
 
     private final SimulatedShardSystem system;
     private final Map<Long, ServerGroup> groups = new TreeMap<>();
@@ -372,20 +368,37 @@ public final class ShardCluster extends SystemUnderTest {
         return system.chunksReceived();
     }
 
+    /** Whether the owner of {@code bucket} has received its last chunk, or needs none. */
+    public boolean hasArrived(int bucket) {
+        return system.configs().lastTransfer(bucket, latestConfig().version()).stream()
+                .allMatch(system.handoverOracle()::hasArrived);
+    }
+
+    /** Whether the latest version has changed the owner of {@code bucket}. */
+    public boolean hasJustMoved(int bucket) {
+        return system.configs().ownerIn(latestConfig().version() - 1, bucket) != ownerOf(bucket);
+    }
+
+    /** Whether a request for a bucket that is on its way has recently got the reply NOT_YET. */
+    public boolean isAnyHandoverRefused() {
+        return system.stalls().isAnyHandoverRefused();
+    }
+
     // ---- migration --------------------------------------------------------------------------------------------------
 
     /** Waits until all groups serve what they own in the latest configuration; {@code why} completes "because …". */
     public void awaitSettled(Text why) {
         Supplier<Text> problem = notSettledFromNow(why);
-        if (!awaitStatus(SETTLE_TIMEOUT, system.loops().guard(system::isMigrationComplete, problem))) {
-            throw system.stallViolation(problem.get());
+        if (!awaitStatus(duration(SETTLE_TIME), system.loops().guard(system::isMigrationComplete, problem))) {
+            throw system.stalls().violationFor(problem.get());
         }
     }
 
     /** The message names the time that has really passed, because a wait can end before its timeout. */
     Supplier<Text> notSettledFromNow(Text why) {
         Duration start = now();
-        return () -> Text.of("shard.not-settled", now().minus(start).toSeconds(), why);
+        return () -> Text.of("shard.not-settled", now().minus(start).toSeconds(), why)
+                .breaking("general.progress");
     }
 
     /** Like the method above, with words that are not in the catalogue. */
@@ -413,8 +426,8 @@ public final class ShardCluster extends SystemUnderTest {
     /** Fails the run unless the group adopts the latest version, which the rest of the test takes for granted. */
     public void prepareWithLatestVersion(long gid) {
         long version = latestConfig().version();
-        if (!awaitVersion(gid, version, SETTLE_TIMEOUT)) {
-            throw system.stallViolation(Text.of("shard-tests.not-prepared", gid, version, SETTLE_TIMEOUT.toSeconds()));
+        if (!awaitVersion(gid, version, duration(SETTLE_TIME))) {
+            throw system.stalls().violationFor(Text.of("shard-tests.not-prepared", gid, version, SETTLE_TIME.amount()));
         }
     }
 
@@ -439,14 +452,14 @@ public final class ShardCluster extends SystemUnderTest {
     /** The migration status of all groups, in sentences. */
     public Text state() {
         system.queryStatus();
-        return system.describeGroups();
+        return system.stalls().describeGroups();
     }
 
     // ---- deletion ---------------------------------------------------------------------------------------------------
 
     /** Waits until no group stores data of buckets that it does not own; {@code why} completes "because …". */
     public void expectHandedOverDataDeleted(Text why) {
-        long deadline = simulation.nowMicros() + DELETION_TIMEOUT.toNanos() / 1_000;
+        long deadline = simulation.nowMicros() + DELETION_TIME.value();
         while (findGarbage().isPresent() && simulation.nowMicros() < deadline) {
             runMillis(POLL_INTERVAL.toMillis());
         }
@@ -456,7 +469,7 @@ public final class ShardCluster extends SystemUnderTest {
                 SIZE_BUDGET,
                 () -> Text.of(
                         "shard.not-deleted",
-                        DELETION_TIMEOUT.toSeconds(),
+                        DELETION_TIME.amount(),
                         why,
                         garbage.orElseThrow().asSentence()));
     }
@@ -474,28 +487,29 @@ public final class ShardCluster extends SystemUnderTest {
     }
 
     private Optional<Text> findOversizedStorage() {
-        for (long gid : groups.keySet()) {
-            List<Integer> buckets = bucketsOf(gid);
-            long valueBytes = valueBytesIn(buckets);
-            long limit = buckets.isEmpty() ? MAX_EMPTY_GROUP_BYTES : 4 * valueBytes / 3 + MAX_METADATA_BYTES;
-            for (Address server : group(gid).members) {
-                long stored = system.dataBytes(server);
-                if (stored > limit) {
-                    return Optional.of(
-                            buckets.isEmpty()
-                                    ? Text.of("shard.too-much-without-buckets", server, stored, limit, gid)
-                                    : Text.of(
-                                            "shard.too-much-data",
-                                            server,
-                                            stored,
-                                            buckets.size(),
-                                            valueBytes,
-                                            limit,
-                                            gid));
-                }
-            }
+        return groups.keySet().stream()
+                .flatMap(gid ->
+                        group(gid).members.stream().flatMap(server -> findOversizedStorage(gid, server).stream()))
+                .findFirst();
+    }
+
+    private Optional<Text> findOversizedStorage(long gid, Address server) {
+        List<Integer> buckets = bucketsOf(gid);
+        long valueBytes = valueBytesIn(buckets);
+        long limit = storageLimit(gid);
+        long stored = system.dataBytes(server);
+        if (stored <= limit) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        Text excess = buckets.isEmpty()
+                ? Text.of("shard.too-much-without-buckets", server, stored, limit, gid)
+                : Text.of("shard.too-much-data", server, stored, buckets.size(), valueBytes, limit, gid);
+        return Optional.of(excess.breaking(system.handoverOracle().rulesOfGarbage(gid, bucket -> true)));
+    }
+
+    private long storageLimit(long gid) {
+        List<Integer> buckets = bucketsOf(gid);
+        return buckets.isEmpty() ? EMPTY_GROUP_BYTES.value() : 4 * valueBytesIn(buckets) / 3 + METADATA_BYTES.value();
     }
 
     private long valueBytesIn(List<Integer> buckets) {

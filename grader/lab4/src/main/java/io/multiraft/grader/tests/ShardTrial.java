@@ -5,18 +5,15 @@ import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.diagnosis.ShardAnalyzer;
 import io.multiraft.grader.lab2.spec.ClientStage;
+import io.multiraft.grader.lab2.spec.ClientStep;
 import io.multiraft.grader.lab4.campaign.ShardProfile;
 import io.multiraft.grader.lab4.campaign.ShardRun;
 import io.multiraft.grader.lab4.campaign.ShardSchedules;
 import io.multiraft.grader.lab4.campaign.SimulatedShardSystem;
-import io.multiraft.grader.lab4.spec.LostBucketScenario;
-import io.multiraft.grader.lab4.spec.RepeatedShardReplies;
-import io.multiraft.grader.lab4.spec.RoutingTask;
-import io.multiraft.grader.lab4.spec.RoutingTaskTest;
+import io.multiraft.grader.lab4.spec.ShardClientInputs;
 import io.multiraft.grader.lab4.spec.ShardModelTest;
 import io.multiraft.grader.lab4.spec.ShardStage;
 import io.multiraft.grader.lab4.spec.ShardStageInputs;
-import io.multiraft.grader.lab4.spec.ShardTask;
 import io.multiraft.grader.lab4.spec.ShardTestProfile;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimRandom;
@@ -104,9 +101,9 @@ public final class ShardTrial extends Trial {
         execute(ShardModelTest.withoutConfigServer(implementations(), seed()));
     }
 
-    /** Tests one task of the handout with a fixed sequence of events, which needs no method of a later task. */
-    public void checkTask(ShardTask task) {
-        execute(ShardModelTest.of(task, implementations(), seed()));
+    /** Tests the task that leads to {@code stage} with one short sequence of events, which needs no later task. */
+    public void checkTask(ShardStage stage) {
+        execute(ShardStageInputs.simplestOf(stage, implementations(), seed()));
     }
 
     /** Tests the rules of the task that leads to {@code stage}, with events that need no later task. */
@@ -116,18 +113,23 @@ public final class ShardTrial extends Trial {
 
     /** The same for the client. */
     public void checkRules(ClientStage stage) {
-        executeAll(ShardStageInputs.of(stage, implementations().shardClient(), seed()));
+        executeAll(ShardClientInputs.of(stage, implementations().shardClient(), seed()));
     }
 
-    /** Tests one of the tasks in which the client is built, with scripted groups. */
-    public void checkClientTask(RoutingTask task) {
-        execute(RoutingTaskTest.of(task, implementations().shardClient(), seed()));
+    /** Tests the client with scripted groups and these {@code steps}, which need only the tasks up to {@code stage}. */
+    public void checkClient(ClientStage stage, ClientStep... steps) {
+        execute(ShardClientInputs.of(stage, List.of(steps), implementations().shardClient(), seed()));
+    }
+
+    /** Checks that the client causes no more requests or queries when it has given up its only command. */
+    public void checkThatClientBecomesIdle() {
+        execute(ShardClientInputs.withoutCommand(implementations().shardClient(), seed()));
     }
 
     /** Like {@link #runRandomEvents}, but tests the client with scripted groups and config servers. */
     public void runRandomClientSteps() {
         execute(ShardModelTest.randomForClient(implementations().shardClient(), seed()));
-        ShardStageInputs.ofRun(implementations().shardClient(), seed()).forEach(this::execute);
+        ShardClientInputs.ofRun(implementations().shardClient(), seed()).forEach(this::execute);
         for (int sequence = 1; sequence < CLIENT_SEQUENCES; sequence++) {
             execute(ShardModelTest.randomForClient(implementations().shardClient(), random.nextLong(Long.MAX_VALUE)));
         }
@@ -138,18 +140,12 @@ public final class ShardTrial extends Trial {
      * rejects the command.
      */
     public void checkCommandAfterLossOfItsBucket() {
-        check(new LostBucketScenario(implementations(), seed()));
+        execute(ShardStageInputs.withLateCommands(/* storesKey= */ true, implementations(), seed()));
     }
 
     /** The same for a group that cannot store keys yet. */
     public void checkLossOfBucketWithoutKeys() {
-        check(new LostBucketScenario(implementations(), seed()).withoutKeys());
-    }
-
-    private void check(LostBucketScenario scenario) {
-        addSimulation(scenario.simulation());
-        metrics.setTranscript(scenario.story());
-        scenario.execute();
+        execute(ShardStageInputs.withLateCommands(/* storesKey= */ false, implementations(), seed()));
     }
 
     /**
@@ -159,10 +155,10 @@ public final class ShardTrial extends Trial {
      */
     public void checkClientInEachPartition() {
         ShardClientFactory clients = implementations().shardClient();
-        executeAll(ShardModelTest.partitionsForClient(clients, seed()));
-        warnIfAnyFails(Warning.ROUTING_HELD_BY_SERVERS, RepeatedShardReplies.ofMinority(clients, seed()));
-        warnIfAnyFails(Warning.ROUTING_HELD_BY_GROUP, RepeatedShardReplies.ofFormerOwner(clients, seed()));
-        warnIfAnyFails(Warning.ROUTING_RETRIES_EARLY, RepeatedShardReplies.ofSlowGroup(clients, seed()));
+        executeAll(ShardClientInputs.partitions(clients, seed()));
+        warnIfAnyFails(Warning.ROUTING_HELD_BY_SERVERS, ShardClientInputs.ofMinority(clients, seed()));
+        warnIfAnyFails(Warning.ROUTING_HELD_BY_GROUP, ShardClientInputs.ofFormerOwner(clients, seed()));
+        warnIfAnyFails(Warning.ROUTING_RETRIES_EARLY, ShardClientInputs.ofSlowGroup(clients, seed()));
     }
 
     /**

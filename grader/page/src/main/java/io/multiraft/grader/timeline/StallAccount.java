@@ -2,18 +2,26 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.collect.Streams;
+import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.grader.check.Awaited;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.GroupRequests;
+import io.multiraft.grader.check.LastRequests;
+import io.multiraft.grader.check.LastRequests.Exchange;
+import io.multiraft.grader.check.LastRequests.Progress;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.describe.MessageLabels;
+import io.multiraft.grader.harness.ProtocolText;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Argument;
 import io.multiraft.grader.text.Text;
-import io.multiraft.grader.timeline.LastRequests.Exchange;
-import io.multiraft.grader.timeline.LastRequests.Follower;
-import io.multiraft.grader.timeline.LastRequests.Progress;
+import io.multiraft.grader.timeline.Followers.Follower;
+import io.multiraft.kv.rpc.KvRequest;
 import io.multiraft.node.Address;
+import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotRequest;
+import io.multiraft.shard.rpc.ShardRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +33,8 @@ import java.util.stream.Stream;
  * Says who waits for what at the end of a run that has stalled. For each follower, command and handover, it gives the
  * last request, the last reply or why there was none, and what has happened to the sender since.
  */
-record StallAccount(RecordedRun run, Simulation simulation, LastRequests requests, MessageLabels labels) {
+record StallAccount(
+        RecordedRun run, Simulation simulation, LastRequests requests, Followers followers, MessageLabels labels) {
     private static final int MAX_LINES = 3;
 
     /** A younger request, or its reply, may still be on its way. */
@@ -34,6 +43,28 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
     private static final long SILENCE_MICROS = 1_000_000;
 
     private record Wait(Awaited awaited, Optional<Exchange> exchange) {}
+
+    /** Begins to observe all requests for which somebody can wait. */
+    static LastRequests observeRequests(Simulation simulation) {
+        ProtocolText protocol = new ProtocolText();
+        return LastRequests.observe(
+                simulation,
+                request -> protocol.parse(request.method(), /* isReply= */ false, request.payload())
+                        .flatMap(content -> purposeOf(request, content)));
+    }
+
+    private static Optional<Awaited.Purpose> purposeOf(Message request, Object content) {
+        if (content instanceof AppendEntriesRequest append && append.getEntriesCount() == 0) {
+            return Optional.of(new Awaited.Heartbeats(request.to()));
+        } else if (content instanceof AppendEntriesRequest || content instanceof InstallSnapshotRequest) {
+            return Optional.of(new Awaited.Replication(request.to()));
+        } else if (GroupRequests.groupOf(request.from()).isPresent()) {
+            return GroupRequests.purposeOf(request);
+        }
+        boolean isCommand =
+                content instanceof KvRequest || content instanceof ShardRequest || content instanceof ConfigRequest;
+        return isCommand ? Optional.of(new Awaited.Commands(request.from())) : Optional.empty();
+    }
 
     /** A line for each wait, beginning with those for which a request was sent. The lab knows {@code ofGroups}. */
     List<Text> lines(Finding finding, List<Awaited> ofGroups) {
@@ -63,13 +94,13 @@ record StallAccount(RecordedRun run, Simulation simulation, LastRequests request
      */
     private Stream<Awaited> followers(Finding finding) {
         List<Object> named = finding.valuesOf(Argument.Type.SERVER).toList();
-        List<Follower> ofInterest = requests.followers().stream()
+        List<Follower> ofInterest = followers.all().stream()
                 .filter(follower -> !simulation.isScripted(follower.leader()))
                 .filter(follower -> named.contains(follower.address().text()) || isReachableByLeader(follower))
                 .toList();
-        boolean someLag = ofInterest.stream().anyMatch(requests::lags);
+        boolean someLag = ofInterest.stream().anyMatch(followers::lags);
         return ofInterest.stream()
-                .filter(follower -> someLag ? requests.lags(follower) : run.lab() <= 1)
+                .filter(follower -> someLag ? followers.lags(follower) : run.lab() <= 1)
                 .sorted(Comparator.comparing(this::isSilent))
                 .map(follower -> new Awaited(
                         Text.of(

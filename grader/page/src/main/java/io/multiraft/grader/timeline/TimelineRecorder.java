@@ -4,6 +4,7 @@ package io.multiraft.grader.timeline;
 import io.multiraft.grader.check.CallAnalyzer;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
+import io.multiraft.grader.check.LastRequests;
 import io.multiraft.grader.check.Mistake;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.RunAnalyzer;
@@ -66,6 +67,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
 
     private final RunAnalysis analysis = new RunAnalysis();
     private LastRequests lastRequests;
+    private Followers followers;
     private DescribedEvents described;
     /** The events that the report names or lists. */
     private final List<Integer> reportedEvents = new ArrayList<>();
@@ -175,8 +177,9 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         omitsHandler = false;
         simulationCount++;
         analysis.onStart(simulation);
-        lastRequests = new LastRequests(simulation);
-        simulation.addObserver(lastRequests);
+        lastRequests = StallAccount.observeRequests(simulation);
+        followers = new Followers(simulation);
+        simulation.addObserver(followers);
         traceChars = 0;
         discardCode();
         codeOfSimulation = new CodeRecorder(calls, codeEvent, given);
@@ -394,7 +397,7 @@ public final class TimelineRecorder implements RunRecorder, RunAnalyzer.Recorder
         if (isDirect || finding.isEmpty() || mistake.isPresent()) {
             return List.of();
         }
-        return new StallAccount(run, simulation, lastRequests, lastSimulation.labels())
+        return new StallAccount(run, simulation, lastRequests, followers, lastSimulation.labels())
                 .lines(
                         finding.get(),
                         diagnosis

@@ -76,6 +76,12 @@ public final class ClientStageInputs {
         return ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster);
     }
 
+    /** Only these {@code steps}. */
+    public static RandomSteps<?> single(
+            ClientStage stage, List<ClientStep> steps, long seed, Function<Simulation, ScriptedCluster> newCluster) {
+        return ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster);
+    }
+
     /** The {@code given} cases, and those that suit every client. */
     public static List<RandomSteps<?>> cases(
             ClientStage stage,

@@ -9,6 +9,8 @@ import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Violation.require;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab4.harness.ExecutedWrite;
@@ -26,16 +28,15 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.shard.rpc.Chunk;
-import io.multiraft.shard.rpc.PullReply;
-import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
-import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -107,7 +108,13 @@ public final class BucketOracle implements Observer {
         }
     }
 
-    private record WrittenValue(ByteString key, ByteString value) {}
+    private record WrittenValue(ByteString key, ByteString value) {
+        static WrittenValue of(KvCommand command) {
+            return new WrittenValue(command.getKey(), command.getValue());
+        }
+    }
+
+    private record CommandId(long clientId, long sequence) {}
 
     private static final String DO_COMMAND =
             ShardKvServiceGrpc.getDoCommandMethod().getFullMethodName();
@@ -122,6 +129,10 @@ public final class BucketOracle implements Observer {
 
     private final Map<Address, AppliedEntry> currentEntries = new HashMap<>();
     private final Map<WrittenValue, AppliedWrite> writes = new HashMap<>();
+
+    /** The ids and numbers with which each write has reached a server. */
+    private final SetMultimap<WrittenValue, CommandId> idsOfWrites = HashMultimap.create();
+
     private long handovers;
 
     /**
@@ -170,16 +181,30 @@ public final class BucketOracle implements Observer {
      */
     @Override
     public void onSend(Message message) {
-        if (message.methodName().equals("Pull") && message.isReply()) {
-            PullReply reply = message.parse(PullReply.parser());
-            if (reply.getError() == TransferError.OK) {
-                recordSentChunk(message.from(), reply.getChunk());
-            }
-        } else if (message.methodName().equals("Push") && !message.isReply()) {
-            recordSentChunk(message.from(), message.parse(PushRequest.parser()).getChunk());
-        } else if (message.method().equals(DO_COMMAND) && message.isReply()) {
+        HandoverMessages.validChunkIn(message).ifPresent(chunk -> recordSentChunk(message.from(), chunk));
+        if (message.method().equals(DO_COMMAND) && message.isReply()) {
             groupOf.apply(message.from()).ifPresent(gid -> checkReply(message, gid));
         }
+    }
+
+    @Override
+    public void onDeliver(Message message) {
+        if (message.method().equals(DO_COMMAND) && !message.isReply()) {
+            ShardRequest request = message.parse(ShardRequest.parser());
+            if (hasUniqueValue(request.getCommand())) {
+                idsOfWrites.put(
+                        WrittenValue.of(request.getCommand()),
+                        new CommandId(request.getClientId(), request.getSequence()));
+            }
+        }
+    }
+
+    /** Whether the attempts of a write have had one id and one positive number, which no other write has had. */
+    private boolean isNumberedCorrectly(KvCommand command) {
+        Set<CommandId> ids = idsOfWrites.get(WrittenValue.of(command));
+        return ids.size() <= 1
+                && ids.stream()
+                        .allMatch(id -> id.sequence() > 0 && Collections.frequency(idsOfWrites.values(), id) == 1);
     }
 
     /** A group may acknowledge a write that it has executed, or a duplicate that it knows from a received session. */
@@ -188,9 +213,14 @@ public final class BucketOracle implements Observer {
         if (!hasUniqueValue(command) || reply.parse(KvReply.parser()).getError() != ErrorCode.OK) {
             return;
         }
-        AppliedWrite write = requireExecuted(
-                command, () -> Text.of("shard.ok-without-execution", reply.from(), describe(command), gid));
         int bucketId = keys.bucketOf(command.getKey());
+        AppliedWrite write = requireExecuted(
+                command,
+                () -> Text.of("shard.ok-without-execution", reply.from(), describe(command), gid)
+                        .breaking(
+                                !isNumberedCorrectly(command)
+                                        ? "4A.10"
+                                        : configs.ownerOf(bucketId) == gid ? "4A.8" : "4A.5"));
         require(
                 write.gid() == gid
                         || buckets.get(bucketId).sentVersionByGroup.getOrDefault(write.gid(), 0L)
@@ -215,7 +245,7 @@ public final class BucketOracle implements Observer {
     }
 
     private AppliedWrite requireExecuted(KvCommand command, Supplier<Text> facts) {
-        AppliedWrite write = writes.get(new WrittenValue(command.getKey(), command.getValue()));
+        AppliedWrite write = writes.get(WrittenValue.of(command));
         require(write != null, LINEARIZABILITY, EXACTLY_ONCE, facts);
         return write;
     }
@@ -299,7 +329,7 @@ public final class BucketOracle implements Observer {
         AppliedWrite ownedWrite = checkOwnership(write, bucketId, bucket, command);
         checkContent(ownedWrite, bucketId, bucket, execution);
         if (hasUniqueValue(command)) {
-            writes.put(new WrittenValue(command.getKey(), command.getValue()), ownedWrite);
+            writes.put(WrittenValue.of(command), ownedWrite);
         }
         bucket.lastWrite = Optional.of(ownedWrite);
         bucket.content.put(command.getKey(), execution.after());
@@ -307,10 +337,13 @@ public final class BucketOracle implements Observer {
     }
 
     private void checkTakesEffectOnce(AppliedWrite write, int bucketId, KvCommand command) {
-        AppliedWrite earlier = writes.get(new WrittenValue(command.getKey(), command.getValue()));
+        AppliedWrite earlier = writes.get(WrittenValue.of(command));
         if (earlier != null) {
             Text owners = configs.describeOwners(bucketId, configs.latestVersion());
-            Text facts = Text.of("shard.executed-twice", describe(command), earlier.text(), write.text(), owners);
+            boolean hasMoved =
+                    buckets.get(bucketId).sentVersionByGroup.getOrDefault(earlier.gid(), 0L) > earlier.configVersion();
+            Text facts = Text.of("shard.executed-twice", describe(command), earlier.text(), write.text(), owners)
+                    .breaking(!isNumberedCorrectly(command) ? "4A.10" : hasMoved ? "4B.8" : "4A.7");
             throw new Violation(EXACTLY_ONCE, LINEARIZABILITY, facts);
         }
     }
@@ -331,7 +364,12 @@ public final class BucketOracle implements Observer {
                     SINGLE_OWNER,
                     LINEARIZABILITY,
                     Text.sentences(
-                            Text.of("shard.executed-by-other-group", write.text(), describe(command), bucketId, since),
+                            Text.of("shard.executed-by-other-group", write.text(), describe(command), bucketId, since)
+                                    .breaking(
+                                            configs.firstVersionWithOwner(0, bucketId, write.gid())
+                                                            .isPresent()
+                                                    ? "4A.4"
+                                                    : "4A.5"),
                             explainLostOwnership(write, bucket, sentVersion),
                             configs.describeOwners(bucketId, since)));
         }
@@ -356,14 +394,15 @@ public final class BucketOracle implements Observer {
                     .orElse(Text.of("shard.never-written"));
             Text facts = Text.sentences(
                     Text.of(
-                            "shard.wrong-value",
-                            text(key),
-                            bucketId,
-                            write.text(),
-                            found.text(),
-                            expected.text(),
-                            why,
-                            found.equals(StoredValue.ABSENT)),
+                                    "shard.wrong-value",
+                                    text(key),
+                                    bucketId,
+                                    write.text(),
+                                    found.text(),
+                                    expected.text(),
+                                    why,
+                                    found.equals(StoredValue.ABSENT))
+                            .breaking(isValueOfOtherBucket(found, bucketId) ? "4A.1" : "general.linearizable"),
                     bucket.lastWriteOutside(write.gid())
                             .map(last -> Text.of("shard.previous-write", last.text()))
                             .orElse(Text.EMPTY),
@@ -372,6 +411,13 @@ public final class BucketOracle implements Observer {
                     ? new Violation(LINEARIZABILITY, facts)
                     : new Violation(HANDOVER, LINEARIZABILITY, facts);
         });
+    }
+
+    private boolean isValueOfOtherBucket(StoredValue value, int bucketId) {
+        return value.size() > 0
+                && buckets.entrySet().stream()
+                        .anyMatch(other -> other.getKey() != bucketId
+                                && other.getValue().content.containsValue(value));
     }
 
     // ---- text of violations -----------------------------------------------------------------------------------------

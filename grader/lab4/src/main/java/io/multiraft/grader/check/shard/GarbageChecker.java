@@ -26,10 +26,8 @@ import java.util.regex.Pattern;
  * may encode its values, so it is also asked which of the {@link WrittenRecords} its state contains.
  */
 public final class GarbageChecker {
-    /** How many bytes of data a server may store when its group has handed over all buckets. */
-    public static final long MAX_EMPTY_GROUP_BYTES = 4_000;
 
-    /** The length of a value that exceeds {@link #MAX_EMPTY_GROUP_BYTES} even if a server compresses it. */
+    /** The length of a value that exceeds {@link ShardLimits#EMPTY_GROUP_BYTES} even if a server compresses it. */
     public static final int LARGE_VALUE_BYTES = 8_000;
 
     private static final Pattern TOKEN = Pattern.compile("p?\\d+\\.\\d+;");
@@ -39,7 +37,8 @@ public final class GarbageChecker {
 
     private final Simulation simulation;
     private final KnownConfigs configs;
-    private final LastHandoverMessages lastMessages;
+    private final DelayReasons delays;
+    private final HandoverOracle handovers;
     private final TrackedKeys keys;
     private final Map<Long, List<Address>> groups;
     private final Function<SimNode, Collection<ByteString>> storedValues;
@@ -49,13 +48,15 @@ public final class GarbageChecker {
     public GarbageChecker(
             Simulation simulation,
             KnownConfigs configs,
-            LastHandoverMessages lastMessages,
+            DelayReasons delays,
+            HandoverOracle handovers,
             TrackedKeys keys,
             Map<Long, List<Address>> groups,
             Function<SimNode, Collection<ByteString>> storedValues) {
         this.simulation = simulation;
         this.configs = configs;
-        this.lastMessages = lastMessages;
+        this.delays = delays;
+        this.handovers = handovers;
         this.keys = keys;
         this.groups = groups;
         this.storedValues = storedValues;
@@ -95,7 +96,7 @@ public final class GarbageChecker {
                 if (key != null && !owns(gid, key)) {
                     Text garbage =
                             Text.of("shard.value-kept", server, gid, token, key.toStringUtf8(), keys.bucketOf(key));
-                    return Optional.of(describe(garbage, key));
+                    return Optional.of(describe(garbage, gid, key));
                 }
             }
         }
@@ -127,18 +128,18 @@ public final class GarbageChecker {
                 .filter(key -> !owns(gid, key))
                 .findFirst()
                 .map(key -> describe(
-                        Text.of("shard.record-kept", server, gid, key.toStringUtf8(), keys.bucketOf(key)), key));
+                        Text.of("shard.record-kept", server, gid, key.toStringUtf8(), keys.bucketOf(key)), gid, key));
     }
 
     private boolean owns(long gid, ByteString key) {
         return configs.ownerOf(keys.bucketOf(key)) == gid;
     }
 
-    private Text describe(Text garbage, ByteString key) {
+    private Text describe(Text garbage, long gid, ByteString key) {
         int bucket = keys.bucketOf(key);
         return Text.sentences(
-                garbage,
+                garbage.breaking(handovers.rulesOfGarbage(gid, each -> each == bucket)),
                 configs.describeOwners(bucket, configs.latestVersion()),
-                lastMessages.describeLastDelete(bucket));
+                delays.describeLastDelete(bucket));
     }
 }

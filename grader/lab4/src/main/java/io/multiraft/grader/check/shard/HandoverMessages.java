@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import io.multiraft.grader.check.Awaited;
+import io.multiraft.grader.check.GroupRequests;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
-import io.multiraft.shard.rpc.DeleteRequest;
+import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.PullReply;
-import io.multiraft.shard.rpc.PullRequest;
+import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.PushRequest;
+import io.multiraft.shard.rpc.TransferError;
 import java.util.Optional;
 
 /** Reads the Pull, Push and Delete messages that groups exchange. */
@@ -16,14 +19,8 @@ public final class HandoverMessages {
 
     /** The handover that a Pull, Push or Delete request is about. */
     public static Handover handoverOf(Message request) {
-        if (request.methodName().equals("Pull")) {
-            PullRequest pull = request.parse(PullRequest.parser());
-            return new Handover(pull.getBucket(), pull.getVersion());
-        } else if (request.methodName().equals("Push")) {
-            return handoverOf(request.parse(PushRequest.parser()).getChunk());
-        }
-        DeleteRequest delete = request.parse(DeleteRequest.parser());
-        return new Handover(delete.getBucket(), delete.getVersion());
+        Awaited.Handover named = GroupRequests.handoverOf(request).orElseThrow();
+        return new Handover(named.bucket(), named.version());
     }
 
     /** The handover that a chunk belongs to. */
@@ -39,5 +36,29 @@ public final class HandoverMessages {
             return Optional.of(message.parse(PushRequest.parser()).getChunk());
         }
         return Optional.empty();
+    }
+
+    /** The chunk that a new owner may install: that of a Push request, or of a Pull reply with the error code OK. */
+    public static Optional<Chunk> validChunkIn(Message message) {
+        return chunkIn(message).filter(chunk -> !message.isReply() || errorOf(message) == TransferError.OK);
+    }
+
+    /** The error code in the reply to a Pull, Push or Delete request. */
+    public static TransferError errorOf(Message reply) {
+        return switch (reply.methodName()) {
+            case "Pull" -> reply.parse(PullReply.parser()).getError();
+            case "Push" -> reply.parse(PushReply.parser()).getError();
+            default -> reply.parse(DeleteReply.parser()).getError();
+        };
+    }
+
+    /** Whether {@code message} is a request with this {@code method}. */
+    public static boolean isRequest(Message message, String method) {
+        return !message.isReply() && message.methodName().equals(method);
+    }
+
+    /** Whether {@code message} is the reply OK to a request with this {@code method}. */
+    public static boolean isOkReply(Message message, String method) {
+        return message.isReply() && message.methodName().equals(method) && errorOf(message) == TransferError.OK;
     }
 }

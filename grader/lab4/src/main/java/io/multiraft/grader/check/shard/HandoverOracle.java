@@ -8,9 +8,12 @@ import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.check.shard.HandoverMessages.chunkIn;
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
+import static io.multiraft.grader.check.shard.HandoverMessages.isOkReply;
+import static io.multiraft.grader.check.shard.HandoverMessages.isRequest;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Streams;
 import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
@@ -20,14 +23,13 @@ import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.BucketState;
 import io.multiraft.shard.rpc.BucketStatus;
 import io.multiraft.shard.rpc.Chunk;
-import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.StatusReply;
-import io.multiraft.shard.rpc.TransferError;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 
 /**
  * Checks that each handover uses the messages that {@code shardkv.proto} defines for it: chunks transfer the bucket,
@@ -44,6 +46,7 @@ public final class HandoverOracle implements Observer {
     private static final long PERIOD_MICROS = 20_000_000;
 
     private final KnownConfigs configs;
+    private final DelayReasons delays;
     private final Function<Address, Optional<Long>> groupOf;
 
     /** The transfers whose last chunk has gone from the previous owner to the new one. */
@@ -68,8 +71,9 @@ public final class HandoverOracle implements Observer {
      *
      * @param groupOf returns the gid of a server's group; empty for other nodes
      */
-    public HandoverOracle(KnownConfigs configs, Function<Address, Optional<Long>> groupOf) {
+    public HandoverOracle(KnownConfigs configs, DelayReasons delays, Function<Address, Optional<Long>> groupOf) {
         this.configs = configs;
+        this.delays = delays;
         this.groupOf = groupOf;
     }
 
@@ -84,12 +88,11 @@ public final class HandoverOracle implements Observer {
                         pushed.add(transfer);
                     }
                 });
-        if (message.methodName().equals("Delete") && !message.isReply()) {
+        if (isRequest(message, "Delete")) {
             transferOf(handoverOf(message), message.to(), message.from())
                     .filter(completed::contains)
                     .ifPresent(deletionRequested::add);
-        } else if (message.methodName().equals("Delete")
-                && message.parse(DeleteReply.parser()).getError() == TransferError.OK) {
+        } else if (isOkReply(message, "Delete")) {
             countConfirmation(message);
         }
     }
@@ -145,12 +148,16 @@ public final class HandoverOracle implements Observer {
                 HANDOVER,
                 SINGLE_OWNER,
                 () -> Text.of(
-                        "shard.served-without-last-chunk",
-                        server,
-                        handover.bucket(),
-                        transfer.toGid(),
-                        transfer.fromGid(),
-                        handover.version()));
+                                "shard.served-without-last-chunk",
+                                server,
+                                handover.bucket(),
+                                transfer.toGid(),
+                                transfer.fromGid(),
+                                handover.version())
+                        .breaking(
+                                delays.hasBegun(transfer)
+                                        ? "4B.12"
+                                        : configs.wasUnassigned(transfer) ? "4B.17" : "4B.4"));
     }
 
     /**
@@ -159,17 +166,56 @@ public final class HandoverOracle implements Observer {
      */
     public Optional<Text> findMissingDelete() {
         return configs.lastTransfers().stream()
-                .filter(transfer -> !pushed.contains(transfer))
-                .filter(transfer -> !deletionRequested.contains(transfer) || !confirmed.contains(transfer.handover()))
+                .filter(this::lacksDelete)
                 .findFirst()
                 .map(this::describeMissingDelete);
     }
 
+    private boolean lacksDelete(Transfer transfer) {
+        return !pushed.contains(transfer)
+                && !(deletionRequested.contains(transfer) && confirmed.contains(transfer.handover()));
+    }
+
     private Text describeMissingDelete(Transfer transfer) {
-        int bucket = transfer.handover().bucket();
-        long version = transfer.handover().version();
-        return deletionRequested.contains(transfer)
-                ? Text.of("shard.delete-not-confirmed", transfer.toGid(), bucket, version, transfer.fromGid())
-                : Text.of("shard.delete-not-requested", transfer.toGid(), bucket, version, transfer.fromGid());
+        Handover handover = transfer.handover();
+        return Text.of(
+                        deletionRequested.contains(transfer)
+                                ? "shard.delete-not-confirmed"
+                                : "shard.delete-not-requested",
+                        transfer.toGid(),
+                        handover.bucket(),
+                        handover.version(),
+                        transfer.fromGid())
+                .breaking(delays.rulesOfMissingDelete(transfer.handover()));
+    }
+
+    /**
+     * The rules that are broken if group {@code gid} keeps data of one of these {@code buckets}. After the reply OK,
+     * either the deletion has left something, or there has been none.
+     */
+    public String[] rulesOfGarbage(long gid, IntPredicate buckets) {
+        return configs.lastTransfers().stream()
+                .map(last -> last.handover().bucket())
+                .filter(buckets::test)
+                .flatMap(bucket -> Streams.findLast(configs.transfers(bucket, configs.latestVersion()).stream()
+                                .filter(transfer -> transfer.fromGid() == gid))
+                        .stream())
+                .filter(this::lacksDelete)
+                .findFirst()
+                .map(transfer -> delays.rulesOfMissingDelete(transfer.handover()))
+                .orElse(new String[] {"4D.6", "4D.5"});
+    }
+
+    /** Whether the last chunk of {@code transfer} has reached its new owner. */
+    public boolean hasArrived(Transfer transfer) {
+        return completed.contains(transfer);
+    }
+
+    /** Whether group {@code gid} has pulled a bucket whose previous owner has not confirmed the deletion. */
+    public boolean hasPendingDeletion(long gid) {
+        return completed.stream()
+                .anyMatch(transfer -> transfer.toGid() == gid
+                        && lacksDelete(transfer)
+                        && delays.lastDeleted(transfer.handover().bucket()).isPresent());
     }
 }

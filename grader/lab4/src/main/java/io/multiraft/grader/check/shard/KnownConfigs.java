@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import com.google.common.collect.Streams;
 import io.multiraft.config.Config;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
@@ -104,36 +105,50 @@ public final class KnownConfigs implements Observer {
     }
 
     /** The lowest version that is at least {@code version} and in which group {@code gid} owns {@code bucket}. */
-    Optional<Long> firstVersionWithOwner(long version, int bucket, long gid) {
+    public Optional<Long> firstVersionWithOwner(long version, int bucket, long gid) {
         return versions.tailMap(version, true).values().stream()
                 .filter(config -> ownerIn(config, bucket) == gid)
                 .map(Config::version)
                 .findFirst();
     }
 
+    /** The last of the {@link #transfers}. */
+    public Optional<Transfer> lastTransfer(int bucket, long version) {
+        return Streams.findLast(transfers(bucket, version).stream());
+    }
+
     /**
-     * The last transfer of {@code bucket} that the versions up to and including {@code version} cause; empty if there
-     * is none, or if one of these versions is unknown.
+     * The transfers of {@code bucket} up to and including {@code version}; none if one of these versions is unknown.
      */
-    Optional<Transfer> lastTransfer(int bucket, long version) {
-        Optional<Transfer> transfer = Optional.empty();
+    List<Transfer> transfers(int bucket, long version) {
+        List<Transfer> transfers = new ArrayList<>();
         long lastOwner = Config.UNASSIGNED;
         long lastOwnedVersion = 0;
         for (long current = 1; current <= version; current++) {
             Config config = versions.get(current);
             if (config == null) {
-                return Optional.empty();
+                return List.of();
             }
             long owner = ownerIn(config, bucket);
             if (owner != Config.UNASSIGNED) {
                 if (lastOwner != Config.UNASSIGNED && owner != lastOwner) {
-                    transfer = Optional.of(new Transfer(new Handover(bucket, lastOwnedVersion + 1), lastOwner, owner));
+                    transfers.add(new Transfer(new Handover(bucket, lastOwnedVersion + 1), lastOwner, owner));
                 }
                 lastOwner = owner;
                 lastOwnedVersion = current;
             }
         }
-        return transfer;
+        return transfers;
+    }
+
+    /** The gid of the owner of {@code bucket} in a known {@code version}. */
+    public long ownerIn(long version, int bucket) {
+        return get(version).map(config -> ownerIn(config, bucket)).orElse(Config.UNASSIGNED);
+    }
+
+    /** Whether the bucket of {@code transfer} has had no owner between its two groups. */
+    public boolean wasUnassigned(Transfer transfer) {
+        return ownerIn(transfer.handover().version(), transfer.handover().bucket()) == Config.UNASSIGNED;
     }
 
     /**

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import static io.multiraft.grader.check.shard.HandoverMessages.isOkReply;
+import static io.multiraft.grader.check.shard.HandoverMessages.isRequest;
+import static io.multiraft.grader.check.shard.HandoverMessages.validChunkIn;
+
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.sim.Message;
@@ -9,12 +13,6 @@ import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.Chunk;
-import io.multiraft.shard.rpc.DeleteReply;
-import io.multiraft.shard.rpc.PullReply;
-import io.multiraft.shard.rpc.PushReply;
-import io.multiraft.shard.rpc.PushRequest;
-import io.multiraft.shard.rpc.ShardKvServiceGrpc;
-import io.multiraft.shard.rpc.TransferError;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,9 +57,6 @@ public final class ShardTriggerEvents implements Observer {
             DELETE_CONFIRMED);
 
     private static final String CONFIG = ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
-    private static final String PULL = ShardKvServiceGrpc.getPullMethod().getFullMethodName();
-    private static final String PUSH = ShardKvServiceGrpc.getPushMethod().getFullMethodName();
-    private static final String DELETE = ShardKvServiceGrpc.getDeleteMethod().getFullMethodName();
 
     private final Simulation simulation;
     private final Predicate<Address> isShardServer;
@@ -96,13 +91,14 @@ public final class ShardTriggerEvents implements Observer {
     public void onDeliver(Message message) {
         if (message.method().equals(CONFIG) && message.isReply()) {
             handleConfigReply(message);
-        } else if (message.method().equals(PULL)) {
-            handlePull(message);
-        } else if (message.method().equals(PUSH)) {
-            handlePush(message);
-        } else if (message.method().equals(DELETE)) {
-            handleDelete(message);
+        } else if (isRequest(message, "Pull") || isOkReply(message, "Push")) {
+            announce(CHUNK_REQUESTED_OR_CONFIRMED, message.to());
+        } else if (isRequest(message, "Delete")) {
+            announce(DELETE_REQUESTED, message.to());
+        } else if (isOkReply(message, "Delete")) {
+            announce(DELETE_CONFIRMED, message.to());
         }
+        validChunkIn(message).ifPresent(chunk -> chunkReceived(message.to(), chunk));
     }
 
     /** Announces the event after the node has handled the message, but before its durable writes are on disk. */
@@ -121,38 +117,11 @@ public final class ShardTriggerEvents implements Observer {
         }
     }
 
-    private void handlePull(Message message) {
-        if (!message.isReply()) {
-            announce(CHUNK_REQUESTED_OR_CONFIRMED, message.to());
-            return;
-        }
-        PullReply reply = message.parse(PullReply.parser());
-        if (reply.getError() == TransferError.OK) {
-            chunkReceived(message.to(), reply.getChunk());
-        }
-    }
-
-    private void handlePush(Message message) {
-        if (!message.isReply()) {
-            chunkReceived(message.to(), message.parse(PushRequest.parser()).getChunk());
-        } else if (message.parse(PushReply.parser()).getError() == TransferError.OK) {
-            announce(CHUNK_REQUESTED_OR_CONFIRMED, message.to());
-        }
-    }
-
     private void chunkReceived(Address server, Chunk chunk) {
         chunksReceived++;
         announce(CHUNK_RECEIVED, server);
         if (chunk.getDone()) {
             announce(LAST_CHUNK_RECEIVED, server);
-        }
-    }
-
-    private void handleDelete(Message message) {
-        if (!message.isReply()) {
-            announce(DELETE_REQUESTED, message.to());
-        } else if (message.parse(DeleteReply.parser()).getError() == TransferError.OK) {
-            announce(DELETE_CONFIRMED, message.to());
         }
     }
 }

@@ -2,13 +2,12 @@
 package io.multiraft.grader.lab4.campaign;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.shard.HandoverMessages;
 import io.multiraft.grader.check.shard.RepeatedChunks;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.text.Text;
-import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.StatusReply;
-import io.multiraft.shard.rpc.TransferError;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -33,9 +32,7 @@ public final class HandoverLoops implements Observer {
 
     @Override
     public void onDeliver(Message message) {
-        if (message.isReply()
-                && message.methodName().equals("Pull")
-                && message.parse(PullReply.parser()).getError() == TransferError.OK) {
+        if (HandoverMessages.isOkReply(message, "Pull")) {
             system.gidOf(message.to()).ifPresent(gid -> count(gid, message.request()));
         }
     }
@@ -58,8 +55,9 @@ public final class HandoverLoops implements Observer {
             boolean holds = condition.getAsBoolean();
             chunksByGid.forEach((gid, chunks) -> {
                 if (!holds && chunks.loop().isPresent() && neededGroups().contains(gid)) {
-                    throw system.stallViolation(Text.sentences(
-                            problem.get().asSentence(), chunks.loop().get()));
+                    throw system.stalls()
+                            .violationFor(Text.sentences(
+                                    problem.get().asSentence(), chunks.loop().get()));
                 }
             });
             return holds;

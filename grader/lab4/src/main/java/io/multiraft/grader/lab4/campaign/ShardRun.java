@@ -191,7 +191,7 @@ public final class ShardRun extends StoreRun {
     }
 
     private void awaitMigration() {
-        awaitMigration(Text.of("shard.migration-incomplete"));
+        awaitMigration(ShardStalls.migrationIncomplete());
     }
 
     private void awaitMigration(Text problem) {
@@ -210,7 +210,7 @@ public final class ShardRun extends StoreRun {
 
     @Override
     protected Violation stallViolation(Text problem) {
-        return system.stallViolation(problem);
+        return system.stalls().violationFor(problem);
     }
 
     @Override
@@ -251,7 +251,7 @@ public final class ShardRun extends StoreRun {
         List<SimNode> servers = system.servers().stream().map(simulation::node).toList();
         servers.forEach(server -> simulation.powerOff(server, 0));
         servers.forEach(simulation::powerOn);
-        awaitMigration(Text.of("shard.incomplete-after-restart", Text.of("shard.migration-incomplete")));
+        awaitMigration(Text.of("shard.incomplete-after-restart", ShardStalls.migrationIncomplete()));
         if (schedule.workload(CHECK_GARBAGE) != 0) {
             awaitDeletion(this::findGarbage);
         }

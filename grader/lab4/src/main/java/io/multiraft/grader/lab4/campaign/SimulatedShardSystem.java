@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.campaign;
 
-import static io.multiraft.grader.check.Property.HANDOVER;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Violation.require;
 
@@ -13,19 +12,16 @@ import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.RetryingConfigClient;
 import io.multiraft.config.rpc.ConfigCommand;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.kv.ChangeOracle;
 import io.multiraft.grader.check.kv.StateOracle;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.check.shard.BucketOracle;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
+import io.multiraft.grader.check.shard.DelayReasons;
 import io.multiraft.grader.check.shard.GarbageChecker;
 import io.multiraft.grader.check.shard.HandoverOracle;
 import io.multiraft.grader.check.shard.KnownConfigs;
 import io.multiraft.grader.check.shard.KnownConfigs.Transfer;
-import io.multiraft.grader.check.shard.LastConfigQueries;
-import io.multiraft.grader.check.shard.LastHandoverMessages;
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
 import io.multiraft.grader.lab1.campaign.ReplicaGroup;
 import io.multiraft.grader.lab2.campaign.GraderClient;
@@ -53,7 +49,6 @@ import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
 import io.multiraft.shard.rpc.StatusReply;
 import io.multiraft.shard.rpc.StatusRequest;
-import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -62,11 +57,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -106,8 +98,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final HandoverOracle handoverOracle;
     private final GarbageChecker garbageChecker;
     private final ShardTriggerEvents triggerEvents;
-    private final LastHandoverMessages lastHandoverMessages;
-    private final LastConfigQueries lastConfigQueries;
+    private final DelayReasons delays;
     private final HandoverLoops loops = new HandoverLoops(this);
     private ClientNode<ConfigCommand, ConfigResult> admin;
     private ScriptedPeer statusClient;
@@ -150,8 +141,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
             groups.put(gid, group);
             group.servers().forEach(server -> gidByServer.put(server, gid));
         }
+        delays = new DelayReasons(simulation, configServers.servers());
         bucketOracle = new BucketOracle(configs, trackedKeys, this::gidOf);
-        handoverOracle = new HandoverOracle(configs, this::gidOf);
+        handoverOracle = new HandoverOracle(configs, delays, this::gidOf);
         triggerEvents = new ShardTriggerEvents(simulation, gidByServer::containsKey);
         if (checksWrites) {
             simulation.addObserver(bucketOracle);
@@ -159,15 +151,13 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         simulation.addObserver(handoverOracle);
         simulation.addObserver(new ChunkSizeOracle(options.chunkBytes()));
         simulation.addObserver(triggerEvents);
-        lastHandoverMessages = new LastHandoverMessages(simulation);
-        simulation.addObserver(lastHandoverMessages);
-        lastConfigQueries = new LastConfigQueries(simulation, configServers.servers());
-        simulation.addObserver(lastConfigQueries);
+
         simulation.addObserver(loops);
         garbageChecker = new GarbageChecker(
                 simulation,
                 configs,
-                lastHandoverMessages,
+                delays,
+                handoverOracle,
                 trackedKeys,
                 addresses(groups.keySet()),
                 server -> serviceData.values(server, nBuckets(), simulation.nowMicros()));
@@ -343,6 +333,11 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         return loops;
     }
 
+    /** Explains why the groups make no progress. */
+    public ShardStalls stalls() {
+        return new ShardStalls(this, configs, delays);
+    }
+
     /** Number of bucket chunks that new owners have received. */
     public long chunksReceived() {
         return triggerEvents.chunksReceived();
@@ -441,7 +436,7 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                 .max(Comparator.comparingLong(status -> status.getConfigVersion() * 100_000 + countServed(status)));
     }
 
-    private static Stream<BucketState> bucketsIn(StatusReply status, BucketStatus wanted) {
+    static Stream<BucketState> bucketsIn(StatusReply status, BucketStatus wanted) {
         return status.getBucketsList().stream().filter(bucket -> bucket.getStatus() == wanted);
     }
 
@@ -483,137 +478,11 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
         return groups.keySet().stream().flatMap(gid -> status(gid).stream());
     }
 
-    /**
-     * Creates a violation for a system that makes no progress, or not enough. If a group waits for a bucket and the
-     * previous owner has no frozen copy of it, the missing copy is reported as the cause. The violated property is then
-     * {@link Property#HANDOVER}.
-     *
-     * @param problem a sentence that says what has not happened
-     */
-    public Violation stallViolation(Text problem) {
-        Text facts = Text.sentences(problem, describeGroups());
-        return groups.keySet().stream()
-                .flatMap(this::awaitedTransfers)
-                .filter(this::isMissingAtPreviousOwner)
-                .map(transfer -> Text.of(
-                        "shard.copy-missing",
-                        transfer.toGid(),
-                        transfer.handover().bucket(),
-                        transfer.handover().version(),
-                        transfer.fromGid()))
-                .findFirst()
-                .map(cause -> new Violation(HANDOVER, LIVENESS, Text.sentences(cause, facts)))
-                .orElseGet(() -> new Violation(LIVENESS, facts));
-    }
-
     /** The transfers of the buckets that a group reports as PULLING. The configurations tell where they come from. */
     Stream<Transfer> awaitedTransfers(long gid) {
         return status(gid).stream()
                 .flatMap(status -> bucketsIn(status, BucketStatus.PULLING)
                         .flatMap(bucket ->
                                 configs.transferTo(gid, bucket.getBucket(), status.getConfigVersion()).stream()));
-    }
-
-    /** Whether all servers of the previous owner have reached the version of the handover, but none has a frozen copy. */
-    private boolean isMissingAtPreviousOwner(Transfer transfer) {
-        ReplicaGroup previousOwner = groups.get(transfer.fromGid());
-        return previousOwner != null
-                && previousOwner.servers().stream()
-                        .allMatch(server -> status(server)
-                                .filter(status -> lacksCopy(status, transfer))
-                                .isPresent());
-    }
-
-    /** A bucket that is PULLING again may have a frozen copy, too. Then only the reply GONE shows that it has none. */
-    private boolean lacksCopy(StatusReply status, Transfer transfer) {
-        boolean isGone = lastHandoverMessages.lastReply(transfer).equals(Optional.of(TransferError.GONE));
-        return status.getConfigVersion() >= transfer.handover().version()
-                && status.getNextBucket() == 0
-                && status.getBucketsList().stream()
-                        .filter(bucket ->
-                                bucket.getBucket() == transfer.handover().bucket())
-                        .map(BucketState::getStatus)
-                        .noneMatch(each -> each == BucketStatus.FROZEN || (each == BucketStatus.PULLING && !isGone));
-    }
-
-    /** Describes the {@link #status} of all groups, in sentences. */
-    public Text describeGroups() {
-        List<Text> states = groups.keySet().stream().map(this::describeGroup).toList();
-        return Text.sentences(Text.of("shard.latest-version", configs.latestVersion()), Text.sentences(states));
-    }
-
-    private Text describeGroup(long gid) {
-        ReplicaGroup group = groups.get(gid);
-        if (group.servers().stream().noneMatch(server -> simulation.node(server).isUp())) {
-            return Text.of("shard.group-stopped", gid);
-        }
-        Text leadership = group.leaderOfMajority()
-                .map(leader -> Text.of("shard.leader", leader))
-                .orElse(Text.of("shard.no-leader"));
-        Text state = status(gid).map(status -> describe(gid, status)).orElse(Text.of("shard.no-status"));
-        boolean lacksConfig = status(gid).filter(this::waitsOnlyForConfig).isPresent();
-        return Text.sentences(
-                Text.of("shard.group-state", gid, leadership, state, lacksConfig),
-                lacksConfig ? lastConfigQueries.explainDelay(group.servers()) : Text.EMPTY);
-    }
-
-    private boolean waitsOnlyForConfig(StatusReply status) {
-        return status.getConfigVersion() < configs.latestVersion()
-                && status.getBucketsList().stream().noneMatch(bucket -> bucket.getStatus() == BucketStatus.PULLING);
-    }
-
-    /**
-     * Describes a group's configuration version and the buckets for which it waits. Explains only one bucket for each
-     * previous owner, because the report cuts off long messages.
-     */
-    private Text describe(long gid, StatusReply status) {
-        Map<Long, List<Transfer>> byPreviousOwner = awaitedTransfers(gid)
-                .collect(Collectors.groupingBy(Transfer::fromGid, TreeMap::new, Collectors.toList()));
-        long version = status.getConfigVersion();
-        List<Text> clauses = new ArrayList<>();
-        clauses.add(version == 0 ? Text.of("shard.no-config") : Text.of("shard.at-version", version));
-        byPreviousOwner.values().forEach(transfers -> clauses.add(describeAwaited(transfers)));
-        bucketsIn(status, BucketStatus.PULLING)
-                .map(BucketState::getBucket)
-                .filter(bucket -> configs.transferTo(gid, bucket, version).isEmpty())
-                .findFirst()
-                .ifPresent(bucket -> clauses.add(Text.of("shard.waits-without-handover", bucket)));
-        forgottenBucket(gid, status).ifPresent(bucket -> clauses.add(Text.of("shard.owned-bucket-missing", bucket)));
-        return Text.join("text.join.semicolon", clauses);
-    }
-
-    /** A bucket that the group owns in its own configuration, but neither serves nor waits for. */
-    private OptionalInt forgottenBucket(long gid, StatusReply status) {
-        Set<Integer> known = Stream.concat(
-                        bucketsIn(status, BucketStatus.SERVING), bucketsIn(status, BucketStatus.PULLING))
-                .map(BucketState::getBucket)
-                .collect(Collectors.toSet());
-        List<Long> owners = configs.get(status.getConfigVersion())
-                .filter(config -> status.getNextBucket() == 0)
-                .map(Config::buckets)
-                .orElse(List.of());
-        return IntStream.range(0, owners.size())
-                .filter(bucket -> owners.get(bucket) == gid && !known.contains(bucket))
-                .findFirst();
-    }
-
-    private Text describeAwaited(List<Transfer> transfers) {
-        Transfer first = transfers.get(0);
-        List<Integer> notRequested = transfers.stream()
-                .filter(transfer -> !lastHandoverMessages.hasBegun(transfer))
-                .map(transfer -> transfer.handover().bucket())
-                .toList();
-        long from = first.fromGid();
-        Text delay = lastHandoverMessages.explainDelay(first);
-        Text waits = Text.of(
-                "shard.waits-for-bucket",
-                first.handover().bucket(),
-                first.handover().version(),
-                from,
-                delay);
-        if (!notRequested.isEmpty() && lastHandoverMessages.hasBegun(first)) {
-            return Text.of("shard.others-not-requested", waits, transfers.size(), from, Text.list(notRequested));
-        }
-        return transfers.size() == 1 ? waits : Text.of("shard.waits-for-several", waits, transfers.size());
     }
 }

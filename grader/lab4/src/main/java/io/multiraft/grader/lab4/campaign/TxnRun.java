@@ -311,7 +311,7 @@ public final class TxnRun extends ReplicatedRun {
     protected void awaitRecovery() {
         awaitWhileProgressing(Text.of("shard.config-command-pending"), changes::isIdle);
         changes.assignAllBuckets();
-        awaitWhileProgressing(Text.of("shard.migration-incomplete"), () -> {
+        awaitWhileProgressing(ShardStalls.migrationIncomplete(), () -> {
             system.queryStatus();
             return system.isMigrationComplete();
         });
@@ -327,7 +327,7 @@ public final class TxnRun extends ReplicatedRun {
     protected Violation stallViolation(Text problem) {
         return system.isMigrationComplete()
                 ? new Violation(Property.LIVENESS, problem)
-                : system.stallViolation(problem);
+                : system.stalls().violationFor(problem);
     }
 
     /** Only plain commands follow, so no transaction can help with the recovery. */
@@ -347,14 +347,17 @@ public final class TxnRun extends ReplicatedRun {
     }
 
     private void awaitCleanBucket(RandomClient reader, ByteString key) {
-        awaitWhileProgressing(Text.of("txn.leftovers", system.bucketOf(key)), () -> {
-            List<KvResult> reply = new ArrayList<>();
-            reader.send(TxnCommands.inspect(key, ByteString.EMPTY), reply::add);
-            simulation.runUntil(simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS, () -> !reply.isEmpty());
-            return !reply.isEmpty()
-                    && reply.get(0) instanceof KvResult.Found found
-                    && isClean(TxnCommands.leftoversIn(found.value()));
-        });
+        awaitWhileProgressing(
+                Text.of("txn.leftovers", system.bucketOf(key))
+                        .breaking(hasRecovery ? new String[] {"4G.3", "4G.7"} : new String[] {"4F.6"}),
+                () -> {
+                    List<KvResult> reply = new ArrayList<>();
+                    reader.send(TxnCommands.inspect(key, ByteString.EMPTY), reply::add);
+                    simulation.runUntil(simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS, () -> !reply.isEmpty());
+                    return !reply.isEmpty()
+                            && reply.get(0) instanceof KvResult.Found found
+                            && isClean(TxnCommands.leftoversIn(found.value()));
+                });
     }
 
     private boolean isClean(Leftovers left) {

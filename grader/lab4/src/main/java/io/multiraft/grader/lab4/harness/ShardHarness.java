@@ -31,7 +31,7 @@ public record ShardHarness(
     /** Name of the report that says that the store has executed a write; {@code detail} is an {@link ExecutedWrite}. */
     public static final String EXECUTED = "executed";
 
-    /** What the reason of a client's {@code GaveUp} must contain (rule 4A 16). It is the same in every language. */
+    /** What the reason of a client's {@code GaveUp} must contain (rule 4A.16). It is the same in every language. */
     public static String noGroupReason(int bucket) {
         return "bucket " + bucket + " has no group";
     }

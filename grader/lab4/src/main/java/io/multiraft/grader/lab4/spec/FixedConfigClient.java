@@ -6,8 +6,7 @@ import io.multiraft.config.ConfigClient;
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.config.ConfigResult;
 import io.multiraft.config.rpc.ConfigCommand;
-import io.multiraft.grader.check.Property;
-import io.multiraft.grader.check.Violation;
+import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -74,7 +73,10 @@ final class FixedConfigClient implements ConfigClient {
 
     @Override
     public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
-        Violation.require(context != null, Property.PROTOCOL, () -> Text.of("routing-task.not-started"));
+        if (context == null) {
+            throw CallbackFailure.of(Text.of("routing-task.not-started"));
+        }
+
         ConfigResult result = isDown
                 ? new ConfigResult.GaveUp(Text.english("shard-spec.no-config-server"))
                 : find(command.getQuery().getVersion());

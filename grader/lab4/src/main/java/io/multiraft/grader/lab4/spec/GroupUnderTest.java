@@ -110,7 +110,7 @@ final class GroupUnderTest {
 
         /** The reply to the RPC Status. */
         StatusReply status(int firstBucket) {
-            return StatusWithoutKeys.of(address, member, firstBucket, bucketsWithoutKeys);
+            return StatusWithoutKeys.of(address, member, firstBucket, bucketsWithoutKeys, versionOfLoss);
         }
 
         StoreProbe store() {
@@ -153,6 +153,7 @@ final class GroupUnderTest {
     private final List<Server> servers;
     private boolean commitsDelayed;
     private int bucketsWithoutKeys;
+    private long versionOfLoss = Long.MAX_VALUE;
 
     /** Whether the store of a server has executed a Get of {@code key}. */
     boolean hasRead(String key) {
@@ -261,6 +262,11 @@ final class GroupUnderTest {
     /** Lets the group report its only bucket, of {@code bucketCount}, although it cannot count keys yet. */
     void tolerateMissingKeys(int bucketCount) {
         bucketsWithoutKeys = bucketCount;
+    }
+
+    /** From this version on, a bucket whose keys the group cannot count is taken to be frozen. */
+    void loseBucketWith(long version) {
+        versionOfLoss = version;
     }
 
     /** A lagging server applies no entries. */

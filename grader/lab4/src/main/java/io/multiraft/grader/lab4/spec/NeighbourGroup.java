@@ -229,12 +229,13 @@ final class NeighbourGroup {
                     Property.HANDOVER,
                     Property.LIVENESS,
                     () -> Text.of(
-                            "shard-spec.unknown-cursor",
-                            sender,
-                            handover.bucket(),
-                            handover.version(),
-                            FieldText.ofData(cursor),
-                            gid()));
+                                    "shard-spec.unknown-cursor",
+                                    sender,
+                                    handover.bucket(),
+                                    handover.version(),
+                                    FieldText.ofData(cursor),
+                                    gid())
+                            .breaking(issuedCursors.containsValue(cursor) ? "4B.10" : "4B.7"));
             reply.setChunk(chunk(handover, cursor, maxItems));
         }
         return reply.build();

@@ -5,6 +5,7 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.MemoryState;
+import io.multiraft.grader.harness.TxnRequestText;
 import io.multiraft.grader.lab2.harness.ClientNode;
 import io.multiraft.grader.lab2.harness.KvHarness;
 import io.multiraft.grader.lab2.harness.StoreWrapper;
@@ -30,6 +31,7 @@ import io.multiraft.txn.layer.TxnCommands;
 import io.multiraft.txn.layer.TxnStore;
 import io.multiraft.txn.rpc.Leftovers;
 import io.multiraft.txn.rpc.TxnRecord;
+import io.multiraft.txn.rpc.TxnRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -49,7 +51,7 @@ final class ScriptedBuckets {
 
     final Simulation simulation;
     final int count;
-    final TxnCauseText causes = new TxnCauseText(this::nameOf);
+
     final Map<Integer, TxnSender.Exchange> lastRequests = new TreeMap<>();
 
     private final Implementations code;
@@ -65,6 +67,7 @@ final class ScriptedBuckets {
     private final Map<Integer, Leftovers> knownLeftovers = new HashMap<>();
 
     private Optional<Consumer<TxnSender.Exchange>> interceptor = Optional.empty();
+    private Optional<TxnAnalyzer> analyzer = Optional.empty();
     private Duration giveUpTime = GIVE_UP_TIME;
     private long lastId;
     private long lastTimerNumber;
@@ -117,12 +120,12 @@ final class ScriptedBuckets {
         store.stateReplaced(state);
         KvHarness.showStore(code, () -> state);
         services.handle(ShardKvServiceGrpc.getDoCommandMethod(), request -> {
+            Optional<Consumer<KvReply>> check =
+                    analyzer.map(each -> each.participants.observe(bucket, request.getCommand()));
             KvReply reply = ClientNode.decode(
                     KvReply.parser(), store.execute(request.getCommand(), state).reply());
-            TxnCommands.requestIn(request.getCommand()).ifPresent(handled -> {
-                knownLeftovers.remove(bucket);
-                causes.observe(bucket, handled, TxnCommands.replyIn(reply), simulation.eventCount());
-            });
+            TxnCommands.requestIn(request.getCommand()).ifPresent(handled -> knownLeftovers.remove(bucket));
+            check.ifPresent(each -> each.accept(reply));
             values.forEach(everStored::put);
             return reply;
         });
@@ -172,6 +175,11 @@ final class ScriptedBuckets {
         return Optional.ofNullable(values.get(key));
     }
 
+    /** A copy of the committed values of all buckets. */
+    Map<ByteString, ByteString> values() {
+        return new HashMap<>(values);
+    }
+
     Set<ByteString> everStored(ByteString key) {
         return everStored.get(key);
     }
@@ -184,7 +192,7 @@ final class ScriptedBuckets {
         return knownLeftovers.computeIfAbsent(bucket, this::readLeftovers);
     }
 
-    private Leftovers readLeftovers(int bucket) {
+    Leftovers readLeftovers(int bucket) {
         State state = new MemoryState(
                 new MemoryStorage(simulation.node(addressOf(bucket)).currentImage()));
         Leftovers.Builder all = Leftovers.newBuilder();
@@ -244,6 +252,21 @@ final class ScriptedBuckets {
 
     String nameOf(long id) {
         return attempts.getOrDefault(id, "(" + id + ")");
+    }
+
+    /** For example {@code FINISH T1 abort}. */
+    String nameOf(TxnRequest request) {
+        return TxnRequestText.nameOf(request, nameOf(request.getId()));
+    }
+
+    /** From now on, {@code observer} sees all requests, replies and results. */
+    void analyzeWith(TxnAnalyzer observer) {
+        analyzer = Optional.of(observer);
+    }
+
+    /** Lets the analyzer see what a coordinator does or gets, if the run has one. */
+    void analyze(Consumer<CoordinatorModel> observation) {
+        analyzer.ifPresent(each -> observation.accept(each.coordinators));
     }
 
     long newTimerNumber() {

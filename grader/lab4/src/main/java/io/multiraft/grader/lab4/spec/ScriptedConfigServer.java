@@ -52,7 +52,8 @@ final class ScriptedConfigServer implements Observer {
                     message.method()
                             .equals(ConfigServiceGrpc.getDoCommandMethod().getFullMethodName()),
                     Property.PROTOCOL,
-                    () -> Text.of("shard-spec.unknown-receiver", message.from(), ADDRESS));
+                    () -> Text.of("shard-spec.unknown-receiver", message.from(), ADDRESS)
+                            .breaking("4A.one-query"));
             simulation.after(
                     REPLY_MICROS, () -> endpoint.reply(new ScriptedPeer.Incoming<>(message, null), reply(message)));
         }

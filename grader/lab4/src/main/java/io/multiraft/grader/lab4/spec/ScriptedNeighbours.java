@@ -38,6 +38,7 @@ import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -48,6 +49,10 @@ final class ScriptedNeighbours implements Observer {
 
     /** A leader may ignore a reply that takes longer, because it may have given up the request. */
     private static final long PROMPT_REPLY = 120 * MILLI;
+
+    /** By method: the rule that says where to send the request. */
+    private static final Map<String, String> RULES_OF_REQUESTS =
+            Map.of("Pull", "4B.13", "Push", "4B.13", "Delete", "4D.8");
 
     /** A reply of a neighbour that has not arrived yet. */
     private record LateReply(ScriptedPeer peer, Message request, MessageLite reply, Text text) {}
@@ -183,7 +188,9 @@ final class ScriptedNeighbours implements Observer {
                     .filter(each -> each.hasServer(message.to()))
                     .findFirst()
                     .orElseThrow(() -> new Violation(
-                            Property.PROTOCOL, Text.of("shard-spec.unknown-receiver", message.from(), message.to())));
+                            Property.PROTOCOL,
+                            Text.of("shard-spec.unknown-receiver", message.from(), message.to())
+                                    .breaking(RULES_OF_REQUESTS.getOrDefault(message.methodName(), "4A.5"))));
             if (!neighbour.hasCrashed(message.to())) {
                 accept(neighbour, message);
             }
@@ -484,14 +491,19 @@ final class ScriptedNeighbours implements Observer {
     }
 
     static Text describe(Message request) {
-        if (request.methodName().equals("Pull")) {
-            PullRequest pull = request.parse(PullRequest.parser());
-            return Text.of("shard-spec.pull", pull.getBucket(), pull.getVersion());
-        } else if (request.methodName().equals("Delete")) {
-            DeleteRequest delete = request.parse(DeleteRequest.parser());
-            return Text.of("shard-spec.delete", delete.getBucket(), delete.getVersion());
-        }
-        return Text.verbatim(request.methodName());
+        return switch (request.methodName()) {
+            case "Pull" ->
+                Text.of(
+                        "shard-spec.pull",
+                        handoverOf(request).bucket(),
+                        handoverOf(request).version());
+            case "Delete" ->
+                Text.of(
+                        "shard-spec.delete",
+                        handoverOf(request).bucket(),
+                        handoverOf(request).version());
+            default -> Text.verbatim(request.methodName());
+        };
     }
 
     private static Text describe(MessageLite reply) {

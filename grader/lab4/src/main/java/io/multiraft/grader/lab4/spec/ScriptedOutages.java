@@ -2,6 +2,14 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.check.shard.ShardLimits.AWAITED_BUCKETS;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_ENTRIES;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_QUERIES_OF_TWO;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.PENDING_DELETIONS;
+import static io.multiraft.grader.check.shard.ShardLimits.WAITING_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.WAITING_TIME;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
 
@@ -14,15 +22,11 @@ import io.multiraft.grader.text.Text;
 record ScriptedOutages(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
 
     // The rates of rule 4B.20, for each second.
-    private static final int REQUESTS = 4;
-    private static final int REQUESTS_PER_HANDOVER = 15;
-    private static final int QUERIES = 22;
-    private static final int ENTRIES = 2;
-
-    /** The rules state these rates for so many handovers, so they do not demand lower ones for fewer. */
-    private static final int MIN_TRANSFERS = 3;
-
-    private static final int MIN_DELETIONS = 20;
+    private static final long REQUESTS = IDLE_REQUESTS.value() / IDLE_TIME.amount();
+    private static final long REQUESTS_PER_HANDOVER =
+            WAITING_REQUESTS.value() / WAITING_TIME.amount() / AWAITED_BUCKETS.value();
+    private static final long QUERIES = IDLE_QUERIES_OF_TWO.value() / 2 / IDLE_TIME.amount();
+    private static final long ENTRIES = IDLE_ENTRIES.value() / IDLE_TIME.amount();
 
     /** The rules state these rates for groups of this size. A design may send each request to every server. */
     private static final int USUAL_SERVERS = 3;
@@ -95,9 +99,10 @@ record ScriptedOutages(ShardModelTest test, GroupUnderTest group, ShardJudge jud
         GroupModel state = judge.state();
         int transfers = state.awaitedHandovers().size() + state.copies().size();
         int deletions = state.pendingDeletions().size();
-        int handovers = (transfers == 0 ? 0 : Math.max(transfers, MIN_TRANSFERS))
-                + (deletions == 0 ? 0 : Math.max(deletions, MIN_DELETIONS));
-        long maxRequests = ALLOWANCE + factor * seconds * (REQUESTS + (long) REQUESTS_PER_HANDOVER * handovers);
+        // the rules state their rates for so many handovers, so they do not demand lower ones for fewer
+        long handovers = (transfers == 0 ? 0 : Math.max(transfers, AWAITED_BUCKETS.value()))
+                + (deletions == 0 ? 0 : Math.max(deletions, PENDING_DELETIONS.value()));
+        long maxRequests = ALLOWANCE + factor * seconds * (REQUESTS + REQUESTS_PER_HANDOVER * handovers);
         limitRequests(requests, deletes, seconds, maxRequests);
         long maxQueries = ALLOWANCE + factor * seconds * QUERIES;
         Efficiency.require(

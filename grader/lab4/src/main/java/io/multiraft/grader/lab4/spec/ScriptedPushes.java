@@ -2,6 +2,7 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
+import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -153,7 +154,7 @@ final class ScriptedPushes {
         Violation.require(
                 test.repeatUntil(
                         () -> groupPulls || group.log().lastIndex() > before,
-                        ShardHandoverChecks.SETTLE_TIMEOUT,
+                        SETTLE_TIME.value(),
                         200 * ShardModelTest.MILLI,
                         () -> pushFrom(neighbour, Integer.MAX_VALUE)),
                 Property.LIVENESS,
@@ -164,7 +165,7 @@ final class ScriptedPushes {
     }
 
     Text describeMissingProposal(NeighbourGroup neighbour) {
-        long seconds = ShardHandoverChecks.SETTLE_TIMEOUT / ShardModelTest.SECOND;
+        long seconds = SETTLE_TIME.amount();
         return Text.sentences(
                 Text.of("shard-task.chunk-not-proposed", group.leader(), neighbour.gid(), seconds)
                         .asSentence(),

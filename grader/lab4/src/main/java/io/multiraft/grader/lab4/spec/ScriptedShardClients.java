@@ -84,12 +84,15 @@ final class ScriptedShardClients {
         test.record(Text.of("shard-spec.clients-keep-config", highestKnownVersion));
     }
 
-    void sendCommand(Command step) {
+    /** Sends a new command, and returns it. */
+    BucketCommand sendCommand(Command step) {
         String key = step.key().from(keys.inBucket(step.bucket().from(keys.usedBuckets())));
         String padding = step.operation() == Operation.PUT ? ".".repeat(valueBytes) : "";
         String value = step.hasValue() ? newValue() + padding : "";
-        send(newCommand(step.client().from(clients), step.operation(), key, value), receiver(step.server()));
+        BucketCommand command = newCommand(step.client().from(clients), step.operation(), key, value);
+        send(command, receiver(step.server()));
         test.run(step.pauseMillis() * MILLI);
+        return command;
     }
 
     private Server receiver(Optional<Pick> server) {

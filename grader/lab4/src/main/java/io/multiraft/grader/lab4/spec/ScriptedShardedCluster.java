@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.check.shard.ShardLimits.FIRST_ATTEMPT_DELAY;
+import static io.multiraft.grader.check.shard.ShardLimits.LONGEST_PAUSE;
+import static io.multiraft.grader.check.shard.ShardLimits.OLD_CONFIG_TIME;
+
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigClient;
 import io.multiraft.config.ConfigResult;
@@ -10,6 +14,7 @@ import io.multiraft.grader.lab2.spec.ClientStep;
 import io.multiraft.grader.lab2.spec.ScriptedCluster;
 import io.multiraft.grader.lab4.campaign.ShardDimensions;
 import io.multiraft.grader.lab4.harness.ShardHarness;
+import io.multiraft.grader.sim.CallbackFailure;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Pick;
@@ -46,14 +51,8 @@ import java.util.stream.Stream;
 final class ScriptedShardedCluster implements ScriptedCluster {
     private static final long MILLI = 1_000;
 
-    /** The client may use an older configuration for this time after it has received a newer one. */
-    private static final long OLD_CONFIG_TOLERANCE = 100 * MILLI;
-
     private static final int MAX_EVENLY_USED_BUCKETS = 5;
-    /** Rule 4A 14: the pauses between attempts may grow up to this length. */
-    private static final long MAX_PAUSE = 1_000 * MILLI;
 
-    private static final long START_DELAY = 600 * MILLI;
     private static final Duration QUERY_TIME = Duration.ofMillis(1);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
     private static final long QUERY_DEADLINE = 1_000 * MILLI;
@@ -185,7 +184,9 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     @Override
     public boolean permits(KvCommand command, String server) {
         long replacedAt = Long.MAX_VALUE;
-        for (int i = received.size() - 1; i >= 0 && replacedAt >= simulation.nowMicros() - OLD_CONFIG_TOLERANCE; i--) {
+        for (int i = received.size() - 1;
+                i >= 0 && replacedAt >= simulation.nowMicros() - OLD_CONFIG_TIME.value();
+                i--) {
             if (owner(received.get(i).config(), command)
                     .filter(group -> group.servers().contains(server))
                     .isPresent()) {
@@ -218,7 +219,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
     @Override
     public long maxPauseMicros() {
-        return MAX_PAUSE;
+        return LONGEST_PAUSE.value();
     }
 
     @Override
@@ -228,7 +229,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
     @Override
     public long startDelayMicros() {
-        return START_DELAY;
+        return FIRST_ATTEMPT_DELAY.value();
     }
 
     @Override
@@ -328,6 +329,9 @@ final class ScriptedShardedCluster implements ScriptedCluster {
 
         @Override
         public void execute(ConfigCommand command, Consumer<ConfigResult> onResult) {
+            if (context == null) {
+                throw CallbackFailure.of(Text.of("routing-task.not-started"));
+            }
             queue.add(new PendingQuery(command, onResult));
             if (queue.size() == 1) {
                 sendNext();

@@ -386,11 +386,11 @@ final class ShardCases {
         return new Configure(Change.MOVE, new Pick(gid - 1), new Pick(bucket), /* pauseMillis= */ 0);
     }
 
-    static ShardStep command(Operation operation, int bucket) {
+    static Command command(Operation operation, int bucket) {
         return command(CLIENT, operation, bucket, LEADER);
     }
 
-    private static ShardStep command(Pick client, Operation operation, int bucket, Optional<Pick> server) {
+    private static Command command(Pick client, Operation operation, int bucket, Optional<Pick> server) {
         boolean hasValue = operation != Operation.GET;
         return new Command(client, operation, new Pick(bucket), KEY, hasValue, server, MILLIS_AFTER_COMMAND);
     }

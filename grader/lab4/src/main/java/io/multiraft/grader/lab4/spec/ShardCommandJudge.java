@@ -11,6 +11,8 @@ import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Violation.require;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
@@ -26,6 +28,7 @@ import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.service.ClientRequest;
+import io.multiraft.service.ExecutionResult;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,6 +55,9 @@ final class ShardCommandJudge {
 
     /** All commands that clients have sent, by client and sequence number. */
     private final Map<List<Long>, BucketCommand> commands = new HashMap<>();
+
+    /** The commands that clients have sent while the group served their bucket. */
+    private final Set<BucketCommand> sentWhileServed = new HashSet<>();
 
     /** The index of the entry with which a command took effect; 0 if another group executed it. */
     private final Map<BucketCommand, Long> executedAt = new HashMap<>();
@@ -89,6 +95,20 @@ final class ShardCommandJudge {
     /** A client sends this command for the first time. */
     void learn(BucketCommand command) {
         commands.put(List.of(command.clientId(), command.sequence()), command);
+        if (ShardSpecification.serves(state(), bucketOf.applyAsInt(command.key()))) {
+            sentWhileServed.add(command);
+        }
+    }
+
+    /** A leader has accepted this command earlier, when the group served its bucket. */
+    void learnAcceptedEarlier(BucketCommand command) {
+        learn(command);
+        sentWhileServed.add(command);
+    }
+
+    /** The rule that a group breaks if it executes {@code command} on a bucket that it does not own. */
+    private String ruleOfRejection(BucketCommand command) {
+        return sentWhileServed.contains(command) ? "4A.4" : "4A.5";
     }
 
     /** Another group has executed this command. */
@@ -106,8 +126,14 @@ final class ShardCommandJudge {
         return command;
     }
 
-    private static KvReply decode(ByteString reply) {
-        return Violation.decoded(() -> KvReply.parseFrom(reply), PROTOCOL, () -> Text.of("shard-spec.invalid-reply"));
+    /**
+     * The error code in the {@code reply} of an application; {@code isServed} says whether the store must have made it.
+     */
+    static ErrorCode errorIn(ByteString reply, boolean isServed) {
+        return Violation.decoded(
+                () -> KvReply.parseFrom(reply).getError(),
+                PROTOCOL,
+                () -> Text.of("shard-spec.invalid-reply").breaking(isServed ? "4A.8" : "4A.5"));
     }
 
     GroupModel checkExecution(Server server, Applied entry, Execution execution, GroupModel current) {
@@ -120,6 +146,7 @@ final class ShardCommandJudge {
         Operation operation = execution.command().getOperation();
         long version = before.version();
         long index = entry.index();
+        Optional<ClientRequest> client = entry.client().filter(each -> each.sequence() != 0);
         require(
                 ShardSpecification.serves(before, bucket),
                 SINGLE_OWNER,
@@ -140,10 +167,9 @@ final class ShardCommandJudge {
                                         bucket,
                                         index,
                                         version)
-                                .breaking(
-                                        ShardSpecification.status(before, history, bucket)
-                                                .rule(),
-                                        "4A.4"));
+                                .breaking(client.map(this::commandOf)
+                                        .map(this::ruleOfRejection)
+                                        .orElse("4A.5")));
         BucketData data = before.servedBuckets().get(bucket);
         boolean isMissing =
                 !execution.before().keySet().containsAll(data.records().keySet());
@@ -160,12 +186,17 @@ final class ShardCommandJudge {
                                 BucketData.describe(execution.before(), data.records()),
                                 version,
                                 isMissing)
-                        .breaking(rulesOfContent(before, bucket, isMissing)));
+                        .breaking(rulesOfContent(
+                                before,
+                                bucket,
+                                !data.records()
+                                        .keySet()
+                                        .containsAll(execution.before().keySet()))));
         execution.missedByScan().ifPresent(missed -> {
             throw new Violation(
                     HANDOVER, Text.of("shard-spec.key-outside-range", server, BucketData.showKey(missed), bucket));
         });
-        Optional<ClientRequest> client = entry.client().filter(each -> each.sequence() != 0);
+
         if (client.isEmpty() || !execution.isRecorded()) {
             return before;
         }
@@ -177,38 +208,49 @@ final class ShardCommandJudge {
                 () -> Text.of("shard-spec.duplicate-executed", server, command.text(), bucket, lastSequence)
                         .breaking(transfers.orDeletion(wasReceived(before, bucket) ? "4B.8" : "4A.7", bucket)));
         executedAt.putIfAbsent(command, index);
-        storeResults.putIfAbsent(command, decode(execution.reply()).getError());
+        storeResults.putIfAbsent(command, errorIn(execution.reply(), /* isServed= */ true));
         return ShardSpecification.execute(before, bucket, command);
     }
 
     /** The rules by which a served bucket must have exactly its records. Nobody sees whether a chunk is installed twice. */
-    private String[] rulesOfContent(GroupModel state, int bucket, boolean isMissing) {
+    private String[] rulesOfContent(GroupModel state, int bucket, boolean hasSurplusKey) {
         String rule = ShardSpecification.status(state, history, bucket).rule();
         if (rule.equals("4B.16")) {
             return transfers.orDeletion(rule, bucket);
         } else if (!rule.equals("4B.12")) {
-            return new String[] {"4A.1", "4A.8"};
+            return new String[] {"4A.1", "4A.8"}; // the keys collide, or the store sees other keys than its own
         }
-        String[] ofDeletion = transfers.orDeletion(rule, bucket);
-        return isMissing && ofDeletion.length > 1 ? ofDeletion : new String[] {isMissing ? rule : "4B.11", "4B.10"};
+        String[] ofInstallation = hasSurplusKey ? new String[] {"4B.11"} : transfers.orDeletion(rule, bucket);
+        return ofInstallation.length == 1 && transfers.hasReceivedSurplusChunk(bucket)
+                ? new String[] {"4B.10", ofInstallation[0]}
+                : ofInstallation;
     }
 
     /** Checks an entry with a client's command that the group has not executed. */
     void checkNotExecuted(Server server, Applied entry, GroupModel state) {
         ClientRequest client = entry.client().orElseThrow();
-        entry.result()
-                .ifPresent(result -> require(
-                        decode(result.reply()).getError() != ErrorCode.WRONG_GROUP || !result.isRecorded(),
-                        EXACTLY_ONCE,
-                        LIVENESS,
-                        () -> Text.of("shard-spec.wrong-group-recorded", server, client.clientId(), entry.index())));
         if (client.sequence() == 0) {
+            entry.result().ifPresent(result -> checkNotRecorded(server, entry, result, /* isServed= */ false));
             return;
         }
         BucketCommand command = commandOf(client);
         int bucket = bucketOf.applyAsInt(command.key());
+        boolean isServed = ShardSpecification.serves(state, bucket);
+        entry.result().ifPresent(result -> {
+            checkNotRecorded(server, entry, result, isServed);
+            require(
+                    isServed
+                            || !sentWhileServed.contains(command)
+                            || errorIn(result.reply(), isServed) == ErrorCode.WRONG_GROUP,
+                    SINGLE_OWNER,
+                    () -> Text.of(
+                            "shard-spec.not-rejected-after-loss",
+                            BucketData.showKey(command.key()),
+                            server,
+                            entry.index()));
+        });
         BucketData data = state.servedBuckets().get(bucket);
-        if (!ShardSpecification.serves(state, bucket) || ShardSpecification.isDuplicate(data, command)) {
+        if (!isServed || ShardSpecification.isDuplicate(data, command)) {
             return;
         }
         long lastSequence = data.lastSequence(command.clientId());
@@ -230,6 +272,15 @@ final class ShardCommandJudge {
                                 state.version(),
                                 !state.awaitedHandovers().isEmpty())
                         .breaking(ShardSpecification.ruleOfService(state, history, bucket)));
+    }
+
+    private static void checkNotRecorded(Server server, Applied entry, ExecutionResult result, boolean isServed) {
+        long clientId = entry.client().orElseThrow().clientId();
+        require(
+                errorIn(result.reply(), isServed) != ErrorCode.WRONG_GROUP || !result.isRecorded(),
+                EXACTLY_ONCE,
+                LIVENESS,
+                () -> Text.of("shard-spec.wrong-group-recorded", server, clientId, entry.index()));
     }
 
     private boolean wasReceived(GroupModel state, int bucket) {
@@ -321,7 +372,8 @@ final class ShardCommandJudge {
                 index != null,
                 LINEARIZABILITY,
                 EXACTLY_ONCE,
-                () -> Text.of("shard-spec.acknowledged-without-execution", server, reply.getError(), command.text()));
+                () -> Text.of("shard-spec.acknowledged-without-execution", server, reply.getError(), command.text())
+                        .breaking(ShardSpecification.serves(state(), bucket) ? "4A.8" : "4A.5"));
         acknowledgedIndex = Math.max(acknowledgedIndex, index);
         ErrorCode result = storeResults.getOrDefault(command, reply.getError());
         // the sessions that come back from a scripted group have lost their replies
@@ -364,12 +416,13 @@ final class ShardCommandJudge {
                 () -> state().awaitedHandovers().containsKey(bucket)
                         ? Text.of("shard-spec.read-while-pulling", server, reply.getError(), get.text(), bucket)
                         : Text.of(
-                                "shard-spec.read-not-served",
-                                server,
-                                reply.getError(),
-                                get.text(),
-                                bucket,
-                                state().version()));
+                                        "shard-spec.read-not-served",
+                                        server,
+                                        reply.getError(),
+                                        get.text(),
+                                        bucket,
+                                        state().version())
+                                .breaking(ruleOfRejection(get)));
         List<Text> values = permitted.stream()
                 .sorted(Comparator.comparing(value -> value.orElse("missing")))
                 .map(value -> value.map(BucketData::abbreviate).orElse(Text.of("shard.missing")))
@@ -378,12 +431,31 @@ final class ShardCommandJudge {
                 state().version() <= 1 ? LINEARIZABILITY : HANDOVER,
                 LINEARIZABILITY,
                 Text.of(
-                        "shard-spec.wrong-read",
-                        server,
-                        get.text(),
-                        found.map(BucketData::abbreviate).orElse(Text.verbatim("NO_SUCH_KEY")),
-                        Text.join("text.join.or", values),
-                        bucket));
+                                "shard-spec.wrong-read",
+                                server,
+                                get.text(),
+                                found.map(BucketData::abbreviate).orElse(Text.verbatim("NO_SUCH_KEY")),
+                                Text.join("text.join.or", values),
+                                bucket)
+                        .breaking(
+                                isStale(get, found, bucket, arrival)
+                                        ? new String[] {"4A.4"}
+                                        : rulesOfContent(
+                                                lastServing(bucket),
+                                                bucket,
+                                                permitted.equals(Set.of(Optional.empty())))));
+    }
+
+    /** Whether the key had the value {@code found} earlier, and the group has served its bucket ever since. */
+    private boolean isStale(BucketCommand get, Optional<String> found, int bucket, Arrival arrival) {
+        return Lists.reverse(states.subList(0, (int) arrival.acknowledgedIndex() + 1)).stream()
+                .takeWhile(state -> ShardSpecification.serves(state, bucket))
+                .map(state -> state.servedBuckets().get(bucket).records().get(get.key()))
+                .anyMatch(value -> found.equals(Optional.ofNullable(value)));
+    }
+
+    private GroupModel lastServing(int bucket) {
+        return Iterables.find(Lists.reverse(states), state -> ShardSpecification.serves(state, bucket));
     }
 
     void recordArrival(Server server, Message request) {

@@ -3,7 +3,8 @@ package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Violation.require;
-import static io.multiraft.grader.check.shard.GarbageChecker.MAX_EMPTY_GROUP_BYTES;
+import static io.multiraft.grader.check.shard.ShardLimits.DELETION_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.EMPTY_GROUP_BYTES;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
 
@@ -31,17 +32,15 @@ import java.util.function.Supplier;
 
 /** Checks that frozen copies are deleted, and stay deleted (step 4D). */
 record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
-    /** How soon all frozen copies must be deleted after all groups have received their buckets. */
-    static final long DELETION_TIMEOUT = 20 * SECOND;
 
     /** In each of these rounds, a leader would repeat a Delete request if it ignored the reply. */
     private static final int IDLE_ROUNDS = 5;
 
-    private static final long IDLE_TIME = 110 * MILLI;
+    private static final long ROUND_TIME = 110 * MILLI;
 
     /** Repeats {@code round} until nothing is left to delete; {@code key} says since when the test has waited. */
     private void awaitGone(Supplier<Optional<Text>> garbage, String key, IntConsumer round) {
-        long timeout = DELETION_TIMEOUT + test.extraTime;
+        long timeout = DELETION_TIME.value() + test.extraTime;
         long end = test.nowMicros() + timeout;
         for (int number = 0; garbage.get().isPresent(); number++) {
             require(
@@ -99,7 +98,7 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
             test.run(round < 20 ? 2 * MILLI : 100 * MILLI);
         });
         for (int round = 0; round < IDLE_ROUNDS; round++) {
-            test.run(IDLE_TIME);
+            test.run(ROUND_TIME);
             neighbours.groups().forEach(neighbour -> neighbours.replyToRequests(neighbour, Answer.chunksOf(1)));
         }
     }
@@ -120,7 +119,7 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
         require(
                 test.repeatUntil(
                         () -> unconfirmedDeletion(neighbour).isEmpty(),
-                        DELETION_TIMEOUT,
+                        DELETION_TIME.value(),
                         100 * MILLI,
                         () -> neighbours.delete(neighbour, group.leader())),
                 Property.SIZE_BUDGET,
@@ -160,7 +159,7 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
             sender.send(leader, ShardKvServiceGrpc.getDeleteMethod(), request);
         };
         require(
-                test.repeatUntil(() -> replies.contains(TransferError.OK), DELETION_TIMEOUT, 200 * MILLI, send),
+                test.repeatUntil(() -> replies.contains(TransferError.OK), DELETION_TIME.value(), 200 * MILLI, send),
                 LIVENESS,
                 () -> deleteWithoutOk(handover));
     }
@@ -171,7 +170,7 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                 group.leader(),
                 handover.bucket(),
                 handover.version(),
-                DELETION_TIMEOUT / SECOND);
+                DELETION_TIME.amount());
     }
 
     /** Describes something that the groups should have deleted by now; empty if nothing is left. */
@@ -211,7 +210,7 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                                 neighbour.gid(),
                                 handover.bucket(),
                                 handover.version())
-                        .breaking(judge.transfers().ruleOfNextDelete(), "4D.2"));
+                        .breaking(judge.transfers().ruleOfMissingDelete(handover)));
     }
 
     private Optional<Text> findMissingDelete(NeighbourGroup neighbour) {
@@ -247,8 +246,8 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                 .filter(stored -> judge.transfers().lostValues().anyMatch(stored::contains))
                 .findFirst()
                 .map(stored -> Text.of("shard-spec.value-kept", server, BucketData.abbreviate(stored)))
-                .or(() -> !limitsBytes || bytes <= MAX_EMPTY_GROUP_BYTES
+                .or(() -> !limitsBytes || bytes <= EMPTY_GROUP_BYTES.value()
                         ? Optional.empty()
-                        : Optional.of(Text.of("shard-spec.bytes-kept", server, bytes, MAX_EMPTY_GROUP_BYTES)));
+                        : Optional.of(Text.of("shard-spec.bytes-kept", server, bytes, EMPTY_GROUP_BYTES.value())));
     }
 }

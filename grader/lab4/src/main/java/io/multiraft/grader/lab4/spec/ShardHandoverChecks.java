@@ -4,12 +4,17 @@ package io.multiraft.grader.lab4.spec;
 import static io.multiraft.grader.check.Property.AVAILABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.ShardLimits.CATCH_UP_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.MISSED_VERSIONS;
+import static io.multiraft.grader.check.shard.ShardLimits.MOVED_BUCKET_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
 
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab4.spec.ShardStep.Answer;
+import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.text.Text;
 import io.multiraft.shard.group.Handover;
@@ -17,35 +22,22 @@ import io.multiraft.shard.rpc.TransferError;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Checks that the group adopts the versions, that all groups receive their buckets, and that each request gets a reply. */
 record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
-    /** How soon all groups must serve all of their buckets after the last fault. */
-    static final long SETTLE_TIMEOUT = 15 * SECOND;
-
-    /** How soon a group must serve a bucket if the previous owner replies. */
-    private static final long MOVED_BUCKET_TIMEOUT = 4 * SECOND;
 
     /** How soon a server must reply to each request. A command can take 2 s to fail. */
     static final long REPLY_TIMEOUT = 3 * SECOND;
 
-    /** How long each chunk of a large bucket may take. */
-    static final long TIME_PER_CHUNK = 70 * MILLI;
-
     /** How long each version may take if a group has missed many. */
-    static final long TIME_PER_VERSION = 430 * MILLI;
+    static final long TIME_PER_VERSION = CATCH_UP_TIME.value() / MISSED_VERSIONS.value();
 
     /** How soon a group adopts a new configuration. */
     private static final long CONFIG_TIME = 220 * MILLI;
 
     private static final String PROGRESS = "general.progress";
-
-    /** By method: the rule that demands a reply. */
-    private static final Map<String, String> RULES_OF_REPLIES =
-            Map.of("Pull", "4B.5", "Push", "4B.push", "Delete", "4D.5");
 
     private static final int MAX_NAMED_BUCKETS = 2;
     private static final int ROUNDS_PER_POLL = 50;
@@ -112,14 +104,24 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                                     REPLY_TIMEOUT / SECOND,
                                     request.methodName(),
                                     request.sentEvent())
-                            .breaking(RULES_OF_REPLIES.getOrDefault(request.methodName(), PROGRESS)));
+                            .breaking(ruleOfReply(request)));
         });
+    }
+
+    /** The rule that demands a reply to {@code request}. */
+    private String ruleOfReply(Message request) {
+        return switch (request.methodName()) {
+            case "Pull" -> "4B.5";
+            case "Push" -> "4B.push";
+            case "Delete" -> judge.transfers().hasArrivedEarly(request) ? "4D.4" : "4D.5";
+            default -> PROGRESS;
+        };
     }
 
     /** Only one neighbour replies. The group must receive and serve all buckets that this neighbour has for it. */
     void awaitBucketsFrom(NeighbourGroup neighbour, boolean followsOutage) {
         Text fault = test.configServer.isDown() ? Text.of("shard-spec.without-config-servers") : Text.EMPTY;
-        long timeout = followsOutage ? SETTLE_TIMEOUT : MOVED_BUCKET_TIMEOUT; // its backoff may have grown
+        long timeout = followsOutage ? SETTLE_TIME.value() : MOVED_BUCKET_TIME.value(); // its backoff may have grown
         long start = test.nowMicros();
 
         while (test.nowMicros() < start + CONFIG_TIME
@@ -136,10 +138,10 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
 
     private Text describeDelay(NeighbourGroup neighbour, long timeout) {
         List<Integer> buckets = bucketsAwaitedFrom(neighbour);
-        if (!test.profile.hasAvailability()) {
-            return Text.of("shard-spec.buckets-not-received", neighbour.gid(), timeout / SECOND, Text.list(buckets));
-        }
         GroupModel state = judge.state();
+        if (!test.profile.hasAvailability()) {
+            return describeMissingBuckets(neighbour, timeout);
+        }
         Text delay = Text.of(
                 "shard-spec.available-buckets-not-served", neighbour.gid(), timeout / SECOND, Text.list(buckets));
         if (judge.transfers().hasArrived(state.awaitedHandovers().get(buckets.get(0)))) {
@@ -150,9 +152,24 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                 .flatMap(other -> other.state().copies().keySet().stream())
                 .filter(handover -> state.pendingDeletions().contains(handover))
                 .count();
-        return test.profile.hasDeletion() && deletions > 0
-                ? Text.sentences(delay.breaking("4C.3").asSentence(), Text.of("shard-spec.deletions-wait", deletions))
-                : delay.breaking("4C.3", "4C.4");
+        if (test.profile.hasDeletion() && deletions > 0) {
+            return Text.sentences(delay.breaking("4C.3").asSentence(), Text.of("shard-spec.deletions-wait", deletions));
+        }
+        boolean isNotReady = state.awaitedHandovers().values().stream()
+                .anyMatch(each -> each.version() > neighbour.state().version()
+                        && ShardSpecification.owner(test.history, each.version() - 1, each.bucket())
+                                == neighbour.gid());
+        boolean waitsForOthers = state.awaitedHandovers().size() > buckets.size();
+        return delay.breaking(isNotReady ? "4C.4" : waitsForOthers ? "4C.3" : "4B.13");
+    }
+
+    /** Says that the group does not serve the buckets that {@code neighbour} has for it. */
+    Text describeMissingBuckets(NeighbourGroup neighbour, long timeout) {
+        List<Integer> buckets = bucketsAwaitedFrom(neighbour);
+        boolean hasArrived =
+                judge.transfers().hasArrived(judge.state().awaitedHandovers().get(buckets.get(0)));
+        return Text.of("shard-spec.buckets-not-received", neighbour.gid(), timeout / SECOND, Text.list(buckets))
+                .breaking(hasArrived ? "4B.12" : "4B.13");
     }
 
     private List<Integer> bucketsAwaitedFrom(NeighbourGroup neighbour) {
@@ -195,7 +212,7 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
 
     /** Also runs {@code beforeReplies} whenever a neighbour is about to reply to requests of the group. */
     void awaitSettled(long extraTime, Runnable beforeReplies) {
-        long timeout = SETTLE_TIMEOUT + extraTime;
+        long timeout = SETTLE_TIME.value() + extraTime;
         long start = test.nowMicros();
         neighbours.repeatedChunks().clear();
         for (int round = 0; !isSettled(); round++) {
@@ -248,7 +265,7 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
 
     /** Waits until the group has adopted {@code version}. The neighbours do nothing, unless this takes unusually long. */
     void awaitVersion(long version) {
-        long end = test.nowMicros() + SETTLE_TIMEOUT;
+        long end = test.nowMicros() + SETTLE_TIME.value();
         BooleanSupplier isAdopted = () -> judge.state().version() >= version;
         test.await(REPLY_TIMEOUT, isAdopted);
         while (!isAdopted.getAsBoolean() && test.nowMicros() < end) {
@@ -263,12 +280,12 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                         Text.of(
                                         "shard-spec.version-missing",
                                         version,
-                                        SETTLE_TIMEOUT / SECOND,
+                                        SETTLE_TIME.amount(),
                                         judge.state().version(),
                                         true)
                                 .breaking(rulesOfStall(/* lacksConfig= */ true)),
                         describeOutgoingHandover(),
-                        test.lastConfigQueries.explainDelay(group.addresses())));
+                        test.delays.explainMissingConfig(group.addresses())));
     }
 
     private Text describeOutgoingHandover() {
@@ -289,34 +306,49 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
 
     /** The rules that demand the next step for which the groups wait. */
     private String[] rulesOfStall(boolean lacksConfig) {
-        GroupModel state = judge.state();
         if (needsOwnEntry()) {
             return new String[] {"4B.18"};
-        } else if (lacksConfig && !describeOutgoingHandover().isEmpty()) {
-            return new String[] {PROGRESS}; // that sentence names its own rule
-        } else if (lacksConfig && state.version() == 0) {
-            return new String[] {"4A.one-query"};
         } else if (lacksConfig) {
-            boolean mayWaitForDeletions =
-                    test.profile.hasDeletion() && !state.pendingDeletions().isEmpty();
-            return new String[] {mayWaitForDeletions ? "4D.7" : "4B.1", "4A.one-query"};
+            return new String[] {ruleOfMissingConfig()};
         }
-        Optional<Integer> ready = neighbours.groups().stream()
+        return neighbours.groups().stream()
                 .flatMap(each -> bucketsAwaitedFrom(each).stream())
-                .findFirst();
-        if (ready.isPresent()) {
-            return judge.transfers().hasArrived(state.awaitedHandovers().get(ready.get()))
-                    ? new String[] {"4B.12", "4B.10"}
-                    : new String[] {
-                        "4B.13",
-                        ShardSpecification.status(state, test.history, ready.get())
-                                .rule()
-                    };
+                .findFirst()
+                .map(this::rulesOfMissingBucket)
+                .orElseGet(() -> new String[] {ruleOfMissingCopy()});
+    }
+
+    private String ruleOfMissingConfig() {
+        if (!describeOutgoingHandover().isEmpty()) {
+            return PROGRESS; // that sentence names its own rule
+        } else if (test.profile.hasDeletion()
+                && !judge.state().pendingDeletions().isEmpty()) {
+            return "4D.7";
         }
-        boolean hasUselessChunk = neighbours.repeatedChunks().loop().isPresent()
+        boolean isFirst = !test.profile.hasMigration() || judge.state().version() == 0;
+        return isFirst || test.delays.hasStoppedPolling(group.addresses()) ? "4A.one-query" : "4B.1";
+    }
+
+    /** If the bucket was unassigned, its requests may be missing because the group has the wrong previous owner. */
+    private String[] rulesOfMissingBucket(int bucket) {
+        if (judge.transfers().hasArrived(judge.state().awaitedHandovers().get(bucket))) {
+            return new String[] {"4B.12"};
+        }
+        String ofGain =
+                ShardSpecification.status(judge.state(), test.history, bucket).rule();
+        return ofGain.equals("4B.4") ? new String[] {"4B.13"} : new String[] {"4B.17", "4B.13"};
+    }
+
+    /** The rule by which the group must send a frozen copy for which a neighbour waits. */
+    private String ruleOfMissingCopy() {
+        if (neighbours.repeatedChunks().loop().isPresent()
                 || neighbours.groups().stream()
-                        .anyMatch(each -> !each.complaint().isEmpty());
-        return hasUselessChunk ? new String[] {"4B.7"} : new String[] {"4B.6", "4B.5"};
+                        .anyMatch(each -> !each.complaint().isEmpty())) {
+            return "4B.7";
+        } else if (neighbours.pushes().groupRefusesPulls()) {
+            return "4B.push";
+        }
+        return judge.state().awaitedHandovers().isEmpty() ? "4B.5" : "4B.6";
     }
 
     private Text describeStall(long timeout) {
@@ -329,7 +361,7 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                 .breaking(rulesOfStall(lacksConfig)));
         if (lacksConfig) {
             facts.add(describeOutgoingHandover());
-            facts.add(test.lastConfigQueries.explainDelay(group.addresses()));
+            facts.add(test.delays.explainMissingConfig(group.addresses()));
         }
         for (Handover handover : Iterables.limit(state.awaitedHandovers().values(), MAX_NAMED_BUCKETS)) {
             facts.add(Text.of("shard-spec.group-waits", handover.bucket(), handover.version()));

@@ -8,6 +8,9 @@ import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.ShardLimits.ACCESSES_PER_BUCKET;
+import static io.multiraft.grader.check.shard.ShardLimits.ACCESSES_PER_COMMAND;
+import static io.multiraft.grader.check.shard.ShardLimits.ACCESSES_PER_VERSION;
 
 import com.google.common.collect.Sets;
 import io.multiraft.config.Config;
@@ -52,9 +55,6 @@ import java.util.function.ToIntFunction;
 final class ShardJudge implements Observer {
     /** A server may keep a cursor for each bucket that it sends. */
     private static final int MAX_OPEN_CURSORS = 10;
-
-    /** A client's command may access this many records, and some more for each bucket and version. */
-    private static final int MAX_ACCESSES_PER_COMMAND = 100;
 
     /** A leader should have only one proposal of each configuration in progress. The judge tolerates a second one. */
     private static final int MAX_PENDING_CONFIGS = 2;
@@ -134,6 +134,7 @@ final class ShardJudge implements Observer {
                 PROTOCOL,
                 () -> state.version() == 1
                         ? Text.of("shard-task.first-bucket-not-served", server, 1, bucket, reported, expected.value())
+                                .breaking(reported == BucketStatus.PULLING ? "4B.4" : "4A.9")
                         : Text.of(
                                         "shard-task.wrong-status",
                                         server,
@@ -185,10 +186,11 @@ final class ShardJudge implements Observer {
                 SIZE_BUDGET,
                 () -> Text.of("shard-spec.cursors-not-closed", server, openCursors));
         long accesses = server.replica().mostAccessesPerCommand();
-        long maxAccesses =
-                MAX_ACCESSES_PER_COMMAND + 4L * history.get(0).buckets().size() + history.size();
+        long maxAccesses = ACCESSES_PER_COMMAND.value()
+                + ACCESSES_PER_BUCKET.value() * history.get(0).buckets().size()
+                + ACCESSES_PER_VERSION.value() * history.size();
         Efficiency.require(
-                accesses <= maxAccesses,
+                ACCESSES_PER_COMMAND.admits("lab4.cost.accesses", accesses, maxAccesses),
                 SIZE_BUDGET,
                 () -> Text.of("shard-spec.command-too-expensive", server, accesses, maxAccesses));
         long index = server.replica().appliedIndex();
@@ -205,13 +207,18 @@ final class ShardJudge implements Observer {
             }
         }
         if (index < statuses.size()) {
+            boolean isLoaded = applied.isEmpty(); // after a restart or a snapshot
+            if (isLoaded) {
+                transfers.recordLoading(server, states.get((int) index));
+            }
             Status expected = statuses.get((int) index);
             require(
                     status.isEquivalentTo(expected),
                     DETERMINISM,
                     () -> index == 0
                             ? Text.of("shard-spec.wrong-initial-status", server, status.text(), expected.text())
-                            : Text.of("shard-spec.status-differs", server, index, status.text(), expected.text()));
+                            : Text.of("shard-spec.status-differs", server, index, status.text(), expected.text())
+                                    .breaking(isLoaded ? "4A.9" : "general.same-state"));
             status.lastChanges()
                     .forEach((bucket, version) -> checkLastChange(server, status.version(), bucket, version));
         }
@@ -362,7 +369,8 @@ final class ShardJudge implements Observer {
         if (message.isReply() && group.server(message.from()).isPresent()) {
             forwardedReplies.add(exchange(message.to(), message));
         }
-        transfers.recordArrival(message);
+        transfers.recordArrival(
+                message, states.get((int) receiver.get().replica().appliedIndex()));
     }
 
     @Override

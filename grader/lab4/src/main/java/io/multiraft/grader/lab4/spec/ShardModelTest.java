@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.check.shard.ShardLimits.TIME_PER_BUCKET;
+import static io.multiraft.grader.check.shard.ShardLimits.TIME_PER_RECORD;
+import static io.multiraft.grader.check.shard.ShardLimits.USUAL_BUCKETS;
+
 import io.multiraft.config.Config;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.shard.ChunkSizeOracle;
-import io.multiraft.grader.check.shard.LastConfigQueries;
+import io.multiraft.grader.check.shard.DelayReasons;
 import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.spec.GroupSize;
 import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ClientModelTest;
-import io.multiraft.grader.lab2.spec.ClientPartitionTest;
 import io.multiraft.grader.lab2.spec.ClientStepGenerator;
 import io.multiraft.grader.lab4.campaign.ShardDimensions;
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
@@ -79,9 +82,6 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             THREE_SERVERS,
             PlainValues.of(ShardDimensions.CHUNK_BYTES, 512 << 10).called("spec.large-messages"));
 
-    /** The limits of the handout hold for so many buckets. Each further one may add a second. */
-    private static final int USUAL_BUCKETS = 10;
-
     final ShardTestProfile profile;
 
     /** Whether the steps are a case or the check of a task. These end with their last step. */
@@ -92,7 +92,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     final ShardKeys keys;
     final GroupUnderTest group;
     final ShardJudge judge;
-    final LastConfigQueries lastConfigQueries;
+    final DelayReasons delays;
 
     final ScriptedAdministrator administrator;
     final ScriptedNeighbours neighbours;
@@ -113,6 +113,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     boolean hasTraffic;
 
     private final Situation situation;
+    private final Implementations implementations;
     private final int rareSituation;
     private boolean hasReachedGap;
     private Consumer<Warning> onWarning = warning -> {};
@@ -125,12 +126,13 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             long seed) {
         this.profile = profile;
         this.situation = situation;
+        this.implementations = implementations;
         this.isFixed = isFixed;
         this.simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
         SimRandom random = SimRandom.of(seed, 0x53434F4E);
         int buckets = situation.get(ShardDimensions.BUCKETS);
         this.history.add(Config.initial(buckets));
-        this.lastConfigQueries = new LastConfigQueries(simulation, List.of(ScriptedConfigServer.ADDRESS));
+        this.delays = new DelayReasons(simulation, List.of(ScriptedConfigServer.ADDRESS));
         // the keys are drawn last, so that plainer keys change nothing else
         boolean readsUseLog = random.nextBoolean() && !isFixed;
         this.rareSituation = random.nextInt(12);
@@ -153,7 +155,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         this.transfers = new ShardTransferChecks(this, group, judge, neighbours);
         this.handovers = new ShardHandoverChecks(this, group, judge, neighbours);
         this.deletions = new ShardDeletionChecks(this, group, judge, neighbours);
-        this.extraTime = isFixed ? Math.max(0, buckets - USUAL_BUCKETS) * SECOND : 0;
+        this.extraTime = isFixed ? Math.max(0, buckets - USUAL_BUCKETS.value()) * TIME_PER_BUCKET.value() : 0;
     }
 
     /** The random steps that belong to {@code seed}. */
@@ -190,14 +192,6 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return of(ShardTestProfile.AVAILABILITY, input.situation(), input.steps(), implementations, seed);
     }
 
-    /** Each {@link ClientPartitionTest}, for a client of lab 4 whose only group has all keys. */
-    public static List<RandomSteps<?>> partitionsForClient(ShardClientFactory factory, long seed) {
-        return ClientPartitionTest.all(
-                (servers, options) -> factory.create(new FixedConfigClient(servers), options),
-                List.of(ClientPartitionTest.OldLeader.values()),
-                seed);
-    }
-
     /** A case, or an input of the check of a task. */
     static RandomSteps<?> of(
             ShardTestProfile profile,
@@ -210,11 +204,6 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
                 situation,
                 List.of(PLAIN_KEYS),
                 plainer -> new ShardModelTest(profile, plainer, /* isFixed= */ true, implementations, seed));
-    }
-
-    /** The fixed sequence of events that tests {@code task}. */
-    public static RandomSteps<?> of(ShardTask task, Implementations implementations, long seed) {
-        return of(task.profile(), ShardCases.TWO_GROUPS, task.steps(), implementations, seed);
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 4. */
@@ -264,7 +253,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         simulation.addObserver(new ChunkSizeOracle(situation.get(ShardDimensions.CHUNK_BYTES)));
         simulation.addObserver(neighbours);
         configServer = new ScriptedConfigServer(simulation, history);
-        simulation.addObserver(lastConfigQueries);
+
         clients.addTo(simulation);
         long base = situation.get(ShardDimensions.GID_BASE);
         administrator.allGroups().put(GroupUnderTest.GID, group.addresses());
@@ -273,6 +262,13 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         }
         group.boot();
         run(MILLI);
+    }
+
+    /** Starts a separate run with the same group, which no report shows. */
+    ShardModelTest bootTwin() {
+        ShardModelTest twin = new ShardModelTest(profile, situation, isFixed, implementations, simulation.seed());
+        twin.boot();
+        return twin;
     }
 
     // ==== For the steps ==============================================================================================
@@ -368,9 +364,8 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     }
 
     private void moveAllBucketsHereAndAway() {
-        long timeForChunks = situation.get(ShardDimensions.LARGE_BUCKET)
-                ? 2 * LARGE_BUCKET_RECORDS * ShardHandoverChecks.TIME_PER_CHUNK
-                : 0;
+        long timeForChunks =
+                situation.get(ShardDimensions.LARGE_BUCKET) ? 2 * LARGE_BUCKET_RECORDS * TIME_PER_RECORD.value() : 0;
         optionally("gain", () -> gainAllBuckets(timeForChunks));
         removeGroupUnderTest(timeForChunks);
     }

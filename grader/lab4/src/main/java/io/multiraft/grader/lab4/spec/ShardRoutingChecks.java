@@ -5,9 +5,11 @@ import static io.multiraft.grader.check.Property.HANDOVER;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Violation.require;
-import static io.multiraft.grader.lab4.spec.ShardHandoverChecks.SETTLE_TIMEOUT;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_QUERIES;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_QUERY_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
@@ -53,18 +55,20 @@ record ShardRoutingChecks(ShardModelTest test, GroupUnderTest group, ShardJudge 
     void awaitProposal() {
         require(
                 test.administrator.latest().version() == 0
-                        || test.await(SETTLE_TIMEOUT, () -> group.log().lastIndex() > 0),
+                        || test.await(SETTLE_TIME.value(), () -> group.log().lastIndex() > 0),
                 LIVENESS,
-                () -> Text.of("shard-spec.config-not-proposed", group.leader(), SETTLE_TIMEOUT / SECOND));
+                () -> Text.of("shard-spec.config-not-proposed", group.leader(), SETTLE_TIME.amount()));
     }
 
     void limitQueries() {
-        long limit = 220; // what the handout allows two groups
-        test.waitFor(5_000);
+        long earlierQueries = test.neighbours.queryCount();
+        test.waitFor(duration(IDLE_QUERY_TIME).toMillis());
+        long queries = test.neighbours.queryCount() - earlierQueries;
         require(
-                test.neighbours.queryCount() <= limit,
+                IDLE_QUERIES.admits("lab4.cost.idle-queries", queries),
                 Property.RPC_BUDGET,
-                () -> Text.of("shard-task.polls-without-pause", test.neighbours.queryCount(), 5, limit));
+                () -> Text.of(
+                        "shard-task.polls-without-pause", queries, IDLE_QUERY_TIME.amount(), IDLE_QUERIES.value()));
     }
 
     void checkStatus() {
@@ -85,8 +89,7 @@ record ShardRoutingChecks(ShardModelTest test, GroupUnderTest group, ShardJudge 
         require(
                 reply == ErrorCode.WRONG_GROUP,
                 PROTOCOL,
-                () -> Text.of("shard-tests.not-rejected", group.leader(), bucket, operation, reply)
-                        .breaking("4A.5"));
+                () -> Text.of("shard-tests.not-rejected", group.leader(), bucket, operation, reply));
     }
 
     /** The leader can commit, so it has no reason for the errors that the judge accepts at any time. */

@@ -5,6 +5,7 @@ import io.multiraft.config.Config;
 import io.multiraft.grader.lab4.spec.BucketData.BucketCommand;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.BucketStatus;
+import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.List;
 import java.util.Optional;
@@ -15,20 +16,20 @@ import java.util.stream.LongStream;
  * changes only when its servers execute a command of their log. There is no time and no network here.
  *
  * <p>The scripted groups of a model-based test follow these functions, and {@link ShardJudge} compares the group under
- * test with them. The parameter {@code history} contains all configurations, indexed by version. A comment such
- * as {@code 4A 7} refers to rule 7 of step 4A.
+ * test with them. The parameter {@code history} contains all configurations, indexed by version. A comment that begins
+ * with numbers, such as {@code 4A.7}, names the rules.
  */
 public final class ShardSpecification {
     private ShardSpecification() {}
 
     // ==== 4A Buckets and routing =====================================================================================
 
-    /** 4A 4 and 5: a group executes a command only if it serves the bucket at the time of execution. */
+    /** 4A.4, 4A.5: a group executes a command only if it serves the bucket at the time of execution. */
     static boolean serves(GroupModel group, int bucket) {
         return group.servedBuckets().containsKey(bucket);
     }
 
-    /** 4A 7: whether a client's command was executed before. The sessions belong to the bucket, not to the group. */
+    /** 4A.7: whether a client's command was executed before. The sessions belong to the bucket, not to the group. */
     static boolean isDuplicate(BucketData bucket, BucketCommand command) {
         return command.sequence() <= bucket.lastSequence(command.clientId());
     }
@@ -43,7 +44,7 @@ public final class ShardSpecification {
 
     // ==== 4B Migration ===============================================================================================
 
-    /** 4B 2: the buckets that a group must receive before it adopts the next version, because it then loses them. */
+    /** 4B.2: the buckets that a group must receive before it adopts the next version, because it then loses them. */
     static List<Integer> bucketsDelayingNextVersion(GroupModel group, List<Config> history) {
         return group.awaitedHandovers().keySet().stream()
                 .filter(bucket -> losesWithNextVersion(group, history, bucket))
@@ -55,7 +56,7 @@ public final class ShardSpecification {
         return group.version() + 1 < history.size() && owner(history, group.version() + 1, bucket) != group.gid();
     }
 
-    /** 4B 1, 3, 4 and 15 to 17: the state after the group has adopted the next version. */
+    /** 4B.1, 4B.3, 4B.4, 4B.15 to 4B.17: the state after the group has adopted the next version. */
     static GroupModel adopt(GroupModel group, List<Config> history) {
         long version = group.version() + 1;
         return group.with(next -> {
@@ -149,7 +150,7 @@ public final class ShardSpecification {
     /** The group that has the data of a bucket, and the handover with which it lost the bucket. */
     public record LastOwner(long gid, Handover handover) {}
 
-    /** 4B 17: the last group that owned the bucket before {@code version}; empty if no group has ever owned it. */
+    /** 4B.17: the last group that owned the bucket before {@code version}; empty if no group has ever owned it. */
     public static Optional<LastOwner> lastOwner(List<Config> history, long version, int bucket) {
         for (long earlier = version - 1; earlier > 0; earlier--) {
             if (owner(history, earlier, bucket) != Config.UNASSIGNED) {
@@ -160,7 +161,7 @@ public final class ShardSpecification {
     }
 
     /**
-     * 4B 5 and 6: the reply to a Pull request. With {@code OK}, it contains a chunk of the frozen copy. The reply does
+     * 4B.5, 4B.6: the reply to a Pull request. With {@code OK}, it contains a chunk of the frozen copy. The reply does
      * not depend on whether the group itself is waiting for buckets.
      */
     static TransferError replyToPull(GroupModel group, Handover handover) {
@@ -170,7 +171,15 @@ public final class ShardSpecification {
         return group.copies().containsKey(handover) ? TransferError.OK : TransferError.GONE;
     }
 
-    /** 4B 11 and 12, 4D 1: the state after the group has received the last chunk of an awaited bucket. */
+    /** The rule that a server breaks if it replies NOT_YET, although it has adopted the version of {@code request}. */
+    public static String ruleOfRefusal(PullRequest request, boolean waitsForBucket) {
+        if (!request.getCursor().isEmpty()) {
+            return "4B.7"; // the group has sent the previous chunk
+        }
+        return waitsForBucket ? "4B.6" : "4B.5";
+    }
+
+    /** 4B.11, 4B.12, 4D.1: the state after the group has received the last chunk of an awaited bucket. */
     static GroupModel install(GroupModel group, Handover handover, BucketData data) {
         return group.with(next -> {
             next.awaitedHandovers.remove(handover.bucket());
@@ -182,12 +191,12 @@ public final class ShardSpecification {
 
     // ==== 4D Garbage =================================================================================================
 
-    /** 4D 3: the state after the frozen copy for this handover, and no other, was deleted. */
+    /** 4D.3: the state after the frozen copy for this handover, and no other, was deleted. */
     static GroupModel delete(GroupModel group, Handover handover) {
         return group.with(next -> next.copies.remove(handover));
     }
 
-    /** 4D 4 and 5: the reply to a Delete request. {@code OK} means that the group has no such copy any more. */
+    /** 4D.4, 4D.5: the reply to a Delete request. {@code OK} means that the group has no such copy any more. */
     static TransferError replyToDelete(GroupModel group, Handover handover) {
         return handover.version() > group.version() ? TransferError.NOT_YET : TransferError.OK;
     }

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.check.shard.ShardLimits.DELETE_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.DELETE_REQUEST_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.MANY_CHUNKS;
+import static io.multiraft.grader.check.shard.ShardLimits.WAITING_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.WAITING_TIME;
 import static io.multiraft.grader.lab4.spec.ShardCases.ALL_LEAVE;
 import static io.multiraft.grader.lab4.spec.ShardCases.APPEND;
 import static io.multiraft.grader.lab4.spec.ShardCases.DELETE;
@@ -23,6 +29,7 @@ import static io.multiraft.grader.lab4.spec.SimpleShardStep.AWAIT_PUSHES;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.AWAIT_SENT_COPIES;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.CHECK_STATUS;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.CRASH_CONFIG_SERVER;
+import static io.multiraft.grader.lab4.spec.SimpleShardStep.DELETE_ALL;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.DELETE_WITHOUT_LEADER;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.GETS_ONE_BUCKET;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.GROUP_JOINS;
@@ -41,13 +48,6 @@ import static io.multiraft.grader.lab4.spec.SimpleShardStep.USE_BUCKETS;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.WRITE_ALL_KEYS;
 
 import io.multiraft.grader.campaign.Situation;
-import io.multiraft.grader.harness.RaftHarness;
-import io.multiraft.grader.lab2.spec.ClientCases;
-import io.multiraft.grader.lab2.spec.ClientStage;
-import io.multiraft.grader.lab2.spec.ClientStageInputs;
-import io.multiraft.grader.lab2.spec.ClientStep;
-import io.multiraft.grader.lab2.spec.ClientStepGenerator;
-import io.multiraft.grader.lab2.spec.ScriptedCluster;
 import io.multiraft.grader.lab4.campaign.ShardDimensions;
 import io.multiraft.grader.lab4.campaign.ShardDimensions.KeyShape;
 import io.multiraft.grader.lab4.spec.ShardStep.Answer;
@@ -60,27 +60,19 @@ import io.multiraft.grader.lab4.spec.ShardStep.Outage;
 import io.multiraft.grader.lab4.spec.ShardStep.Pull;
 import io.multiraft.grader.lab4.spec.ShardStep.ToggleLag;
 import io.multiraft.grader.lab4.spec.ShardStep.Unavailable;
+import io.multiraft.grader.lab4.spec.ShardStep.UseForeignBucket;
 import io.multiraft.grader.lab4.spec.ShardStep.UseOwnBucket;
 import io.multiraft.grader.lab4.spec.ShardStep.Wait;
 import io.multiraft.grader.load.Implementations;
-import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.QueuePosition;
 import io.multiraft.grader.spec.RandomSteps;
-import io.multiraft.kv.rpc.ErrorCode;
 import io.multiraft.kv.rpc.Operation;
-import io.multiraft.node.Address;
-import io.multiraft.shard.ShardClientFactory;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -90,7 +82,7 @@ import java.util.stream.Stream;
  * <p>The graded tests of a step also execute the fixed inputs of its checks, so that code with all points passes them.
  */
 public final class ShardStageInputs {
-    private static final Situation USUAL = ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 5);
+    static final Situation USUAL = ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 5);
 
     /** The second server begins to lag, or catches up with a snapshot. */
     private static final ShardStep TOGGLE_LAG = new ToggleLag(new Pick(1), true);
@@ -149,74 +141,49 @@ public final class ShardStageInputs {
         return Cases.ofRun(all, ShardCases.runsForAllCases(profile), seed);
     }
 
-    /** The inputs for a client. */
-    public static List<RandomSteps<?>> of(ClientStage stage, ShardClientFactory factory, long seed) {
-        return Cases.concat(
-                casesOf(stage, factory, seed),
-                ClientStageInputs.random(
-                        stage, ClientStepGenerator.SHARD_CLIENT_KINDS, seed, cluster(3, factory, seed)));
+    /**
+     * A single short input that shows whether the task of {@code stage} works at all. If both groups join, version 1
+     * gives buckets 0 and 2 to the group under test, and the others to group 2.
+     */
+    public static RandomSteps<?> simplestOf(ShardStage stage, Implementations implementations, long seed) {
+        return ShardModelTest.of(stage.profile(), ShardCases.TWO_GROUPS, simplestSteps(stage), implementations, seed);
     }
 
-    /** The inputs for a client that belong to the run of a graded test with this seed. */
-    public static Stream<RandomSteps<?>> ofRun(ShardClientFactory factory, long seed) {
-        List<RandomSteps<?>> all = EnumSet.range(ClientStage.ROUTING_QUEUE, ClientStage.COMPLETE).stream()
-                .flatMap(stage -> casesOf(stage, factory, seed).stream())
-                .toList();
-        return Cases.ofRun(all, ClientCases.RUNS, seed);
-    }
-
-    private static List<RandomSteps<?>> casesOf(ClientStage stage, ShardClientFactory factory, long seed) {
-        List<List<ClientStep>> cases = Cases.concat(ClientStageInputs.WITHOUT_OWNER, ClientCases.OF_SHARDS);
-        // group 2 joins again with fewer servers, whichever of them the client has tried last
-        for (long millis : List.of(10, 400, 700)) {
-            cases.add(List.of(
-                    new ClientStep.MoveBucket(Pick.FIRST, new Pick(1)),
-                    new ClientStep.Execute(0),
-                    new ClientStep.Wait(millis),
-                    new ClientStep.ReplaceServers(),
-                    new ClientStep.Traffic(List.of())));
-        }
-        return Cases.concat(
-                ClientStageInputs.cases(stage, cases, seed, cluster(1, factory, seed)),
-                List.of(ClientStageInputs.withNewServer(stage, seed, cluster(3, factory, seed))),
-                ClientStageInputs.cases(
-                        stage, hintsToEachServer(), seed, cluster(1, ShardStageInputs::onOneHost, factory, seed)));
-    }
-
-    /** Addresses that differ only in their ports, as those of {@code cluster up} do. */
-    private static Address onOneHost(int number) {
-        return new Address("host:" + (7_000 + number));
-    }
-
-    /** The first server that the client asks names each member of its group as the leader. */
-    private static List<List<ClientStep>> hintsToEachServer() {
-        return IntStream.range(0, 3)
-                .mapToObj(member -> List.<ClientStep>of(
-                        new ClientStep.Execute(0),
-                        new ClientStep.Wait(10),
-                        new ClientStep.AwaitAttempts(1),
-                        new ClientStep.Reply(
-                                Optional.empty(),
-                                ErrorCode.NOT_LEADER,
-                                ClientStep.Hint.MEMBER,
-                                new Pick(member),
-                                false),
-                        new ClientStep.Wait(25)))
-                .toList();
-    }
-
-    private static Function<Simulation, ScriptedCluster> cluster(int buckets, ShardClientFactory factory, long seed) {
-        return cluster(buckets, RaftHarness::address, factory, seed);
-    }
-
-    private static Function<Simulation, ScriptedCluster> cluster(
-            int buckets, IntFunction<Address> address, ShardClientFactory factory, long seed) {
-        return simulation -> {
-            ScriptedCluster cluster = new ScriptedShardedCluster(
-                    factory, simulation, USUAL.with(ShardDimensions.BUCKETS, buckets), address, SimRandom.of(seed));
-            cluster.recover();
-            return cluster;
+    private static List<ShardStep> simplestSteps(ShardStage stage) {
+        return switch (stage) {
+            case POLLING -> List.of(TOGGLE_COMMITS, NEIGHBOUR_JOINS, AWAIT_PROPOSAL, LIMIT_QUERIES);
+            case FIRST_CONFIG -> List.of(NEIGHBOUR_JOINS, ADOPT, new Wait(10), CRASH_CONFIG_SERVER, RESTART_ALL);
+            case OWNERSHIP ->
+                List.of(
+                        NEIGHBOUR_JOINS,
+                        ADOPT,
+                        new UseForeignBucket(Operation.PUT),
+                        new UseForeignBucket(Operation.GET));
+            // no chunk arrives, so the group must stop before version 5, which takes away a bucket that it waits for
+            case VERSIONS ->
+                List.of(ALL_JOIN, ADOPT, move(0, 2), move(2, 2), move(0, 1), move(0, 2), ADOPT, new Wait(1_000));
+            case SENDING -> List.of(ALL_JOIN, ADOPT, put(0), put(1), put(2), move(0, 2), SETTLE);
+            case REQUESTING ->
+                List.of(ALL_JOIN, ADOPT, move(1, 1), ADOPT, new ShardStep.AwaitRequests(/* servers= */ 2));
+            // no client uses the bucket afterwards, so it does not matter yet whether the group stores the data
+            case INSTALLING -> List.of(ALL_JOIN, ADOPT, new Fill(1, 4, 0), move(1, 1), SETTLE);
+            case DELETING -> Cases.concat(simplestSteps(ShardStage.SENDING), List.of(DELETE_ALL));
+            default -> throw new IllegalArgumentException(stage + " has no simplest input");
         };
+    }
+
+    /** Each {@code number} has its own client, and its own key in bucket 0. */
+    private static ShardStep put(int number) {
+        Pick own = new Pick(number);
+        return new ShardStep.Command(own, Operation.PUT, Pick.FIRST, own, true, Optional.empty(), 10);
+    }
+
+    /** The input in which a group loses a bucket between the arrival and the execution of commands. */
+    public static RandomSteps<?> withLateCommands(boolean storesKey, Implementations implementations, long seed) {
+        Situation oneBucket =
+                ShardCases.SITUATION.with(ShardDimensions.GROUPS, 2).with(ShardDimensions.BUCKETS, 1);
+        return ShardModelTest.of(
+                ShardTestProfile.ROUTING, oneBucket, List.of(new LateCommands(storesKey)), implementations, seed);
     }
 
     private void add(Situation situation, List<ShardStep> steps) {
@@ -398,14 +365,16 @@ public final class ShardStageInputs {
         ShardStep fill = new Fill(1, 3, 0);
         ShardStep outdated = new ShardStep.ElectLaggingServer(true);
         addAfterStart(fill, move(1, 1), ADOPT, ONE_CHUNK, CHECK_STATUS, RESTART_ALL, SETTLE, RESTART_ALL, CHECK_STATUS);
-        addAfterStart(new Fill(1, 15, 0), move(1, 1), ADOPT, AWAIT_MANY_CHUNKS);
+        // each record and each session is a chunk
+        addAfterStart(new Fill(1, (int) MANY_CHUNKS.value() / 2, 0), move(1, 1), ADOPT, AWAIT_MANY_CHUNKS);
         addAfterStart(new KeepOnly(1), SETTLE, new KeepOnly(2), new KeepOnly(1), SETTLE);
         // a new leader proposes a chunk that is installed, or that belongs to an earlier handover
         addAfterStart(fill, move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, outdated, SETTLE);
         addAfterStart(move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, move(1, 3), SETTLE, move(1, 1), ADOPT, outdated, SETTLE);
         addAfterStart(move(0, 2), SETTLE, new Fill(0, 3, 0), move(0, 1), ADOPT, ONE_CHUNK, new AskAgain(0), SETTLE);
         // a leader that has been deposed and does not know it gets GONE, because the bucket has replaced the copy
-        ShardStep pauses = new ShardStep.LimitRequests(Answer.chunksOf(100), 4, 180);
+        ShardStep pauses =
+                new ShardStep.LimitRequests(Answer.chunksOf(100), WAITING_TIME.amount(), WAITING_REQUESTS.value());
         addAfterStart(move(1, 1), ADOPT, ShardCases.DEPOSE, SETTLE, move(1, 2), SETTLE, pauses);
     }
 
@@ -513,7 +482,7 @@ public final class ShardStageInputs {
     private void addDeleting() {
         ShardStep deleted = AWAIT_DELETED_COPIES;
         ShardStep atFollower = new ShardStep.Delete(GROUP_2, new Pick(1), false);
-        inputs.add(ShardModelTest.of(ShardTask.DELETE_COPY, implementations, seed));
+        inputs.add(simplestOf(stage, implementations, seed));
         addAfterStart(USE_BUCKETS, move(0, 2), SETTLE, atFollower, deleted, REPEAT_DELETE, USE_BUCKETS);
         addAfterStart(APPEND, TOGGLE_LAG, move(0, 2), SETTLE, atFollower);
         addAfterStart(APPEND, move(0, 2), SETTLE, DELETE_WITHOUT_LEADER);
@@ -552,13 +521,18 @@ public final class ShardStageInputs {
     private void addAskingToDelete() {
         ShardStep ofGroup2 = new ShardStep.AwaitDeletions(GROUP_2);
         ShardStep ofGroup3 = new ShardStep.AwaitDeletions(new Pick(1));
-        ShardStep idle = new ShardStep.LimitRequests(Answer.chunksOf(1), 3, 20);
+        ShardStep idle = new ShardStep.LimitRequests(Answer.chunksOf(1), 3, IDLE_REQUESTS.value());
         addAfterStart(new Fill(1, 3, 0), move(1, 1), SETTLE, ofGroup2, idle, RESTART_ALL, idle);
         addAfterStart(new Fill(1, 3, 0), move(1, 1), ADOPT, ONE_CHUNK, Wait.FOR_TIMEOUT);
         addAfterStart(
                 TOGGLE_LAG, move(1, 1), ADOPT, SEND_CHUNKS_ONLY, TOGGLE_LAG, ELECT_OTHER, LOSE_REQUESTS, ofGroup2);
         addAfterStart(TOGGLE_LAG, move(0, 2), SETTLE, ofGroup2, TOGGLE_LAG);
-        addAfterStart(move(1, 1), ADOPT, new ShardStep.LimitRequests(new Answer(100, true), 3, 900), ofGroup2);
+        addAfterStart(
+                move(1, 1),
+                ADOPT,
+                new ShardStep.LimitRequests(
+                        new Answer(100, true), DELETE_REQUEST_TIME.amount(), DELETE_REQUESTS.value()),
+                ofGroup2);
         addAfterStart(
                 move(1, 1),
                 ADOPT,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.check.shard.ShardLimits.TIME_PER_RECORD;
+
 import com.google.common.collect.Lists;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.Plain;
@@ -248,7 +250,7 @@ interface ShardStep {
             for (NeighbourGroup neighbour : test.neighbours.groups()) {
                 if (ShardSpecification.serves(neighbour.state(), bucket)) {
                     test.clients.fill(neighbour, bucket, records, valueBytes);
-                    test.extraTime += 2L * records * ShardHandoverChecks.TIME_PER_CHUNK;
+                    test.extraTime += 2L * records * TIME_PER_RECORD.value();
                 }
             }
         }
@@ -291,7 +293,7 @@ interface ShardStep {
     }
 
     /** The neighbours reply at once for so many seconds, in which the group may send them at most so many requests. */
-    record LimitRequests(Answer answer, int seconds, int maxRequests) implements ShardStep {
+    record LimitRequests(Answer answer, long seconds, long maxRequests) implements ShardStep {
         @Override
         public void executeIn(ShardModelTest test) {
             test.outages.limitRequests(this);

@@ -5,7 +5,11 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
-import static io.multiraft.grader.lab4.spec.ShardHandoverChecks.SETTLE_TIMEOUT;
+import static io.multiraft.grader.check.shard.ShardLimits.MANY_CHUNKS_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.WAITING_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.WAITING_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.withSurplus;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
 
@@ -25,8 +29,6 @@ import java.util.function.Supplier;
  * need no chunk to be installed.
  */
 record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge judge, ScriptedNeighbours neighbours) {
-    /** The limit of rule 4B.20 for 30 chunks. */
-    private static final long TIME_FOR_MANY_CHUNKS = 2 * SECOND;
 
     /** Even a group that chooses servers at random has asked all after this time, almost certainly. */
     private static final long TIME_FOR_ALL_SERVERS = 60 * SECOND;
@@ -56,17 +58,23 @@ record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
             neighbours.replyToRequests(neighbour, "Push");
             neighbours.pull(neighbour, group.leader());
         };
-        require(test.repeatUntil(() -> outgoing(neighbour).isEmpty(), SETTLE_TIMEOUT, PAUSE, receive), LIVENESS, () -> {
-            Handover handover = outgoing(neighbour).get(0);
-            return Text.sentences(
-                    Text.of(
-                            "shard-task.copy-not-sent",
-                            neighbour.gid(),
-                            handover.bucket(),
-                            handover.version(),
-                            SETTLE_TIMEOUT / SECOND),
-                    neighbour.complaint());
-        });
+        require(
+                test.repeatUntil(() -> outgoing(neighbour).isEmpty(), SETTLE_TIME.value(), PAUSE, receive),
+                LIVENESS,
+                () -> {
+                    Handover handover = outgoing(neighbour).get(0);
+                    boolean isRegained = judge.state().awaitedHandovers().containsKey(handover.bucket());
+                    return Text.sentences(
+                            Text.of(
+                                            "shard-task.copy-not-sent",
+                                            neighbour.gid(),
+                                            handover.bucket(),
+                                            handover.version(),
+                                            SETTLE_TIME.amount())
+                                    .breaking(
+                                            !neighbour.complaint().isEmpty() ? "4B.7" : isRegained ? "4B.14" : "4B.6"),
+                            neighbour.complaint());
+                });
     }
 
     void awaitPushes(NeighbourGroup neighbour) {
@@ -102,12 +110,13 @@ record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
         test.faults.toggleCommits();
         long before = group.log().lastIndex();
         Runnable reply = () -> neighbours.replyToRequests(neighbour, Answer.chunksOf(Integer.MAX_VALUE));
-        boolean isProposed = test.repeatUntil(() -> group.log().lastIndex() > before, SETTLE_TIMEOUT, PAUSE, () -> {
-            reply.run();
-            neighbours.pushes().pushFrom(neighbour, Integer.MAX_VALUE);
-        });
+        boolean isProposed =
+                test.repeatUntil(() -> group.log().lastIndex() > before, SETTLE_TIME.value(), PAUSE, () -> {
+                    reply.run();
+                    neighbours.pushes().pushFrom(neighbour, Integer.MAX_VALUE);
+                });
         require(isProposed, LIVENESS, () -> neighbours.pushes().describeMissingProposal(neighbour));
-        long limit = 12; // for one chunk, by rule 4B.20, and a no-op
+        long limit = withSurplus(1) + 1; // the chunk, and a no-op
         Efficiency.require(
                 !test.repeatUntil(() -> group.log().lastIndex() - before > limit, 1_900 * MILLI, PAUSE, reply),
                 RPC_BUDGET,
@@ -123,17 +132,13 @@ record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                 incoming(neighbour).stream().map(Handover::bucket).toList();
         long start = test.nowMicros();
         require(
-                test.repeatUntil(() -> incoming(neighbour).isEmpty(), SETTLE_TIMEOUT, 3 * MILLI, reply),
+                test.repeatUntil(() -> incoming(neighbour).isEmpty(), SETTLE_TIME.value(), 3 * MILLI, reply),
                 LIVENESS,
-                () -> Text.of(
-                        "shard-spec.buckets-not-received",
-                        neighbour.gid(),
-                        SETTLE_TIMEOUT / SECOND,
-                        Text.list(buckets)));
+                () -> test.handovers.describeMissingBuckets(neighbour, SETTLE_TIME.value()));
         Efficiency.require(
-                test.nowMicros() - start <= TIME_FOR_MANY_CHUNKS,
+                MANY_CHUNKS_TIME.admits("lab4.cost.many-chunks", test.nowMicros() - start),
                 LIVENESS,
-                () -> Text.of("shard-task.chunks-too-slow", buckets.get(0), TIME_FOR_MANY_CHUNKS / SECOND));
+                () -> Text.of("shard-task.chunks-too-slow", buckets.get(0), MANY_CHUNKS_TIME.amount()));
     }
 
     // ==== Retries in either direction ================================================================================
@@ -150,7 +155,7 @@ record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
             String key = method.equals("Push")
                     ? "shard-task.servers-not-pushed-to"
                     : servers == 1 ? "shard-spec.bucket-not-requested" : "shard-task.servers-not-asked";
-            long timeout = servers == 1 ? SETTLE_TIMEOUT : TIME_FOR_ALL_SERVERS;
+            long timeout = servers == 1 ? SETTLE_TIME.value() : TIME_FOR_ALL_SERVERS;
             require(
                     test.repeatUntil(
                             () -> open.get().isEmpty() || asked.get().size() >= servers, timeout, PAUSE, () -> {}),
@@ -172,11 +177,11 @@ record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
             neighbour.requests().forEach(request -> asked.add(request.to()));
             neighbours.turnDownRequests(/* replies= */ true);
         };
-        int limit = 180;
+        long limit = WAITING_REQUESTS.value();
         Efficiency.require(
-                !test.repeatUntil(() -> asked.size() > limit, 4 * SECOND, 2 * MILLI, refuse),
+                !test.repeatUntil(() -> asked.size() > limit, WAITING_TIME.value(), 2 * MILLI, refuse),
                 RPC_BUDGET,
-                () -> Text.of("shard-spec.too-many-requests", asked.size(), 4, limit));
+                () -> Text.of("shard-spec.too-many-requests", asked.size(), WAITING_TIME.amount(), limit));
         require(
                 test.repeatUntil(
                         () -> asked.isEmpty() || asked.containsAll(neighbour.addresses()),

@@ -10,20 +10,27 @@ import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.HandoverMessages.errorOf;
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
+import static io.multiraft.grader.check.shard.HandoverMessages.isOkReply;
+import static io.multiraft.grader.check.shard.HandoverMessages.isRequest;
+import static io.multiraft.grader.check.shard.HandoverMessages.validChunkIn;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.check.shard.ChunkLog;
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.text.Text;
+import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
-import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.PullReply;
-import io.multiraft.shard.rpc.PushReply;
+import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.PushRequest;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.Collection;
@@ -44,11 +51,14 @@ final class ShardTransferJudge {
     /** All frozen copies that the group has ever had. */
     private final Map<Handover, BucketData> frozenCopies = new HashMap<>();
 
-    /**
-     * The chunks that the group has received. For each handover, maps the cursor of a chunk to its next cursors. The
-     * next cursor of the last chunk is empty.
-     */
-    private final Map<Handover, Map<ByteString, Set<ByteString>>> arrivedChunks = new HashMap<>();
+    /** The chunks that the group has received. */
+    private final ChunkLog arrivedChunks = new ChunkLog();
+
+    /** The buckets for which a chunk has arrived twice, or has arrived although the group did not wait for it. */
+    private final Set<Integer> bucketsWithSurplusChunk = new HashSet<>();
+
+    private final Set<Message> earlyDeletes = new HashSet<>();
+    private boolean hasReceivedChunk;
 
     /** The complete data of the buckets of which neighbours have sent chunks. */
     private final Map<Handover, BucketData> sentBuckets = new HashMap<>();
@@ -62,7 +72,8 @@ final class ShardTransferJudge {
     /** The commit index at which each chunk first arrived in a Push request. */
     private final Map<Chunk, Long> pushedChunks = new HashMap<>();
 
-    private boolean hasRequestedDeletion;
+    /** By server: the deletions that it has had to load after a restart or a snapshot, and has not requested since. */
+    private final SetMultimap<Server, Handover> loadedDeletions = HashMultimap.create();
 
     /** {@code states} is the list of {@link ShardJudge}: the state of the group after each entry, by log index. */
     ShardTransferJudge(GroupUnderTest group, List<Config> history, List<GroupModel> states) {
@@ -83,9 +94,26 @@ final class ShardTransferJudge {
                 .filter(value -> !value.isEmpty());
     }
 
-    /** The rule by which the group must send a Delete request: its first one, or another. */
-    String ruleOfNextDelete() {
-        return hasRequestedDeletion ? "4D.8" : "4D.1";
+    /** The rule that the group breaks if it no longer asks for the deletion of {@code handover}. */
+    String ruleOfMissingDelete(Handover handover) {
+        boolean hasLaterDeletion = states.get(states.size() - 1).pendingDeletions().stream()
+                .anyMatch(other -> other.bucket() == handover.bucket() && other.version() > handover.version());
+        return hasLaterDeletion || loadedDeletions.containsEntry(group.leader(), handover) ? "4D.2" : "4D.8";
+    }
+
+    /** {@code server} has restarted with this state, or has received it in a snapshot. */
+    void recordLoading(Server server, GroupModel state) {
+        loadedDeletions.putAll(server, state.pendingDeletions());
+    }
+
+    /** Whether a chunk of {@code bucket} has arrived that the group must not install. */
+    boolean hasReceivedSurplusChunk(int bucket) {
+        return bucketsWithSurplusChunk.contains(bucket);
+    }
+
+    /** Whether a Delete request has arrived at a server that had not adopted its version. */
+    boolean hasArrivedEarly(Message delete) {
+        return earlyDeletes.contains(delete);
     }
 
     /** {@code rule} demands some data of {@code bucket}. If a Delete for it has arrived, that may have removed too much. */
@@ -151,7 +179,10 @@ final class ShardTransferJudge {
                                 server,
                                 bucket,
                                 handover.version(),
-                                arrivedChunks.getOrDefault(handover, Map.of()).size(),
+                                arrivedChunks.of(handover).stream()
+                                        .map(Chunk::getCursor)
+                                        .distinct()
+                                        .count(),
                                 before.gid())
                         .breaking(ruleOfWaiting(before, handover)));
         return ShardSpecification.install(before, handover, sentBuckets.get(handover));
@@ -162,25 +193,15 @@ final class ShardTransferJudge {
         if (!states.get(states.size() - 1).awaitedHandovers().containsValue(handover)) {
             return ShardSpecification.status(state, history, handover.bucket()).rule(); // it has not waited at all
         }
-        Map<ByteString, Set<ByteString>> chunks = arrivedChunks.getOrDefault(handover, Map.of());
-        boolean hasUnexpectedChunk = chunks.isEmpty()
-                ? !arrivedChunks.isEmpty()
-                : chunks.values().stream().anyMatch(next -> next.contains(ByteString.EMPTY));
+        Set<Chunk> chunks = arrivedChunks.of(handover);
+        boolean hasUnexpectedChunk =
+                chunks.isEmpty() ? hasReceivedChunk : chunks.stream().anyMatch(Chunk::getDone);
         return hasUnexpectedChunk ? "4B.10" : "4B.12";
     }
 
     /** Whether all chunks of a bucket have arrived at some server of the group. */
     boolean hasArrived(Handover handover) {
-        return sentBuckets.containsKey(handover)
-                && isComplete(arrivedChunks.getOrDefault(handover, Map.of()), ByteString.EMPTY, new HashSet<>());
-    }
-
-    /** Whether the chunks from {@code cursor} on have arrived, up to the last one. A group may send itself a circle. */
-    private static boolean isComplete(
-            Map<ByteString, Set<ByteString>> chunks, ByteString cursor, Set<ByteString> seen) {
-        return seen.add(cursor)
-                && chunks.getOrDefault(cursor, Set.of()).stream()
-                        .anyMatch(next -> next.isEmpty() || isComplete(chunks, next, seen));
+        return sentBuckets.containsKey(handover) && arrivedChunks.isComplete(handover);
     }
 
     void checkPullReply(Server server, Message message, GroupModel state) {
@@ -200,7 +221,10 @@ final class ShardTransferJudge {
                     isTooEarly || error != TransferError.NOT_YET,
                     AVAILABILITY,
                     LIVENESS,
-                    () -> Text.of("shard-spec.not-yet-after-adoption", facts, handover.version()));
+                    () -> Text.of("shard-spec.not-yet-after-adoption", facts, handover.version())
+                            .breaking(ShardSpecification.ruleOfRefusal(
+                                    message.request().parse(PullRequest.parser()),
+                                    !state.awaitedHandovers().isEmpty())));
             return;
         }
         require(
@@ -225,14 +249,14 @@ final class ShardTransferJudge {
     /** Whether a chunk of a later handover may have replaced a frozen copy. */
     private boolean isReplaced(GroupModel state, Handover handover) {
         return Optional.ofNullable(state.awaitedHandovers().get(handover.bucket()))
-                .filter(arrivedChunks::containsKey)
+                .filter(later -> !arrivedChunks.of(later).isEmpty())
                 .isPresent();
     }
 
     private void checkChunk(Text facts, Chunk chunk, GroupModel state, Handover handover) {
         BucketData copy = frozenCopies.get(handover);
         require(copy != null, HANDOVER, () -> Text.of("shard-spec.chunk-without-copy", facts));
-        boolean wasReceived = ShardSpecification.wasReceived(state, history, handover.bucket());
+        boolean isGone = !state.copies().containsKey(handover) || isReplaced(state, handover);
         chunk.getRecordsList().forEach(record -> {
             String key = BucketData.textOf(record.getKey());
             String value = BucketData.textOf(record.getValue());
@@ -248,15 +272,32 @@ final class ShardTransferJudge {
                                             copy.records(),
                                             Maps.filterKeys(copy.records(), other -> !other.equals(key))))
                             .breaking(
-                                    copy.records().containsKey(key) ? "4B.3" : "4B.7", wasReceived ? "4B.11" : "4A.2"));
+                                    isGone
+                                            ? new String[] {"4B.5"}
+                                            : rulesOfWrongRecord(record.getKey(), state, handover)));
         });
         BucketData.sessionsIn(chunk).forEach((client, sequence) -> {
             require(
                     sequence == copy.lastSequence(client),
                     EXACTLY_ONCE,
                     () -> Text.of(
-                            "shard-spec.wrong-session-in-chunk", facts, client, sequence, copy.lastSequence(client)));
+                                    "shard-spec.wrong-session-in-chunk",
+                                    facts,
+                                    client,
+                                    sequence,
+                                    copy.lastSequence(client))
+                            .breaking(isGone ? "4B.5" : "4B.8"));
         });
+    }
+
+    /** The rules that a group breaks if a chunk has another value for {@code key} than the frozen copy. */
+    private String[] rulesOfWrongRecord(ByteString key, GroupModel state, Handover handover) {
+        if (frozenCopies.get(handover).records().containsKey(BucketData.textOf(key))) {
+            return new String[] {"4B.3"};
+        } else if (Key2BucketID.of(key, history.get(0).buckets().size()) != handover.bucket()) {
+            return new String[] {"4B.7", "4A.2"}; // the key is converted wrongly, or belongs to another bucket
+        }
+        return new String[] {ShardSpecification.wasReceived(state, history, handover.bucket()) ? "4B.11" : "4B.7"};
     }
 
     /** A chunk cannot be installed before the group has committed an entry after its arrival. */
@@ -266,7 +307,7 @@ final class ShardTransferJudge {
         boolean isIncomplete = state.version() < request.getConfigVersion()
                 || state.awaitedHandovers().containsValue(handover);
         require(
-                message.parse(PushReply.parser()).getError() != TransferError.OK
+                errorOf(message) != TransferError.OK
                         || !isIncomplete
                         || group.log().commitIndex() > pushedChunks.get(request.getChunk()),
                 HANDOVER,
@@ -275,7 +316,7 @@ final class ShardTransferJudge {
 
     void checkDeleteReply(Server server, Message message, GroupModel state) {
         Handover handover = handoverOf(message.request());
-        if (message.parse(DeleteReply.parser()).getError() != TransferError.OK) {
+        if (errorOf(message) != TransferError.OK) {
             return;
         }
         int bucket = handover.bucket();
@@ -331,39 +372,39 @@ final class ShardTransferJudge {
 
     void checkDeleteRequest(Server server, Message message) {
         Handover handover = handoverOf(message);
-        hasRequestedDeletion = true;
+        loadedDeletions.remove(server, handover);
         require(
                 states.stream().anyMatch(state -> state.pendingDeletions().contains(handover)),
                 HANDOVER,
                 () -> Text.of("shard-spec.delete-requested-early", server, handover.bucket(), handover.version()));
     }
 
-    /** Records a chunk, or the permission to delete a copy, that has arrived at a server of the group. */
-    void recordArrival(Message message) {
-        if (!message.isReply() && message.methodName().equals("Delete")) {
-            releasedCopies.putIfAbsent(handoverOf(message), group.log().commitIndex());
-        } else if (message.isReply() && message.methodName().equals("Pull")) {
-            PullReply reply = message.parse(PullReply.parser());
-            if (reply.getError() == TransferError.OK) {
-                recordChunk(reply.getChunk());
+    /** Records a chunk, or the permission to delete a copy, that has arrived at a server with this {@code state}. */
+    void recordArrival(Message message, GroupModel state) {
+        validChunkIn(message).ifPresent(this::recordChunk);
+        long commitIndex = group.log().commitIndex();
+        if (isRequest(message, "Push")) {
+            pushedChunks.putIfAbsent(message.parse(PushRequest.parser()).getChunk(), commitIndex);
+        } else if (isRequest(message, "Delete")) {
+            releasedCopies.putIfAbsent(handoverOf(message), commitIndex);
+            if (handoverOf(message).version() > state.version()) {
+                earlyDeletes.add(message);
             }
-        } else if (!message.isReply() && message.methodName().equals("Push")) {
-            Chunk chunk = message.parse(PushRequest.parser()).getChunk();
-            recordChunk(chunk);
-            pushedChunks.putIfAbsent(chunk, group.log().commitIndex());
-        } else if (message.methodName().equals("Push")
-                && message.parse(PushReply.parser()).getError() == TransferError.OK
-                && message.request().parse(PushRequest.parser()).getChunk().getDone()) {
-            releasedCopies.putIfAbsent(
-                    handoverOf(message.request()), group.log().commitIndex());
+        } else if (isOkReply(message, "Push")
+                && validChunkIn(message.request()).orElseThrow().getDone()) {
+            releasedCopies.putIfAbsent(handoverOf(message.request()), commitIndex);
         }
     }
 
     private void recordChunk(Chunk chunk) {
-        arrivedChunks
-                .computeIfAbsent(handoverOf(chunk), key -> new HashMap<>())
-                .computeIfAbsent(chunk.getCursor(), key -> new HashSet<>())
-                .add(chunk.getNextCursor());
+        Handover handover = handoverOf(chunk);
+        if (!states.get(states.size() - 1).awaitedHandovers().containsValue(handover)
+                || arrivedChunks.of(handover).stream()
+                        .anyMatch(other -> other.getCursor().equals(chunk.getCursor()))) {
+            bucketsWithSurplusChunk.add(chunk.getBucket());
+        }
+        arrivedChunks.add(chunk);
+        hasReceivedChunk = true;
     }
 
     /** The group has adopted a version, and is now in this state. */

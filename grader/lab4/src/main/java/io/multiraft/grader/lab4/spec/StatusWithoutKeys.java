@@ -20,7 +20,7 @@ import io.multiraft.shard.rpc.StatusRequest;
 final class StatusWithoutKeys {
     private StatusWithoutKeys() {}
 
-    static StatusReply of(Address server, ShardMember member, int firstBucket, int bucketCount) {
+    static StatusReply of(Address server, ShardMember member, int firstBucket, int bucketCount, long versionOfLoss) {
         for (int first = firstBucket; ; first++) {
             try {
                 StatusReply reply = member.status(
@@ -28,7 +28,8 @@ final class StatusWithoutKeys {
                 Violation.requireResult(reply, () -> Text.concat(server, ".status"));
                 BucketState.Builder skipped = BucketState.newBuilder()
                         .setBucket(first - 1)
-                        .setStatus(BucketStatus.SERVING)
+                        .setStatus(
+                                reply.getConfigVersion() < versionOfLoss ? BucketStatus.SERVING : BucketStatus.FROZEN)
                         .setVersion(reply.getConfigVersion());
                 return first == firstBucket
                         ? reply

@@ -2,6 +2,9 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.ShardLimits.DEADLINE_TOLERANCE;
+import static io.multiraft.grader.check.shard.ShardLimits.LOCK_REQUESTS_PER_SECOND;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -29,7 +32,6 @@ import java.util.stream.Stream;
 
 /** The clients of a {@link TxnModelTest}. Their results are judged as they arrive, and as a history. */
 final class TxnCalls {
-    private static final int MAX_REQUESTS_PER_SECOND = 400;
 
     private final ScriptedBuckets buckets;
     private final Simulation simulation;
@@ -105,7 +107,15 @@ final class TxnCalls {
         story.accept(Text.of("txn.begins", call.client.node.address(), call.name, TxnText.of(transaction)));
         int index = history.recordCall(clients.indexOf(call.client) + 1, transaction, call.startMicros);
         call.client.node.call(
-                index, transaction, onResult -> call.client.coordinator().execute(transaction, onResult), result -> {
+                index,
+                transaction,
+                onResult -> call.client
+                        .coordinator()
+                        .execute(
+                                transaction,
+                                onResult.andThen(result ->
+                                        buckets.analyze(model -> model.onResult(call.client, transaction, result)))),
+                result -> {
                     require(
                             call.result.isEmpty(),
                             Property.PROTOCOL,
@@ -160,11 +170,16 @@ final class TxnCalls {
         } else if (result instanceof TxnResult.Aborted || result instanceof TxnResult.Unknown) {
             // a client need not begin a pause that would end after the deadline
             boolean isLate = simulation.nowMicros() - call.startMicros
-                    >= TxnSender.OPTIONS.deadline().minusSeconds(2).toNanos() / 1_000;
+                    >= TxnSender.OPTIONS
+                                    .deadline()
+                                    .minus(duration(DEADLINE_TOLERANCE))
+                                    .toNanos()
+                            / 1_000;
             require(
                     call.client.hasMissedReply() || isLate,
                     Property.LIVENESS,
-                    () -> Text.of("txn.gives-up-early", client, call.name));
+                    () -> Text.of("txn.gives-up-early", client, call.name)
+                            .breaking(call.client.wasAborted() ? "4G.6" : "4F.5"));
         } else {
             require(
                     result instanceof TxnResult.Committed || result instanceof TxnResult.ConditionFailed,
@@ -193,16 +208,19 @@ final class TxnCalls {
         return calls.stream().filter(Call::isWaiting).count();
     }
 
-    void requireResults(long seconds) {
+    /** {@code rule} demands that each call has its result after so many {@code seconds}. */
+    void requireResults(long seconds, String rule) {
         List<Call> waiting = calls.stream().filter(Call::isWaiting).toList();
         require(
                 waiting.isEmpty(),
                 Property.LIVENESS,
                 () -> Text.of(
-                        "txn.no-result",
-                        waiting.get(0).client.node.address(),
-                        Text.list(waiting.stream().map(call -> call.name).toList()),
-                        seconds));
+                                "txn.no-result",
+                                waiting.get(0).client.node.address(),
+                                Text.list(
+                                        waiting.stream().map(call -> call.name).toList()),
+                                seconds)
+                        .breaking(rule));
     }
 
     /** Called when the deadline has passed. */
@@ -210,10 +228,13 @@ final class TxnCalls {
         for (Call call : calls) {
             Address client = call.client.node.address();
             require(
-                    call.client.requestCount() <= MAX_REQUESTS_PER_SECOND * seconds,
+                    call.client.requestCount() <= LOCK_REQUESTS_PER_SECOND.value() * seconds,
                     Property.RPC_BUDGET,
                     () -> Text.of(
-                            "txn.no-pause", client, call.client.requestCount() / seconds, MAX_REQUESTS_PER_SECOND));
+                            "txn.no-pause",
+                            client,
+                            call.client.requestCount() / seconds,
+                            LOCK_REQUESTS_PER_SECOND.value()));
             require(
                     !call.isWaiting() || call.isPlain || call.client.isHeld(),
                     Property.LIVENESS,

@@ -2,10 +2,13 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.ShardLimits.RECOVERY_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.UNLOCK_TIME;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
+import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.lab4.spec.TxnStep.Mishap;
@@ -44,8 +47,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
     static final long SECOND = 1_000_000;
     static final long RECOVERY_MICROS = TxnCoordinator.RECOVERY_DELAY.toSeconds() * SECOND;
     private static final int MAX_WAITING = 4;
-    private static final int SECONDS_WITHOUT_RECOVERY = 6;
-    private static final int SECONDS_WITH_RECOVERY = 12;
+
     private static final int PAUSE_GROWTH = 4;
 
     /** The story mentions a recovery only once, however often it is repeated. */
@@ -68,6 +70,13 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
         return Optional.of(simulation);
     }
 
+    @Override
+    public Optional<RunAnalyzer> newAnalyzer() {
+        TxnAnalyzer analyzer = new TxnAnalyzer(buckets, profile);
+        buckets.analyzeWith(analyzer);
+        return Optional.of(analyzer);
+    }
+
     /** Performs the steps, and then ends all faults. */
     abstract void perform(List<S> steps);
 
@@ -84,9 +93,8 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
                 requireNoRecords();
             }
         } catch (Violation e) {
-            Violation explained = buckets.causes.explain(e);
-            failure = explained.finding().facts();
-            throw explained;
+            failure = e.finding().facts();
+            throw e;
         } catch (NodeFailure e) {
             failure = RunAnalysis.subjectsOf(e);
             throw e;
@@ -140,7 +148,10 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
             leader.expect(mishap);
         }
         for (TxnRecord record : records) {
-            leader.node.run(() -> leader.coordinator().recover(bucket, record));
+            leader.node.run(() -> {
+                buckets.analyze(model -> model.onRecovery(leader, record));
+                leader.coordinator().recover(bucket, record);
+            });
         }
         return true;
     }
@@ -193,13 +204,13 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
     /** Waits until all clients have their results and all locks are gone. */
     final void settle() {
         boolean recovers = profile.hasRecovery() || buckets.needsRecovery();
-        int seconds = recovers ? SECONDS_WITH_RECOVERY : SECONDS_WITHOUT_RECOVERY;
+        long seconds = recovers ? RECOVERY_TIME.amount() : UNLOCK_TIME.amount();
         await(
                 seconds,
                 recovers,
                 () -> calls.waitingCount() == 0 && firstBucketWithLock().isEmpty());
         calls.checkHistory();
-        calls.requireResults(seconds);
+        calls.requireResults(seconds, profile == TxnProfile.ONE_BUCKET ? "4E.5" : profile.since4G("4G.3", "4F.4"));
         Optional<Integer> locked = firstBucketWithLock();
         if (locked.isPresent()) {
             int bucket = locked.get();
@@ -215,7 +226,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
     }
 
     /** Waits up to so many {@code seconds} for {@code condition}, while leaders recover the records that stay. */
-    final void await(int seconds, boolean recovers, BooleanSupplier condition) {
+    final void await(long seconds, boolean recovers, BooleanSupplier condition) {
         Set<Recovery> begun = new HashSet<>();
         for (long waited = 0; waited < seconds * SECOND && !condition.getAsBoolean(); waited += RECOVERY_MICROS) {
             List<List<TxnRecord>> before =
@@ -287,7 +298,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
 
     private void requireNoRecords() {
         await(
-                SECONDS_WITH_RECOVERY,
+                RECOVERY_TIME.amount(),
                 /* recovers= */ true,
                 () -> firstBucketWithRecord().isEmpty());
         Optional<Integer> found = firstBucketWithRecord();
@@ -297,7 +308,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
                     "txn.record-remains",
                     ScriptedBuckets.addressOf(bucket),
                     buckets.nameOf(buckets.leftovers(bucket).getRecords(0).getId()),
-                    SECONDS_WITH_RECOVERY);
+                    RECOVERY_TIME.amount());
         });
     }
 }

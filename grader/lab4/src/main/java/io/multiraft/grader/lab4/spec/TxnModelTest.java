@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.check.shard.ShardLimits.DEADLINE_TOLERANCE;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.lab4.spec.TxnStep.Mishap;
 import io.multiraft.grader.load.Implementations;
@@ -97,7 +100,7 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
         } else {
             long seconds = TxnSender.OPTIONS
                     .deadline()
-                    .plus(TxnSender.DEADLINE_TOLERANCE)
+                    .plus(duration(DEADLINE_TOLERANCE))
                     .toSeconds();
             record(Text.of("txn.deadline-passes", seconds));
             pass(seconds * SECOND);
@@ -124,7 +127,7 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
     private void passMinutes(int minutes) {
         record(Text.of("txn.minutes-pass", minutes));
         buckets.setGiveUpTime(TxnCoordinator.RECOVERY_DELAY.plusSeconds(1)); // so that recoveries of a record overlap
-        await(minutes * 60, profile.hasRecovery(), () -> false);
+        await(minutes * 60L, profile.hasRecovery(), () -> false);
         buckets.setGiveUpTime(ScriptedBuckets.GIVE_UP_TIME);
     }
 

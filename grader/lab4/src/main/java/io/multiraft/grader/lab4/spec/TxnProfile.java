@@ -44,6 +44,11 @@ public enum TxnProfile {
         return this == FAILURES;
     }
 
+    /** A rule of step 4G, or the {@code earlierRule} that demands the same before that step. */
+    String since4G(String rule, String earlierRule) {
+        return hasRecovery() ? rule : earlierRule;
+    }
+
     List<String> keys() {
         return this == ONE_BUCKET ? List.of("d0", "k0") : List.of("d0", "d1", "d2", "k0", "k1");
     }

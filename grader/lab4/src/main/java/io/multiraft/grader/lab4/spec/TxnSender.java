@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.check.shard.ShardLimits.DEADLINE_TOLERANCE;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -33,9 +36,6 @@ import java.util.function.Consumer;
 final class TxnSender implements Buckets {
     static final KvClientOptions OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(30));
 
-    /** By so much, a coordinator may miss its deadline. */
-    static final Duration DEADLINE_TOLERANCE = Duration.ofSeconds(2);
-
     private static final TxnReply NO_REPLY = TxnCommands.noReply("timeout");
     private static final int MAX_LISTED_EVENTS = 6;
 
@@ -58,6 +58,7 @@ final class TxnSender implements Buckets {
     private long lateFromMicros = Long.MAX_VALUE;
     private int requestCount;
     private boolean hasMissedReply;
+    private boolean wasAborted;
     private boolean hasCrashed;
 
     TxnSender(ScriptedBuckets buckets, Address address) {
@@ -79,11 +80,13 @@ final class TxnSender implements Buckets {
 
     /** The next attempts belong to the transaction with this name. */
     void beginTransaction(String name) {
+        buckets.analyze(model -> model.onTransaction(this));
         transaction = name;
+        wasAborted = false;
         attemptCount = 0;
         lateAttemptCount = 0;
         lateFromMicros = buckets.simulation.nowMicros()
-                + OPTIONS.deadline().plus(DEADLINE_TOLERANCE).toNanos() / 1_000;
+                + OPTIONS.deadline().plus(duration(DEADLINE_TOLERANCE)).toNanos() / 1_000;
     }
 
     /** Begins to count requests. */
@@ -100,6 +103,11 @@ final class TxnSender implements Buckets {
 
     boolean hasMissedReply() {
         return hasMissedReply;
+    }
+
+    /** Whether a primary has replied ABORTED during the current transaction. */
+    boolean wasAborted() {
+        return wasAborted;
     }
 
     boolean hasCrashed() {
@@ -164,6 +172,7 @@ final class TxnSender implements Buckets {
             boolean isHit = requestCount == mishap.request()
                     || (requestCount > mishap.request() && mishap.fate() == Fate.DELAYED);
             Exchange exchange = new Exchange(bucket, request, onReply);
+            buckets.analyze(model -> model.onRequest(exchange));
             if (buckets.interceptor().isPresent()) {
                 buckets.interceptor().get().accept(exchange);
             } else {
@@ -176,7 +185,7 @@ final class TxnSender implements Buckets {
     final class Exchange {
         final TxnSender sender = TxnSender.this;
         final int bucket;
-        private final TxnRequest request;
+        final TxnRequest request;
         private final Consumer<TxnReply> onReply;
 
         Exchange(int bucket, TxnRequest request, Consumer<TxnReply> onReply) {
@@ -186,11 +195,7 @@ final class TxnSender implements Buckets {
         }
 
         Text name() {
-            return Text.of(
-                    "txn.request",
-                    node.address(),
-                    TxnRequestText.nameOf(request, buckets.nameOf(request.getId())),
-                    ScriptedBuckets.addressOf(bucket));
+            return Text.of("txn.request", node.address(), buckets.nameOf(request), ScriptedBuckets.addressOf(bucket));
         }
 
         private void begin(Fate fate) {
@@ -245,15 +250,14 @@ final class TxnSender implements Buckets {
 
         private void complete(TxnReply reply) {
             addEvent(Text.verbatim(reply.getStatus()));
+            wasAborted |= reply.getStatus() == TxnReply.Status.ABORTED;
+            buckets.analyze(model -> model.onReply(this, reply));
             onReply.accept(reply);
         }
 
         private void addEvent(Text outcome) {
-            Text exchange = Text.of(
-                    "txn.exchange",
-                    TxnRequestText.nameOf(request, buckets.nameOf(request.getId())),
-                    ScriptedBuckets.addressOf(bucket),
-                    outcome);
+            Text exchange =
+                    Text.of("txn.exchange", buckets.nameOf(request), ScriptedBuckets.addressOf(bucket), outcome);
             if (knownEvents.add(exchange)) {
                 newEvents.add(exchange);
             }

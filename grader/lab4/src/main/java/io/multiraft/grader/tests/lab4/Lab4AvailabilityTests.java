@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import static io.multiraft.grader.check.shard.ShardLimits.MOVED_BUCKET_CHUNKS;
+import static io.multiraft.grader.check.shard.ShardLimits.MOVED_BUCKET_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.UNMOVED_BUCKET_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
@@ -8,6 +12,7 @@ import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.submitAppend;
 
 import io.multiraft.config.Config;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.tests.Graded;
@@ -31,27 +36,21 @@ import java.util.stream.LongStream;
 /** Tests that buckets are served as soon as possible, even while their group is waiting for other buckets. */
 final class Lab4AvailabilityTests {
 
-    /** A command must get a result within this time if its bucket does not move. */
-    private static final Duration UNMOVED_BUCKET_TIMEOUT = Duration.ofMillis(1_500);
-
-    /** A command must get a result within this time if its bucket moves, and both owners are reachable. */
-    private static final Duration MOVED_BUCKET_TIMEOUT = Duration.ofSeconds(4);
-
-    /** With one chunk for each key, a bucket is late if each chunk waits for the timeout of another request. */
-    private static final int MORE_KEYS_IN_BUCKET = 5;
+    /** Each key is a chunk, beside the first key and the session. So no chunk has time to wait for another request. */
+    private static final long MORE_KEYS_IN_BUCKET = MOVED_BUCKET_CHUNKS.value() - 2;
 
     /**
      * Appends to a key in each of the selected buckets, with one client per bucket. Fails the run unless all clients
      * get a result within {@code timeout}. {@code why} completes "because …".
      */
     private static void expectServed(
-            ShardCluster cluster, Map<Integer, StoreClient> clients, IntPredicate buckets, Duration timeout, Text why) {
+            ShardCluster cluster, Map<Integer, StoreClient> clients, IntPredicate buckets, Limit timeout, Text why) {
         Map<Integer, PendingResult<KvResult>> appends = new TreeMap<>();
         IntStream.range(0, 10).filter(buckets).forEach(bucket -> {
             StoreClient client = clients.computeIfAbsent(bucket, none -> cluster.retryingClient());
             appends.put(bucket, submitAppend(cluster, client, cluster.keyOf(bucket)));
         });
-        cluster.await(timeout, () -> appends.values().stream().allMatch(PendingResult::isDone));
+        cluster.await(duration(timeout), () -> appends.values().stream().allMatch(PendingResult::isDone));
         List<Integer> unanswered = appends.keySet().stream()
                 .filter(bucket -> !appends.get(bucket).isDone())
                 .toList();
@@ -59,16 +58,25 @@ final class Lab4AvailabilityTests {
                 unanswered.isEmpty(),
                 Property.AVAILABILITY,
                 () -> Text.of(
-                        "shard-tests.not-served",
-                        Text.list(appends.keySet()),
-                        why,
-                        Text.list(unanswered),
-                        Text.list(unanswered.stream()
-                                .map(cluster::ownerOf)
-                                .distinct()
-                                .toList()),
-                        timeout.toMillis(),
-                        cluster.state()));
+                                "shard-tests.not-served",
+                                Text.list(appends.keySet()),
+                                why,
+                                Text.list(unanswered),
+                                Text.list(unanswered.stream()
+                                        .map(cluster::ownerOf)
+                                        .distinct()
+                                        .toList()),
+                                duration(timeout).toMillis(),
+                                cluster.state())
+                        .breaking(ruleOfService(cluster, unanswered.get(0))));
+    }
+
+    /** The rule by which {@code bucket} must be served by now. */
+    private static String ruleOfService(ShardCluster cluster, int bucket) {
+        if (cluster.hasArrived(bucket)) {
+            return cluster.hasJustMoved(bucket) ? "4C.2" : "4C.1";
+        }
+        return cluster.isAnyHandoverRefused() ? "4C.4" : "4C.3";
     }
 
     /** Fails the run if all buckets are served, although the data of the selected ones cannot have arrived yet. */
@@ -93,7 +101,7 @@ final class Lab4AvailabilityTests {
         Text why = Text.of("shard-tests.unmoved", downGid);
         Map<Integer, StoreClient> clients = new HashMap<>();
         for (int round = 0; round < 5; round++) {
-            expectServed(cluster, clients, bucket -> !awaitedBuckets.contains(bucket), UNMOVED_BUCKET_TIMEOUT, why);
+            expectServed(cluster, clients, bucket -> !awaitedBuckets.contains(bucket), UNMOVED_BUCKET_TIME, why);
             cluster.runMillis(400);
         }
         expectNotAllServed(cluster, awaitedBuckets::contains);
@@ -130,7 +138,7 @@ final class Lab4AvailabilityTests {
         Text why = Text.of("shard-tests.other-owner-runs", 3 - downGid, downGid);
         Map<Integer, StoreClient> clients = new HashMap<>();
         for (int round = 0; round < 3; round++) {
-            Duration timeout = round == 0 ? MOVED_BUCKET_TIMEOUT : UNMOVED_BUCKET_TIMEOUT;
+            Limit timeout = round == 0 ? MOVED_BUCKET_TIME : UNMOVED_BUCKET_TIME;
             expectServed(cluster, clients, bucket -> !awaitedBuckets.contains(bucket), timeout, why);
         }
         expectNotAllServed(cluster, awaitedBuckets::contains);
@@ -155,7 +163,7 @@ final class Lab4AvailabilityTests {
         Text why = Text.of("shard-tests.only-large-bucket-moves", largeBucket);
         Map<Integer, StoreClient> clients = new HashMap<>();
         for (int round = 0; round < 5; round++) {
-            expectServed(cluster, clients, bucket -> bucket != largeBucket, UNMOVED_BUCKET_TIMEOUT, why);
+            expectServed(cluster, clients, bucket -> bucket != largeBucket, UNMOVED_BUCKET_TIME, why);
             cluster.runMillis(300);
         }
 
@@ -183,7 +191,7 @@ final class Lab4AvailabilityTests {
         cluster.move(5, 2); // from now on, group 2 waits for bucket 5 and adopts no other configuration
         cluster.leave(2, 3);
         Text why = Text.of("shard-tests.some-are-ready");
-        expectServed(cluster, new HashMap<>(), bucket -> bucket > 5, MOVED_BUCKET_TIMEOUT, why);
+        expectServed(cluster, new HashMap<>(), bucket -> bucket > 5, MOVED_BUCKET_TIME, why);
         expectNotAllServed(cluster, bucket -> bucket <= 5);
         cluster.group(3).restartAll();
         cluster.awaitSettled(Text.of("shard-tests.all-running"));
@@ -198,8 +206,7 @@ final class Lab4AvailabilityTests {
         cluster.disconnectFromConfigServers(laggingGid);
         cluster.leave(1);
         Text why = Text.of("shard-tests.other-new-owner-lags", laggingGid);
-        expectServed(
-                cluster, new HashMap<>(), bucket -> cluster.ownerOf(bucket) != laggingGid, MOVED_BUCKET_TIMEOUT, why);
+        expectServed(cluster, new HashMap<>(), bucket -> cluster.ownerOf(bucket) != laggingGid, MOVED_BUCKET_TIME, why);
         cluster.reconnectToConfigServers(laggingGid);
         cluster.awaitSettled(Text.of("shard-tests.all-connected"));
         appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.moves-with-data"));
@@ -237,8 +244,7 @@ final class Lab4AvailabilityTests {
                 ? Text.of("shard-tests.other-group-down", unreachableGid)
                 : Text.of("shard-tests.other-group-cut-off", unreachableGid);
         for (int round = 0; round < 4; round++) {
-            expectServed(
-                    cluster, clients, mustBeServed, round == 0 ? MOVED_BUCKET_TIMEOUT : UNMOVED_BUCKET_TIMEOUT, why);
+            expectServed(cluster, clients, mustBeServed, round == 0 ? MOVED_BUCKET_TIME : UNMOVED_BUCKET_TIME, why);
             cluster.runMillis(200);
         }
         expectNotAllServed(cluster, movesFromUnreachable);

@@ -9,7 +9,10 @@ import static io.multiraft.grader.tests.lab4.Lab4Steps.SMALL_CHUNKS_AND_LOGS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.crashOf;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.expectExecuted;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.expectWrongGroup;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.withBucketsInGroup1;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.grader.check.shard.ShardTriggerEvents;
@@ -24,10 +27,7 @@ import io.multiraft.grader.tests.ShardTrial;
 import io.multiraft.grader.tests.StoreClient;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
-import io.multiraft.kv.rpc.ErrorCode;
-import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
-import io.multiraft.node.Address;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.time.Duration;
 import java.util.List;
@@ -97,9 +97,7 @@ final class Lab4CrashTests {
 
     @Graded(step = "4B", points = 2, runs = 4)
     void aRetryAfterItsBucketHasMovedTakesEffectOnce(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(2);
-        cluster.join(1);
-        cluster.joinWithoutRebalance(2);
+        ShardCluster cluster = withBucketsInGroup1(trial.cluster(2));
         StoreClient client = clientThatWroteAllBuckets(cluster);
         // Group 1 executes the command, but the reply is lost.
         // Then the bucket moves, and the client sends the command to group 2.
@@ -134,10 +132,10 @@ final class Lab4CrashTests {
         GraderClient<ShardRequest> graderClient = cluster.graderClient(901);
         String key = cluster.keysOf(bucket).skip(3).findFirst().orElseThrow();
         ShardRequest put = graderClient.request(1, command(Operation.PUT, key, "again;"));
-        expectReply(cluster, graderClient, 2, put, ErrorCode.WRONG_GROUP, Text.of("shard-tests.not-owner"));
+        expectWrongGroup(cluster, graderClient, cluster.awaitLeader(2), put);
         cluster.move(bucket, 2);
         cluster.awaitSettled();
-        expectReply(cluster, graderClient, 2, put, ErrorCode.OK, Text.of("shard-tests.owner-now"));
+        expectExecuted(cluster, graderClient, cluster.awaitLeader(2), put, "4A.6");
         Optional<Long> group = cluster.groupThatWrote(key, "again;");
         Text store =
                 group.map(gid -> Text.of("shard-tests.store-of-group", gid)).orElse(Text.of("shard-tests.no-store"));
@@ -158,8 +156,8 @@ final class Lab4CrashTests {
         cluster.awaitSettled();
         ShardRequest first = graderClient.request(1, command(Operation.APPEND, olderKey, "first;"));
         ShardRequest second = graderClient.request(2, command(Operation.APPEND, newerKey, "second;"));
-        expectReply(cluster, graderClient, 1, first, ErrorCode.OK, Text.of("shard-tests.owner"));
-        expectReply(cluster, graderClient, 2, second, ErrorCode.OK, Text.of("shard-tests.owner"));
+        expectExecuted(cluster, graderClient, cluster.awaitLeader(1), first, "4A.5");
+        expectExecuted(cluster, graderClient, cluster.awaitLeader(2), second, "4A.5");
         cluster.move(olderBucket, 2);
         cluster.awaitSettled();
         // the oracles report a violation if a command takes effect again
@@ -174,28 +172,6 @@ final class Lab4CrashTests {
         }
     }
 
-    private static void expectReply(
-            ShardCluster cluster,
-            GraderClient<ShardRequest> graderClient,
-            long gid,
-            ShardRequest request,
-            ErrorCode expected,
-            Text why) {
-        Address server = cluster.awaitLeader(gid);
-        Optional<KvReply> reply = cluster.call(graderClient, server, request);
-        cluster.require(
-                reply.filter(each -> each.getError() == expected).isPresent(),
-                expected == ErrorCode.WRONG_GROUP ? Lab4RoutingTests.propertyOfUnexpected(reply) : LIVENESS,
-                Text.of(
-                        "shard-tests.wrong-reply",
-                        server,
-                        request.getCommand().getOperation(),
-                        expected,
-                        why,
-                        Lab4RoutingTests.errorOf(reply),
-                        cluster.bucketOf(request.getCommand().getKey())));
-    }
-
     @Graded(step = "4B", points = 2, runs = 16)
     void noWriteIsLostWhenLeadersCrashAtCriticalMoments(ShardTrial trial) {
         if (trial.seed() % 2 == 0) {
@@ -205,9 +181,7 @@ final class Lab4CrashTests {
     }
 
     private static void checkCrashesWhileAClientWrites(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 4, SMALL_CHUNKS_AND_LOGS);
-        cluster.join(1);
-        cluster.joinWithoutRebalance(2);
+        ShardCluster cluster = withBucketsInGroup1(trial.cluster(List.of(1L, 2L), 4, SMALL_CHUNKS_AND_LOGS));
         StoreClient client = clientThatWroteAllBuckets(cluster);
         List<String> events = List.of(
                 ShardTriggerEvents.CONFIG_RECEIVED,

@@ -3,12 +3,23 @@ package io.multiraft.grader.tests.lab4;
 
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.check.shard.ShardLimits.CONFIRMATION_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.DELETE_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.DELETE_REQUEST_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.DELETION_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.EMPTY_GROUP_BYTES;
+import static io.multiraft.grader.check.shard.ShardLimits.PENDING_DELETIONS;
+import static io.multiraft.grader.check.shard.ShardLimits.STORED_VALUES;
+import static io.multiraft.grader.check.shard.ShardLimits.STORED_VALUE_BYTES;
+import static io.multiraft.grader.check.shard.ShardLimits.TOTAL_BYTES;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.SMALL_CHUNKS_AND_LOGS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.crashOf;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.withBucketsInGroup1;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.grpc.MethodDescriptor;
@@ -32,13 +43,11 @@ import java.util.List;
 
 /** Tests that previous owners delete the buckets that they have handed over, and nothing else. */
 final class Lab4GarbageTests {
-    /** So long after a deletion, the new owner must have learned of it. */
-    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(10);
 
     @Graded(step = "4D", points = 3, rules = "4D.6 4D.8", runs = 2)
     void theStorageDoesNotGrowHoweverOftenBucketsMove(ShardTrial trial) {
-        int keys = 30;
-        int valueBytes = 1_000;
+        long keys = STORED_VALUES.value();
+        int valueBytes = (int) STORED_VALUE_BYTES.value();
         ShardCluster cluster = trial.cluster(3);
         cluster.join(1);
         StoreClient client = cluster.client();
@@ -62,11 +71,12 @@ final class Lab4GarbageTests {
             cluster.appendToAllBuckets(client);
         }
         cluster.expectHandedOverDataDeleted(Text.of("shard-tests.all-received"));
-        // three servers store each key once; the factor 4/3 allows for metadata and configurations
-        long limit = 3L * keys * (valueBytes + 100) * 4 / 3;
+
         long stored = cluster.dataBytes();
         cluster.require(
-                stored <= limit, SIZE_BUDGET, Text.of("shard-tests.total-too-large", limit, keys, valueBytes, stored));
+                TOTAL_BYTES.admits("lab4.cost.total", stored),
+                SIZE_BUDGET,
+                Text.of("shard-tests.total-too-large", TOTAL_BYTES.value(), keys, valueBytes, stored));
         cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
         checkSessionsAreDeleted(cluster);
     }
@@ -85,10 +95,10 @@ final class Lab4GarbageTests {
         }
         cluster.leave(1);
         cluster.awaitSettled();
-        long limit = 3 * GarbageChecker.MAX_EMPTY_GROUP_BYTES;
-        cluster.await(Duration.ofSeconds(20), () -> cluster.dataBytes(1) <= limit);
+        long limit = 3 * EMPTY_GROUP_BYTES.value();
+        cluster.await(duration(DELETION_TIME), () -> cluster.dataBytes(1) <= limit);
         cluster.require(
-                cluster.dataBytes(1) <= limit,
+                EMPTY_GROUP_BYTES.admits("lab4.cost.empty-group", cluster.dataBytes(1), limit),
                 SIZE_BUDGET,
                 Text.of("shard-tests.sessions-kept", limit, cluster.dataBytes(1)));
     }
@@ -133,9 +143,7 @@ final class Lab4GarbageTests {
 
     @Graded(step = "4D", points = 4, rules = "4D.3 4D.6 4D.8", runs = 6)
     void aLateDeleteDoesNotAffectABucketThatHasReturned(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(2);
-        cluster.join(1);
-        cluster.joinWithoutRebalance(2);
+        ShardCluster cluster = withBucketsInGroup1(trial.cluster(2));
         StoreClient client = clientThatWroteAllBuckets(cluster);
         fillFirstBuckets(cluster, client, 3);
         boolean onlyDuplicatesAreLate = trial.random().nextBoolean();
@@ -206,10 +214,17 @@ final class Lab4GarbageTests {
         cluster.awaitSettled(Text.of("shard-tests.down-after-handover"));
         cluster.appendToAllBuckets(client);
         long before = countDeletes(cluster);
-        cluster.runMillis(3_000);
+        cluster.run(duration(DELETE_REQUEST_TIME));
         long sent = countDeletes(cluster) - before;
-        // each of 20 deletions is requested about 30 times; the limit is 1.5 times as high
-        cluster.require(sent <= 20 * 45, RPC_BUDGET, Text.of("shard-tests.too-many-deletes", sent));
+        cluster.require(
+                DELETE_REQUESTS.admits("lab4.cost.deletes", sent),
+                RPC_BUDGET,
+                Text.of(
+                        "shard-tests.too-many-deletes",
+                        sent,
+                        DELETE_REQUEST_TIME.amount(),
+                        PENDING_DELETIONS.value(),
+                        DELETE_REQUESTS.value()));
         cluster.group(1).restartAll();
         cluster.expectHandedOverDataDeleted(Text.of("shard-tests.running-again", 1));
         cluster.expectAllWrites(client, Text.of("shard-tests.keeps-own-buckets"));
@@ -219,21 +234,19 @@ final class Lab4GarbageTests {
     private static void checkDeletionWithSlowReplies(ShardCluster cluster) {
         Text why = Lab4MigrationTests.moveWithSlowReplies(cluster, "Delete");
         cluster.expectHandedOverDataDeleted(why);
-        cluster.run(CONFIRMATION_TIMEOUT);
+        cluster.run(duration(CONFIRMATION_TIME));
         long before = countDeletes(cluster);
         cluster.runMillis(2_000);
         cluster.require(
                 countDeletes(cluster) == before,
                 RPC_BUDGET,
-                Text.of("shard-tests.deletes-never-end", CONFIRMATION_TIMEOUT.toSeconds(), why));
+                Text.of("shard-tests.deletes-never-end", CONFIRMATION_TIME.amount(), why));
     }
 
     @Graded(step = "4D", points = 2, rules = "4D.1 4D.6 4D.8", runs = 6)
     void aBucketIsDeletedOnlyAfterTheNextOwnerHasIt(ShardTrial trial) {
 
-        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 4, SMALL_CHUNKS_AND_LOGS);
-        cluster.join(1);
-        cluster.joinWithoutRebalance(2);
+        ShardCluster cluster = withBucketsInGroup1(trial.cluster(List.of(1L, 2L), 4, SMALL_CHUNKS_AND_LOGS));
         StoreClient client = clientThatWroteAllBuckets(cluster);
         fillFirstBuckets(cluster, client, 4);
         long[] delaysMicros = {0, 200, 800, 1_500, 3_000};

@@ -7,11 +7,28 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.check.shard.ShardLimits.AWAITED_BUCKETS;
+import static io.multiraft.grader.check.shard.ShardLimits.CATCH_UP_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_ENTRIES;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_QUERIES_OF_TWO;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.IDLE_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.MANY_CHUNKS;
+import static io.multiraft.grader.check.shard.ShardLimits.MANY_CHUNKS_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.MISSED_VERSIONS;
+import static io.multiraft.grader.check.shard.ShardLimits.SLOW_REPLY;
+import static io.multiraft.grader.check.shard.ShardLimits.SURPLUS;
+import static io.multiraft.grader.check.shard.ShardLimits.WAITING_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.WAITING_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
+import static io.multiraft.grader.check.shard.ShardLimits.withSurplus;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.errorOf;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.moveFirstBuckets;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.submitAppend;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.withBucketsInGroup1;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.config.ConfigCommands;
@@ -41,12 +58,6 @@ import java.util.TreeSet;
 /** Tests that buckets move between groups with all of their data, for different sequences of configurations. */
 final class Lab4MigrationTests {
 
-    /** 30 chunks must arrive within this time. They would take 3 s if a leader requested only one chunk per poll. */
-    private static final Duration CHUNKS_TIMEOUT = Duration.ofSeconds(2);
-
-    /** Longer than the poll interval, and well below the transfer timeout. */
-    private static final long SLOW_REPLY_MILLIS = 300;
-
     private static final String CONFIG_METHOD =
             ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
@@ -72,25 +83,31 @@ final class Lab4MigrationTests {
 
     @Graded(step = "4B", points = 2, rules = "4A.2 4B.7 4B.13 4B.19 4B.20", runs = 3)
     void aBucketIsTransferredCompletelyInSeveralChunks(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(List.of(1L, 2L), 3, ShardOptions.DEFAULT.withChunkBytes(60));
-        cluster.join(1);
-        cluster.joinWithoutRebalance(2);
+        ShardCluster cluster =
+                withBucketsInGroup1(trial.cluster(List.of(1L, 2L), 3, ShardOptions.DEFAULT.withChunkBytes(60)));
         StoreClient client = clientThatWroteAllBuckets(cluster);
-        List<String> keys = cluster.keysOf(1).limit(30).toList();
+        List<String> keys = cluster.keysOf(1).limit(MANY_CHUNKS.value()).toList();
         for (String key : keys) {
             // one value exceeds the maximum size of a chunk
             cluster.write(client, key, key.equals(keys.get(7)) ? 1_500 : 30);
         }
         long chunksBefore = cluster.chunksReceived();
         cluster.move(1, 2);
-        boolean inTime = cluster.isSettledWithin(CHUNKS_TIMEOUT);
+        boolean inTime = cluster.isSettledWithin(duration(MANY_CHUNKS_TIME));
         cluster.awaitSettled();
         long chunks = cluster.chunksReceived() - chunksBefore;
         cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
         cluster.require(
-                chunks >= 30, chunks == 0 ? HANDOVER : SIZE_BUDGET, Text.of("shard-tests.too-few-chunks", chunks));
+                chunks >= keys.size(),
+                chunks == 0 ? HANDOVER : SIZE_BUDGET,
+                Text.of("shard-tests.too-few-chunks", chunks));
         cluster.require(
-                inTime, AVAILABILITY, Text.of("shard-tests.chunks-too-slow", CHUNKS_TIMEOUT.toMillis(), chunks));
+                inTime,
+                AVAILABILITY,
+                Text.of(
+                        "shard-tests.chunks-too-slow",
+                        duration(MANY_CHUNKS_TIME).toMillis(),
+                        chunks));
         for (String key : keys.subList(0, 5)) {
             cluster.append(client, key);
         }
@@ -108,26 +125,23 @@ final class Lab4MigrationTests {
         long indexBefore = cluster.group(1).commitIndex();
         cluster.move(1, 1);
         cluster.awaitSettled();
-        long maxRecords = withTolerance(traffic.distinctRecords());
+        long maxRecords = withSurplus(traffic.distinctRecords());
         cluster.require(
-                traffic.sentRecords() <= maxRecords,
+                SURPLUS.admits("lab4.cost.records", traffic.sentRecords(), maxRecords),
                 RPC_BUDGET,
                 Text.of(
                         "shard-tests.records-sent-again",
                         1,
                         traffic.distinctRecords(),
                         traffic.sentRecords(),
-                        maxRecords));
+                        maxRecords,
+                        traffic.firstSurplusChunks()));
         long chunks = cluster.chunksReceived() - chunksBefore;
         long entries = cluster.group(1).commitIndex() - indexBefore;
         cluster.require(
-                entries <= withTolerance(chunks),
+                SURPLUS.admits("lab4.cost.entries", entries, withSurplus(chunks)),
                 RPC_BUDGET,
-                Text.of("shard-tests.too-many-entries", 1, chunks, entries, withTolerance(chunks)));
-    }
-
-    private static long withTolerance(long needed) {
-        return needed * 3 / 2 + 10;
+                Text.of("shard-tests.too-many-entries", 1, chunks, entries, withSurplus(chunks)));
     }
 
     @Graded(step = "4B", points = 2, rules = "4B.6", runs = 3)
@@ -153,9 +167,7 @@ final class Lab4MigrationTests {
 
     @Graded(step = "4B", points = 1, rules = "4B.3", runs = 3)
     void aCommandAfterTheLossOfItsBucketInTheLogIsRejected(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(2);
-        cluster.join(1);
-        cluster.joinWithoutRebalance(2);
+        ShardCluster cluster = withBucketsInGroup1(trial.cluster(2));
         StoreClient client = clientThatWroteAllBuckets(cluster);
         Address leader = cluster.awaitLeader(1);
         for (int node : cluster.group(1).others(cluster.group(1).awaitLeader())) {
@@ -188,12 +200,7 @@ final class Lab4MigrationTests {
         cluster.require(
                 missing.isEmpty(),
                 HANDOVER,
-                Text.of(
-                        "shard-tests.appends-lost",
-                        key,
-                        cluster.latestConfig().version(),
-                        quoted,
-                        Lab4RoutingTests.errorOf(read)));
+                Text.of("shard-tests.appends-lost", key, cluster.latestConfig().version(), quoted, errorOf(read)));
         cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
         expectBucketsMoved(cluster);
     }
@@ -238,9 +245,7 @@ final class Lab4MigrationTests {
 
     @Graded(step = "4B", points = 1, rules = "4B.10", runs = 4)
     void delayedAndDuplicatedChunksChangeNothing(ShardTrial trial) {
-        ShardCluster cluster = trial.cluster(2);
-        cluster.join(1);
-        cluster.joinWithoutRebalance(2);
+        ShardCluster cluster = withBucketsInGroup1(trial.cluster(2));
         StoreClient client = clientThatWroteAllBuckets(cluster);
         String key = cluster.keyOf(5);
         long delayMicros = trial.random().nextLong(2_500 * MS, 4_000 * MS);
@@ -288,10 +293,11 @@ final class Lab4MigrationTests {
                 !append.isDone(),
                 StoreClient.isExecuted(append) ? SINGLE_OWNER : LIVENESS,
                 Text.of(
-                        "shard-tests.result-without-owner",
-                        cluster.latestConfig().version(),
-                        key,
-                        append.text()));
+                                "shard-tests.result-without-owner",
+                                cluster.latestConfig().version(),
+                                key,
+                                append.text())
+                        .breaking(StoreClient.isExecuted(append) ? "4A.5" : "4A.16"));
         cluster.join(3);
         cluster.awaitSettled(Text.of("shard-tests.last-owners-keep"));
         cluster.await(Duration.ofSeconds(10), append::isDone);
@@ -343,14 +349,16 @@ final class Lab4MigrationTests {
         StoreClient client = clientThatWroteAllBuckets(cluster);
         cluster.gids().forEach(cluster::disconnectFromConfigServers);
         long firstOwner = cluster.ownerOf(0);
-        for (int number = 0; number < 140 || cluster.ownerOf(0) == firstOwner; number++) {
+        for (int number = 0; number < MISSED_VERSIONS.value() || cluster.ownerOf(0) == firstOwner; number++) {
             // a last Move of bucket 0, if needed, ensures that at least one bucket ends up with a different owner
-            int bucket = number < 140 ? trial.random().nextInt(10) : 0;
+            int bucket = number < MISSED_VERSIONS.value() ? trial.random().nextInt(10) : 0;
             cluster.move(bucket, cluster.gids().get(cluster.ownerOf(bucket) == 700 ? 1 : 0));
         }
         cluster.gids().forEach(cluster::reconnectToConfigServers);
         cluster.require(
-                cluster.isSettledWithin(Duration.ofSeconds(60)), LIVENESS, Text.of("shard-tests.not-caught-up"));
+                cluster.isSettledWithin(duration(CATCH_UP_TIME)),
+                LIVENESS,
+                Text.of("shard-tests.not-caught-up", CATCH_UP_TIME.amount(), MISSED_VERSIONS.value()));
         appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.configs-in-order"));
         expectBucketsMoved(cluster);
     }
@@ -365,24 +373,38 @@ final class Lab4MigrationTests {
         long pollsBefore = countPolls(cluster);
         long transfersBefore = countTransferRequests(cluster);
         long indexBefore = cluster.group(1).commitIndex();
-        cluster.runMillis(5_000);
+        cluster.run(duration(IDLE_TIME));
         long entries = cluster.group(1).commitIndex() - indexBefore;
-        cluster.require(entries <= 10, RPC_BUDGET, Text.of("shard.log-grows-while-idle", 1, entries, 5, 10));
+        cluster.require(
+                IDLE_ENTRIES.admits("lab4.cost.idle-entries", entries),
+                RPC_BUDGET,
+                Text.of("shard.log-grows-while-idle", 1, entries, IDLE_TIME.amount(), IDLE_ENTRIES.value()));
         long polls = countPolls(cluster) - pollsBefore;
         long idleTransferRequests = countTransferRequests(cluster) - transfersBefore;
-        // each of the 2 groups polls about 50 times; the limit is about twice as high
         cluster.require(
-                polls <= 220 && idleTransferRequests <= 20,
+                IDLE_QUERIES_OF_TWO.admits("lab4.cost.idle-queries-of-two", polls)
+                        && IDLE_REQUESTS.admits("lab4.cost.idle-requests", idleTransferRequests),
                 RPC_BUDGET,
-                Text.of("shard-tests.idle-groups-busy", polls, idleTransferRequests));
+                Text.of(
+                        "shard-tests.idle-groups-busy",
+                        polls,
+                        idleTransferRequests,
+                        IDLE_TIME.amount(),
+                        IDLE_QUERIES_OF_TWO.value(),
+                        IDLE_REQUESTS.value()));
         cluster.disconnectFromConfigServers(1); // so that group 1 does not know that it has lost the buckets
-        moveFirstBuckets(cluster, 3, 2);
+        moveFirstBuckets(cluster, (int) AWAITED_BUCKETS.value(), 2);
         long before = countTransferRequests(cluster);
-        cluster.runMillis(4_000);
+        cluster.run(duration(WAITING_TIME));
         long transferRequests = countTransferRequests(cluster) - before;
-        // the group requests each of the 3 buckets about 40 times; the limit is 1.5 times as high
         cluster.require(
-                transferRequests <= 3 * 60, RPC_BUDGET, Text.of("shard-tests.too-many-pulls", transferRequests));
+                WAITING_REQUESTS.admits("lab4.cost.waiting-requests", transferRequests),
+                RPC_BUDGET,
+                Text.of(
+                        "shard-tests.too-many-pulls",
+                        transferRequests,
+                        WAITING_TIME.amount(),
+                        WAITING_REQUESTS.value()));
         cluster.reconnectToConfigServers(1);
         cluster.awaitSettled();
         cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
@@ -401,13 +423,14 @@ final class Lab4MigrationTests {
         for (String method : methods) {
             cluster.injectFault(
                     600_000 * MS,
-                    Effect.Delay.ofReplies(groups, groups, method, Integer.MAX_VALUE, SLOW_REPLY_MILLIS * MS));
+                    Effect.Delay.ofReplies(groups, groups, method, Integer.MAX_VALUE, SLOW_REPLY.value()));
         }
         cluster.move(0, 2);
         Text why = Text.of(
-                "shard-tests.slow-replies",
-                SLOW_REPLY_MILLIS,
-                ShardOptions.DEFAULT.transferTimeout().toMillis());
+                        "shard-tests.slow-replies",
+                        SLOW_REPLY.amount(),
+                        ShardOptions.DEFAULT.transferTimeout().toMillis())
+                .breaking(List.of(methods).contains("Delete") ? "4D.8" : "4B.13");
         cluster.awaitSettled(why);
         return why;
     }

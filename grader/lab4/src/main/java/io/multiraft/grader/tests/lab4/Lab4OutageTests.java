@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import static io.multiraft.grader.check.shard.ShardLimits.RESULT_AFTER_OUTAGE;
+import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.submitAppend;
 
 import io.multiraft.grader.check.Property;
@@ -19,9 +22,8 @@ import java.util.List;
 /** Tests that a client which has waited for a long time continues as quickly as one that has not. */
 final class Lab4OutageTests {
     private static final KvClientOptions PATIENT = KvClientOptions.DEFAULT.withDeadline(Duration.ofMinutes(2));
-    private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A backoff that doubles without a limit is then much longer than {@link #RESULT_TIMEOUT}. */
+    /** A backoff that doubles without a limit is then much longer than the time for a result. */
     private static final Duration OUTAGE = Duration.ofSeconds(18);
 
     /** Commands begin at different times, so that not all of them happen to be retried when the outage ends. */
@@ -44,9 +46,9 @@ final class Lab4OutageTests {
         long other = 3 - owner;
         cluster.reconnectToConfigServers(owner);
         cluster.require(
-                cluster.awaitVersion(owner, 1, Duration.ofSeconds(15)),
+                cluster.awaitVersion(owner, 1, duration(SETTLE_TIME)),
                 Property.LIVENESS,
-                Text.of("shard-tests.join-not-adopted", owner, 15, true));
+                Text.of("shard-tests.join-not-adopted", owner, SETTLE_TIME.amount(), true));
         expectResults(cluster, waiting, owner);
 
         // one group is down; the other has no configuration, and keeps replying WRONG_GROUP
@@ -78,20 +80,21 @@ final class Lab4OutageTests {
                 .filter(each -> cluster.ownerOf(each.bucket()) == gid)
                 .toList();
         cluster.await(
-                RESULT_TIMEOUT,
+                duration(RESULT_AFTER_OUTAGE),
                 () -> ofGroup.stream().allMatch(each -> each.result().isDone()));
         for (Waiting command : ofGroup) {
             cluster.require(
                     StoreClient.isExecuted(command.result()),
                     Property.LIVENESS,
                     () -> Text.of(
-                            "shard-tests.outage-end-not-noticed",
-                            command.client().address(),
-                            command.bucket(),
-                            gid,
-                            end.minus(command.since()).toSeconds(),
-                            RESULT_TIMEOUT.toSeconds(),
-                            command.result().text()));
+                                    "shard-tests.outage-end-not-noticed",
+                                    command.client().address(),
+                                    command.bucket(),
+                                    gid,
+                                    end.minus(command.since()).toSeconds(),
+                                    RESULT_AFTER_OUTAGE.amount(),
+                                    command.result().text())
+                            .breaking(command.result().isDone() ? "4A.15" : "4A.14"));
         }
     }
 }

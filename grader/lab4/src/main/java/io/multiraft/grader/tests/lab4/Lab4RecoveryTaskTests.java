@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab4;
 
+import static io.multiraft.grader.check.shard.ShardLimits.OUTAGE_MINUTES;
 import static io.multiraft.grader.tests.lab4.TxnScripts.MAX_VALUE;
 import static io.multiraft.grader.tests.lab4.TxnScripts.advance;
 import static io.multiraft.grader.tests.lab4.TxnScripts.appendToEach;
@@ -147,8 +148,8 @@ final class Lab4RecoveryTaskTests {
     @Order(7)
     @Graded(step = "4G", points = 1, rules = "4G.2 4G.3 4G.7")
     void aDecisionOutlastsAnOutageOfMinutes(TxnTrial trial) {
-        trial.atEachRequest(TWO_BUCKETS, Fate.LAST, toggleOutage(0), minutes(11));
-        trial.atEachRequest(TWO_BUCKETS, Fate.LAST, toggleOutage(1), minutes(11));
+        trial.atEachRequest(TWO_BUCKETS, Fate.LAST, toggleOutage(0), minutes((int) OUTAGE_MINUTES.value()));
+        trial.atEachRequest(TWO_BUCKETS, Fate.LAST, toggleOutage(1), minutes((int) OUTAGE_MINUTES.value()));
         trial.atEachRequest(THREE_BUCKETS, Fate.DELAYED, toggleOutage(1), resume(), minutes(2));
         trial.atEachRequest(
                 THREE_BUCKETS, Fate.LAST, toggleOutage(0), begin(txn().get("d1").get("d2")), minutes(1));

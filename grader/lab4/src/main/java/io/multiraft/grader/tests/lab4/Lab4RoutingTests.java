@@ -6,8 +6,17 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.check.shard.ShardLimits.EXTRA_REQUESTS;
+import static io.multiraft.grader.check.shard.ShardLimits.GIVE_UP_DELAY;
+import static io.multiraft.grader.check.shard.ShardLimits.RESULT_AFTER_OUTAGE;
+import static io.multiraft.grader.check.shard.ShardLimits.RETRIES;
+import static io.multiraft.grader.check.shard.ShardLimits.RETRY_QUERIES;
+import static io.multiraft.grader.check.shard.ShardLimits.RETRY_TIME;
+import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.expectExecuted;
+import static io.multiraft.grader.tests.lab4.Lab4Steps.expectWrongGroup;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.submitAppend;
 import static io.multiraft.kv.KvCommands.command;
 
@@ -15,7 +24,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.multiraft.config.rpc.ConfigServiceGrpc;
-import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.lab4.harness.ShardHarness;
@@ -29,8 +37,6 @@ import io.multiraft.grader.tests.StoreClient;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvResult;
-import io.multiraft.kv.rpc.ErrorCode;
-import io.multiraft.kv.rpc.KvReply;
 import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.shard.Key2BucketID;
@@ -52,12 +58,6 @@ final class Lab4RoutingTests {
             ShardKvServiceGrpc.getDoCommandMethod().getFullMethodName();
     private static final String CONFIG_METHOD =
             ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
-
-    /** In 2 s, a client with a backoff of 30 ms makes 67 attempts; each may go to all three servers of a group. */
-    private static final int MAX_RETRIES_IN_2_S = 200;
-
-    /** A client may query after each error. In each backoff, it gets one from a follower and one from the leader. */
-    private static final int MAX_QUERIES_IN_2_S = 140;
 
     /** Three groups that have joined; in some runs, their gids are large. */
     private static ShardCluster threeJoinedGroups(ShardTrial trial) {
@@ -82,7 +82,8 @@ final class Lab4RoutingTests {
             cluster.require(
                     group.equals(Optional.of(owner)),
                     SINGLE_OWNER,
-                    Text.of("shard-tests.wrong-executor", bucket, owner, executor));
+                    Text.of("shard-tests.wrong-executor", bucket, owner, executor)
+                            .breaking(group.isPresent() ? "4A.5" : "4A.8"));
         }
         cluster.writeToAllBuckets(client);
         cluster.appendToAllBuckets(client);
@@ -114,59 +115,15 @@ final class Lab4RoutingTests {
                         other,
                         put.toBuilder().setConfigVersion(version).build());
             }
-            expectExecuted(cluster, client, cluster.awaitLeader(owner), put);
+            expectExecuted(cluster, client, cluster.awaitLeader(owner), put, "4A.5", "4A.3");
             expectWrongGroup(cluster, client, other, client.request(++sequence, command(Operation.GET, key, "")));
             expectWrongGroup(cluster, client, other, client.request(++sequence, command(Operation.DELETE, key, "")));
             ShardRequest get = client.request(++sequence, command(Operation.GET, key, ""));
-            String found = expectExecuted(cluster, client, cluster.awaitLeader(owner), get)
+            String found = expectExecuted(cluster, client, cluster.awaitLeader(owner), get, "4A.5")
                     .getValue()
                     .toStringUtf8();
             cluster.require(found.equals(value), SINGLE_OWNER, Text.of("shard-tests.value-changed", key, owner, found));
         }
-    }
-
-    private static void expectWrongGroup(
-            ShardCluster cluster, GraderClient<ShardRequest> graderClient, Address server, ShardRequest request) {
-        Optional<KvReply> reply = cluster.call(graderClient, server, request);
-        int bucket = cluster.bucketOf(request.getCommand().getKey());
-        cluster.require(
-                reply.map(KvReply::getError).equals(Optional.of(ErrorCode.WRONG_GROUP)),
-                propertyOfUnexpected(reply),
-                Text.of(
-                        "shard-tests.not-rejected",
-                        server,
-                        bucket,
-                        request.getCommand().getOperation(),
-                        errorOf(reply)));
-    }
-
-    /** What a group violates if it sends this reply instead of WRONG_GROUP. Only a result claims the bucket. */
-    static Property propertyOfUnexpected(Optional<KvReply> reply) {
-        return reply.filter(each -> each.getError() == ErrorCode.OK || each.getError() == ErrorCode.NO_SUCH_KEY)
-                        .isPresent()
-                ? SINGLE_OWNER
-                : Property.PROTOCOL;
-    }
-
-    /** The error code of a reply, as messages show it. */
-    static Text errorOf(Optional<KvReply> reply) {
-        return reply.map(each -> Text.verbatim(each.getError())).orElse(Text.of("shard.missing"));
-    }
-
-    private static KvReply expectExecuted(
-            ShardCluster cluster, GraderClient<ShardRequest> graderClient, Address server, ShardRequest request) {
-        Optional<KvReply> reply = cluster.call(graderClient, server, request);
-        int bucket = cluster.bucketOf(request.getCommand().getKey());
-        cluster.require(
-                reply.map(KvReply::getError).equals(Optional.of(ErrorCode.OK)),
-                LIVENESS,
-                Text.of(
-                        "shard-tests.not-executed",
-                        server,
-                        bucket,
-                        request.getCommand().getOperation(),
-                        errorOf(reply)));
-        return reply.orElseThrow();
     }
 
     @Graded(step = "4A", points = 2, rules = "4A.1", runs = 2)
@@ -225,9 +182,9 @@ final class Lab4RoutingTests {
             }
         }
         long requests = cluster.countRequests(message -> message.from().equals(client.address())) - before;
-        int maxRequests = commands + 3;
+        long maxRequests = commands + EXTRA_REQUESTS.value();
         cluster.require(
-                requests <= maxRequests,
+                EXTRA_REQUESTS.admits("lab4.cost.requests", requests, maxRequests),
                 RPC_BUDGET,
                 Text.of("shard-tests.leaders-forgotten", commands, maxRequests, requests));
         cluster.configServers().crashAll();
@@ -246,7 +203,7 @@ final class Lab4RoutingTests {
         int bucket = trial.random().nextInt(10);
         Duration begin = cluster.now();
         PendingResult<KvResult> unassigned = client.submit(command(Operation.PUT, cluster.keyOf(bucket), "without;"));
-        cluster.await(deadline.plusSeconds(1), unassigned::isDone);
+        cluster.await(deadline.plus(duration(GIVE_UP_DELAY)), unassigned::isDone);
         Duration time = cluster.now().minus(begin);
         Text result = unassigned.text();
         cluster.require(
@@ -254,11 +211,12 @@ final class Lab4RoutingTests {
                         && gaveUp.reason().contains(ShardHarness.noGroupReason(bucket))
                         && time.compareTo(deadline) >= 0,
                 LIVENESS,
-                Text.of("shard-tests.no-reason-at-deadline", bucket, time.toMillis(), result));
+                Text.of("shard-tests.no-reason-at-deadline", bucket, time.toMillis(), result)
+                        .breaking(unassigned.isDone() ? "4A.16" : "4A.15"));
         PendingResult<KvResult> waiting = client.submit(command(Operation.PUT, cluster.keyOf(bucket), "waiting;"));
         cluster.runMillis(500);
         cluster.join(1);
-        cluster.await(Duration.ofSeconds(3), waiting::isDone);
+        cluster.await(duration(RESULT_AFTER_OUTAGE), waiting::isDone);
         if (!StoreClient.isExecuted(waiting)) {
             Text problem = Text.of("shard-tests.still-waits-after-join", waiting.text());
             cluster.awaitSettled(); // a group that does not serve its buckets is no fault of the client
@@ -287,13 +245,24 @@ final class Lab4RoutingTests {
         long requestsBefore = cluster.countRequests(requestsOf(client, COMMAND_METHOD));
         long queriesBefore = cluster.countRequests(requestsOf(client, CONFIG_METHOD));
         client.submit(command(Operation.PUT, cluster.keyOf(bucket), "retry" + bucket + ";"));
-        cluster.runMillis(2_000);
+        cluster.run(duration(RETRY_TIME));
         long sent = cluster.countRequests(requestsOf(client, COMMAND_METHOD)) - requestsBefore;
         long queries = cluster.countRequests(requestsOf(client, CONFIG_METHOD)) - queriesBefore;
         cluster.require(
-                sent >= 2 && sent <= MAX_RETRIES_IN_2_S && queries <= MAX_QUERIES_IN_2_S,
+                sent >= 2
+                        && RETRIES.admits("lab4.cost.retries", sent)
+                        && RETRY_QUERIES.admits("lab4.cost.retry-queries", queries),
                 RPC_BUDGET,
-                Text.of("shard-tests.wrong-retry-rate", MAX_RETRIES_IN_2_S, bucket, groupDescription, sent, queries));
+                Text.of(
+                                "shard-tests.wrong-retry-rate",
+                                RETRIES.value(),
+                                bucket,
+                                groupDescription,
+                                sent,
+                                queries,
+                                RETRY_TIME.amount(),
+                                RETRY_QUERIES.value())
+                        .breaking(sent < 2 ? "4A.shard-client" : "4A.14"));
     }
 
     private static Predicate<Message> requestsOf(StoreClient client, String method) {
@@ -383,7 +352,8 @@ final class Lab4RoutingTests {
             cluster.require(
                     sequence >= last && sequence >= 1,
                     EXACTLY_ONCE,
-                    Text.of("shard-tests.number-too-low", client.address(), number));
+                    Text.of("shard-tests.number-too-low", client.address(), number)
+                            .breaking(earlier == null ? "4A.10" : "4A.11"));
             last = sequence;
         }
         long commands = bySequence.values().stream()

@@ -2,7 +2,6 @@
 package io.multiraft.grader.tests.lab4;
 
 import io.multiraft.grader.lab2.spec.ClientStage;
-import io.multiraft.grader.lab4.spec.RoutingTask;
 import io.multiraft.grader.lab4.spec.ShardStage;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.ShardTrial;
@@ -39,7 +38,7 @@ final class Lab4TaskRuleTests {
     @Graded(step = "4A", points = 0, rules = "4A.11 4A.12 4A.14 4A.15")
     void aRoutingClientKeepsQueryingUntilTheDeadline(ShardTrial trial) {
         trial.checkRules(ClientStage.ROUTING_QUEUE);
-        trial.checkClientTask(RoutingTask.END);
+        trial.checkThatClientBecomesIdle();
     }
 
     @Order(106)

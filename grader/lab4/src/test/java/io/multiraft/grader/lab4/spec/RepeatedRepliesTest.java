@@ -18,18 +18,18 @@ class RepeatedRepliesTest {
 
     @Test
     void theClientOfLab4ReachesTheOtherServers() {
-        assertAllPass(RepeatedShardReplies.ofMinority(PairTable.REFERENCE.shardClient(), 1));
+        assertAllPass(ShardClientInputs.ofMinority(PairTable.REFERENCE.shardClient(), 1));
     }
 
     @Test
     void theClientOfLab4ReachesANewerConfiguration() {
-        assertAllPass(RepeatedShardReplies.ofFormerOwner(PairTable.REFERENCE.shardClient(), 1));
+        assertAllPass(ShardClientInputs.ofFormerOwner(PairTable.REFERENCE.shardClient(), 1));
     }
 
     @Test
     void bothClientsWaitForASlowReply() {
         assertAllPass(List.of(SlowReplyTest.of(PairTable.REFERENCE.kvClient(), 1)));
-        assertAllPass(RepeatedShardReplies.ofSlowGroup(PairTable.REFERENCE.shardClient(), 1));
+        assertAllPass(ShardClientInputs.ofSlowGroup(PairTable.REFERENCE.shardClient(), 1));
     }
 
     private static void assertAllPass(List<RandomSteps<?>> inputs) {

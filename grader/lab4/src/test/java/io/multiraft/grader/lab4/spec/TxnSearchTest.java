@@ -2,10 +2,12 @@
 package io.multiraft.grader.lab4.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
@@ -34,26 +36,30 @@ class TxnSearchTest {
             .compile(ImplementationChoice.all("reference"), List.of(Layer.values())));
 
     @ParameterizedTest
-    @CsvSource({"PREPARE, 0, txn.cause.late-prepare", "FINISH, 1, txn.cause.forgotten"})
-    void aCoordinatorThatDoesNotWaitForAReplyFailsWithOneHeldRequest(TxnRequest.Type type, int bucket, String cause) {
-        RandomSteps<?> failing = new TxnSearch(
-                        withoutWaitingFor(type, bucket),
-                        TxnProfile.FAILURES,
-                        1,
-                        Transaction.EMPTY.put("d0", "A").put("d1", "A"),
-                        Transaction.EMPTY.get("d2"))
-                .findFailure(run -> {})
-                .orElseThrow();
+    @CsvSource({"PREPARE, 0, 4G.8", "FINISH, 1, 4G.7"})
+    void aCoordinatorThatDoesNotWaitForAReplyFailsWithOneHeldRequest(TxnRequest.Type type, int bucket, String rule) {
+        TxnSearch search = new TxnSearch(
+                withoutWaitingFor(type, bucket),
+                TxnProfile.FAILURES,
+                1,
+                Transaction.EMPTY.put("d0", "A").put("d1", "A"),
+                Transaction.EMPTY.get("d2"));
+        RandomSteps<?> failing = search.findFailure(run -> {}).orElseThrow();
 
         assertThat(failing.input().steps()).singleElement().extracting("action").isEqualTo(TxnSearch.Action.HOLD);
-        Finding finding = findingOf(failing);
-        assertThat(finding.property()).isEqualTo(Property.LINEARIZABILITY);
-        assertThat(finding.facts().parts().map(Text::key)).contains(cause);
-        assertThat(finding.events()).hasSize(1);
-    }
-
-    private static <S> Finding findingOf(RandomSteps<S> steps) {
-        return steps.execute(steps.input()).violation().orElseThrow().finding();
+        TxnSearchRun run = new TxnSearchRun(search);
+        TxnAnalyzer analyzer = (TxnAnalyzer) run.newAnalyzer().orElseThrow();
+        List<TxnSearch.Disturbance> plan = failing.input().steps().stream()
+                .map(TxnSearch.Disturbance.class::cast)
+                .toList();
+        assertThatExceptionOfType(Violation.class)
+                .isThrownBy(() -> run.execute(plan))
+                .satisfies(violation -> {
+                    assertThat(violation.property()).isEqualTo(Property.LINEARIZABILITY);
+                    Text mistake = analyzer.mistakeBehind(violation.finding()).orElseThrow();
+                    assertThat(new Finding(Property.LINEARIZABILITY, mistake).rules())
+                            .containsExactly(rule);
+                });
     }
 
     /** The reference, whose coordinator gets an invented reply to one kind of request at once. */

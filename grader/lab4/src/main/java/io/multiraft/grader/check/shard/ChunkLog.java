@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.diagnosis;
+package io.multiraft.grader.check.shard;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.check.shard.HandoverMessages;
 import io.multiraft.shard.group.Handover;
 import io.multiraft.shard.rpc.Chunk;
 import io.multiraft.shard.rpc.KeyValue;
@@ -17,19 +16,21 @@ import java.util.Map;
 import java.util.Set;
 
 /** The chunks of each handover. */
-final class ChunkLog {
+public final class ChunkLog {
     private final SetMultimap<Handover, Chunk> chunks = LinkedHashMultimap.create();
 
-    void add(Chunk chunk) {
+    /** Adds a chunk, unless an equal one is known. */
+    public void add(Chunk chunk) {
         chunks.put(HandoverMessages.handoverOf(chunk), chunk);
     }
 
-    Set<Chunk> of(Handover handover) {
+    /** The different chunks of {@code handover}. */
+    public Set<Chunk> of(Handover handover) {
         return chunks.get(handover);
     }
 
     /** Whether the chunks lead from the empty cursor to a last chunk. */
-    boolean isComplete(Handover handover) {
+    public boolean isComplete(Handover handover) {
         ListMultimap<ByteString, Chunk> unvisited = ArrayListMultimap.create();
         of(handover).forEach(chunk -> unvisited.put(chunk.getCursor(), chunk));
         Deque<Chunk> reached = new ArrayDeque<>(unvisited.removeAll(ByteString.EMPTY));
@@ -39,7 +40,8 @@ final class ChunkLog {
         return !reached.isEmpty();
     }
 
-    Map<ByteString, ByteString> records(Handover handover) {
+    /** The records in all chunks of {@code handover}. */
+    public Map<ByteString, ByteString> records(Handover handover) {
         Map<ByteString, ByteString> records = new LinkedHashMap<>();
         of(handover)
                 .forEach(chunk ->
@@ -47,7 +49,8 @@ final class ChunkLog {
         return records;
     }
 
-    long sessionCount(Handover handover) {
+    /** The number of different sessions in all chunks of {@code handover}. */
+    public long sessionCount(Handover handover) {
         return of(handover).stream()
                 .flatMap(chunk -> chunk.getSessionsList().stream())
                 .map(KeyValue::getKey)

@@ -16,14 +16,15 @@ import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PullRequest;
 import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.TransferError;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LastHandoverMessagesTest {
+class DelayReasonsTest {
     private static final Address OLD_OWNER = new Address("g2-1");
     private static final Address NEW_OWNER = new Address("g1-1");
 
     private final Simulation simulation = new Simulation(1, NetworkModel.RELIABLE, DiskModel.FAST);
-    private final LastHandoverMessages lastMessages = new LastHandoverMessages(simulation);
+    private final DelayReasons delays = new DelayReasons(simulation, List.of());
 
     private static Transfer waitingFor(int bucket) {
         return new Transfer(new Handover(bucket, 4), 2, 1);
@@ -37,7 +38,7 @@ class LastHandoverMessagesTest {
 
     @Test
     void saysWhetherABucketWasRequestedAndWhatTheReplyWas() {
-        simulation.addObserver(lastMessages);
+
         simulation.addNode(
                 OLD_OWNER,
                 report -> (context, services) -> services.handle(
@@ -53,11 +54,11 @@ class LastHandoverMessagesTest {
                     .build();
             context.call(OLD_OWNER, ShardKvServiceGrpc.getPullMethod(), request, CallOptions.DEFAULT, reply -> {});
         });
-        assertThat(lastMessages.explainDelay(waitingFor(0)))
+        assertThat(delays.explainDelay(waitingFor(0)))
                 .hasToString("the sender of the last request has got no reply in time");
         simulation.runUntil(1_000_000);
-        assertThat(lastMessages.explainDelay(waitingFor(0))).hasToString("the last reply was NOT_YET");
-        assertThat(lastMessages.explainDelay(waitingFor(5)))
+        assertThat(delays.explainDelay(waitingFor(0))).hasToString("the last reply was NOT_YET");
+        assertThat(delays.explainDelay(waitingFor(5)))
                 .hasToString("no server has sent a Pull or Push request for this handover");
     }
 }
