@@ -89,9 +89,7 @@ class FirstMistakeTest {
                 "service.proposeInternal\\([^;]*;",
                 "");
 
-        assertThat(reportOf(bug))
-                .contains("The reply was “data of bucket 1")
-                .doesNotContain(" mistake ");
+        assertThat(reportOf(bug)).contains("The reply was “data of bucket 1").doesNotContain(" mistake ");
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("BucketPuller.handleReply");
     }
 

@@ -186,7 +186,8 @@ record Explanation(Timeline timeline, Map<Integer, List<CallLine>> mainLines, Se
         Set<Integer> shown = new LinkedHashSet<>(named.stream().toList());
         shown.addAll(calls.keySet());
         Optional.ofNullable(timeline.story()).ifPresent(story -> shown.add(story.focus()));
-        // the named event keeps its own line; but a direct call has none unless it has thrown, so it shows the task's code
+        // the named event keeps its own line; but a direct call has none unless it has thrown, so it shows the task's
+        // code
         named.filter(index -> finding.property() == Property.CRASH || run.event(index).kind != EventKind.DIRECT)
                 .ifPresent(calls::remove);
         return shown.isEmpty() ? this : showing(shown, calls, run);
