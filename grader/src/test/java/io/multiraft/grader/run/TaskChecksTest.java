@@ -224,7 +224,7 @@ class TaskChecksTest {
                 "return 0;");
 
         assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("task This test checks task 4 of 8", "rule 4A.7: ", "lab4-shardkv.md#4a-task-4-of-8")
+                .contains("task This test checks task 4 of 8", "rule 4A.7 (safety): ", "lab4-shardkv.md#4a-task-4-of-8")
                 .doesNotContain("written earlier", "task 3");
     }
 
