@@ -4,6 +4,7 @@ package io.multiraft.grader.check.shard;
 import static io.multiraft.grader.check.shard.HandoverMessages.chunkIn;
 
 import io.multiraft.grader.check.Efficiency;
+import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
@@ -19,10 +20,10 @@ import java.util.List;
  */
 public record ChunkSizeOracle(int chunkBytes) implements Observer {
     /** Upper bound for the size of a message without its records. The cursors contain keys, which can be long. */
-    private static final int MAX_OVERHEAD_BYTES = 10_000;
+    private static final Limit OVERHEAD = new Limit("4B.19", 10_000);
 
     /** Upper bound for the tags and lengths with which a record is encoded. */
-    private static final int MAX_RECORD_OVERHEAD_BYTES = 12;
+    private static final Limit RECORD_OVERHEAD = new Limit("4B.19", 12);
 
     @Override
     public void onSend(Message message) {
@@ -38,8 +39,8 @@ public record ChunkSizeOracle(int chunkBytes) implements Observer {
                 records <= 1 || bytes <= chunkBytes,
                 Property.SIZE_BUDGET,
                 () -> Text.of("shard.chunk-too-large", message.from(), bucket, version, bytes, records, chunkBytes));
-        long limit = Math.min(
-                RaftOptions.MAX_MESSAGE_BYTES, bytes + (long) records * MAX_RECORD_OVERHEAD_BYTES + MAX_OVERHEAD_BYTES);
+        long limit =
+                Math.min(RaftOptions.MAX_MESSAGE_BYTES, bytes + records * RECORD_OVERHEAD.value() + OVERHEAD.value());
         int size = message.sizeBytes();
         Efficiency.require(
                 size <= limit,
