@@ -67,7 +67,7 @@ final class Lab1ScenarioSnapshotTests {
         cluster.await(Duration.ofSeconds(5), () -> cluster.snapshotChunksSentTo(follower) > 0);
         cluster.crash(follower);
         cluster.commit(400).onServers(2);
-        cluster.awaitCompaction(cluster.commitIndex() - 4 * COMPACT_EVERY, commands(cluster, 10));
+        cluster.awaitCompaction(cluster.commitIndex() - 4L * COMPACT_EVERY, commands(cluster, 10));
         for (int node : cluster.others(follower)) {
             long bytes = cluster.raftStateBytes(node);
             Text facts = Text.of(

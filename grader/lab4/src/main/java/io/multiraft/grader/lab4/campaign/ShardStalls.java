@@ -34,7 +34,7 @@ public record ShardStalls(SimulatedShardSystem system, KnownConfigs configs, Del
     private static final String PROGRESS = "general.progress";
     private static final Set<String> SYMPTOMS = Set.of("shard.not-settled", "shard.migration-incomplete");
 
-    /** Says that the groups are not ready. {@link #violation} finds the rule. */
+    /** Says that the groups are not ready. {@link #violationFor} finds the rule. */
     static Text migrationIncomplete() {
         return Text.of("shard.migration-incomplete").breaking(PROGRESS);
     }

@@ -18,7 +18,6 @@ import io.multiraft.txn.rpc.TxnRecord;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnReply.Status;
 import io.multiraft.txn.rpc.TxnRequest;
-import io.multiraft.txn.rpc.TxnRequest.Type;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -92,7 +91,7 @@ final class CoordinatorModel {
     }
 
     private static long idOf(TxnRequest request) {
-        return request.getType() == Type.RUN ? RUN_ID : request.getId();
+        return request.getType() == TxnRequest.Type.RUN ? RUN_ID : request.getId();
     }
 
     // ---- inputs -----------------------------------------------------------------------------------------------------
@@ -115,20 +114,20 @@ final class CoordinatorModel {
     void onReply(Exchange exchange, TxnReply reply) {
         Knowledge known = knowledgeOf(exchange.sender, idOf(exchange.request));
         Status status = reply.getStatus();
-        Type type = exchange.request.getType();
+        TxnRequest.Type type = exchange.request.getType();
         haveJustLearnedDecision.remove(exchange.sender);
         if (status == Status.NO_REPLY) {
             known.unansweredBuckets.add(exchange.bucket);
         }
-        if (type == Type.RUN || type == Type.PREPARE) {
+        if (type == TxnRequest.Type.RUN || type == TxnRequest.Type.PREPARE) {
             known.votes.put(exchange.bucket, reply);
         }
-        if (type == Type.RUN) {
+        if (type == TxnRequest.Type.RUN) {
             known.decision = status == Status.OK ? Status.COMMITTED : status == Status.NO_REPLY ? status : null;
-        } else if (type == Type.DECIDE) {
+        } else if (type == TxnRequest.Type.DECIDE) {
             haveJustLearnedDecision.add(exchange.sender);
             known.decision = status == Status.NO_REPLY && known.decision != null ? known.decision : status;
-        } else if (type == Type.FINISH && status == Status.OK && exchange.request.getCommit()) {
+        } else if (type == TxnRequest.Type.FINISH && status == Status.OK && exchange.request.getCommit()) {
             known.finishedBuckets.add(exchange.bucket);
         }
     }
@@ -138,8 +137,8 @@ final class CoordinatorModel {
     void onRequest(Exchange exchange) {
         TxnRequest request = exchange.request;
         usesOtherProtocol |=
-                request.getType() == Type.OTHER || !request.getExtra().isEmpty();
-        if (request.getType() == Type.RUN || request.getType() == Type.PREPARE) {
+                request.getType() == TxnRequest.Type.OTHER || !request.getExtra().isEmpty();
+        if (request.getType() == TxnRequest.Type.RUN || request.getType() == TxnRequest.Type.PREPARE) {
             attempts.put(exchange.sender, idOf(request));
             clients.put(idOf(request), exchange.sender);
             bucketsOfAttempts.put(idOf(request), request.getBucketsList());

@@ -20,7 +20,6 @@ import io.multiraft.txn.rpc.TxnOperation.Kind;
 import io.multiraft.txn.rpc.TxnReply;
 import io.multiraft.txn.rpc.TxnReply.Status;
 import io.multiraft.txn.rpc.TxnRequest;
-import io.multiraft.txn.rpc.TxnRequest.Type;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -183,7 +182,7 @@ final class ParticipantModel {
             checkReply(reply, reads, failedConditions);
 
             boolean isOk = reply.getStatus() == Status.OK;
-            if (request.getType() == Type.RUN) {
+            if (request.getType() == TxnRequest.Type.RUN) {
                 checkValues(isOk ? writes : Map.of(), isOk ? "4E.1" : "4E.3");
                 return;
             }
