@@ -1,6 +1,6 @@
 @echo off
 rem SPDX-License-Identifier: Apache-2.0
-rem The launcher of the labs on Windows, for cmd and PowerShell. It finds a JDK 17 or newer and leaves the rest to
+rem The launcher of the labs on Windows, for cmd and PowerShell. It finds a JDK 25 or newer and leaves the rest to
 rem io.multiraft.grader.launcher.WindowsLauncher.
 setlocal EnableExtensions DisableDelayedExpansion
 set LAB_ARGUMENTS=%*
@@ -27,7 +27,7 @@ call :considerBelow "%ProgramFiles%" 2>nul
 call :considerBelow "%LOCALAPPDATA%\Programs" 2>nul
 call :considerAllIn "%USERPROFILE%\.jdks" 2>nul
 if defined lab_jdk goto found
->&2 echo lab: needs a JDK 17 or newer, with javac: install one or set JAVA_HOME
+>&2 echo lab: needs a JDK 25 or newer, with javac: install one or set JAVA_HOME
 exit /b 3
 
 :found
@@ -65,7 +65,7 @@ goto failed
 popd
 exit /b 3
 
-rem Installers use a folder of their vendor, as in "Program Files\Eclipse Adoptium\jdk-21".
+rem Installers use a folder of their vendor, as in "Program Files\Eclipse Adoptium\jdk-25".
 :considerBelow
 pushd "%~1"
 if errorlevel 1 exit /b 0
@@ -92,5 +92,5 @@ if not exist "%lab_candidate%\bin\javac.exe" exit /b 0
 if not exist "%lab_candidate%\release" exit /b 0
 set "lab_version=0"
 for /f "usebackq tokens=1,2 delims==" %%a in ("%lab_candidate%\release") do if "%%a"=="JAVA_VERSION" set "lab_version=%%~b"
-for /f "delims=.-+" %%n in ("%lab_version%") do if %%n GEQ 17 set "lab_jdk=%lab_candidate%"
+for /f "delims=.-+" %%n in ("%lab_version%") do if %%n GEQ 25 set "lab_jdk=%lab_candidate%"
 exit /b 0

@@ -16,10 +16,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, first-level, second-level, oldest-jdk]
+        job: [lint, first-level, second-level]
     runs-on: ubuntu-latest
     container:
-      image: node:22-bookworm
+      image: node:26-trixie
       options: --privileged --init # the sandbox and the test of a full disk create namespaces
     steps:
       - uses: actions/checkout@v5
@@ -27,9 +27,10 @@ jobs:
         with:
           distribution: temurin
           cache: maven
-          java-version: |
-            25
-            17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run ${{ matrix.job }}
       - if: failure()

@@ -25,8 +25,11 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - id: check
         run: |
           .ci/platform
@@ -38,18 +41,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { system: windows-latest, jdk: 21 }
-          - { system: macos-latest, jdk: 25 }
-          - { system: ubuntu-24.04-arm, jdk: 21 }
+        system: [windows-latest, macos-latest, ubuntu-24.04-arm]
     runs-on: ${{ matrix.system }}
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.jdk }}
+          java-version: 25
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: .ci/platform "$HASHES"
         env:
           HASHES: ${{ needs.linux.outputs.hashes }}

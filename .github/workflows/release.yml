@@ -19,7 +19,7 @@ jobs:
         part: [1, 2, 3, 4]
     runs-on: ubuntu-latest
     container:
-      image: node:22-bookworm
+      image: node:26-trixie
       options: --privileged --init # the sandbox and the test of a full disk create namespaces
     steps:
       - uses: actions/checkout@v5
@@ -27,7 +27,10 @@ jobs:
         with:
           distribution: temurin
           cache: maven
-          java-version: 17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/install
       - run: .ci/release --part ${{ matrix.part }}/4
@@ -49,7 +52,10 @@ jobs:
         with:
           distribution: temurin
           cache: maven
-          java-version: 17
+          java-version: 25
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: Check this week's part, so that all are checked in eight weeks
         run: |
           week=$(($(date +%s) / (7 * 24 * 3600)))

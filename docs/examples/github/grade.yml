@@ -13,7 +13,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Grade
         env:
           # To grade only the assignment that is due, set the variable ASSIGNMENT of the repository or the organization.

@@ -4,4 +4,4 @@
 set -e
 apt-get update
 # The grader uses bubblewrap if the container permits it.
-apt-get install -y openjdk-17-jdk-headless bubblewrap
+apt-get install -y openjdk-25-jdk-headless bubblewrap

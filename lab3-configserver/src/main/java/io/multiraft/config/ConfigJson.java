@@ -3,19 +3,18 @@ package io.multiraft.config;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.multiraft.node.Address;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Converts configurations to and from JSON, in exactly the book's format: one line, groups in numeric order. */
 public final class ConfigJson {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .addMixIn(Address.class, AddressMixIn.class)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
@@ -23,11 +22,7 @@ public final class ConfigJson {
 
     /** Converts {@code config} to one line of JSON. */
     public static String write(Config config) {
-        try {
-            return MAPPER.writeValueAsString(config);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot convert the configuration to JSON", e);
-        }
+        return MAPPER.writeValueAsString(config);
     }
 
     /**
@@ -38,7 +33,7 @@ public final class ConfigJson {
     public static Config read(String json) {
         try {
             return MAPPER.readValue(json, Config.class);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("not a valid configuration: " + e.getOriginalMessage(), e);
         }
     }

@@ -199,7 +199,8 @@ class ArchitectureTest {
                         "java..",
                         "io.grpc..",
                         "com.google.protobuf..",
-                        "com.fasterxml.jackson..")
+                        "com.fasterxml.jackson..",
+                        "tools.jackson..")
                 .check(EVERYTHING);
     }
 }

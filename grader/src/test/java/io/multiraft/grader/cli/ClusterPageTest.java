@@ -5,7 +5,6 @@ import static io.multiraft.grader.cli.RealServers.lab;
 import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The page of {@code ./lab cluster up} in Chromium, with real servers. The tests wait for what must eventually happen,
@@ -320,7 +320,7 @@ class ClusterPageTest {
                     lab("cluster status --json --wait 60 --data", data()).out(), JsonNode.class);
             status = linesOfStatus(json);
             page.clear();
-            browser.evaluate(LINES_OF_PAGE).forEach(line -> page.add(line.asText()));
+            browser.evaluate(LINES_OF_PAGE).forEach(line -> page.add(line.asString()));
         } while (!Set.copyOf(page).equals(Set.copyOf(status)) && System.nanoTime() - deadline < 0);
         assertThat(page).hasSize(3 + 3 + 4 + 1).containsExactlyInAnyOrderElementsOf(status);
     }
@@ -333,10 +333,10 @@ class ClusterPageTest {
             group.getValue()
                     .path("buckets")
                     .forEach(bucket -> lines.add(group.getKey() + " | " + bucket.path("bucket") + " | "
-                            + bucket.path("status").asText()));
+                            + bucket.path("status").asString()));
         }
         List<String> config = new ArrayList<>(List.of("version " + status.at("/config/Version")));
-        status.at("/config/Buckets").forEach(gid -> config.add(gid.asText()));
+        status.at("/config/Buckets").forEach(gid -> config.add(gid.asString()));
         lines.add(String.join(" | ", config));
         return lines;
     }
@@ -345,7 +345,7 @@ class ClusterPageTest {
         return "%s | %s | %s | term %s | last index %s, committed up to %s, applied up to %s | %7$s"
                 .formatted(Stream.of("address", "server", "role", "term", "lastIndex", "commitIndex", "lastApplied")
                         .map(field -> server.path(field)
-                                .asText()
+                                .asString()
                                 .replace("config ", "cfg")
                                 .replace("shard ", "g"))
                         .toArray());
@@ -354,12 +354,12 @@ class ClusterPageTest {
     /** Waits until the load has read back as many writes as it has acknowledged so far, and at least one. */
     private static void awaitWritesReadBack() throws Exception {
         String counts = "(document.getElementById('load-counts').textContent.match(/\\d+/g) ?? [0, 0])";
-        awaitTrue(counts + "[1] > " + browser.evaluate(counts + "[0]").asText());
+        awaitTrue(counts + "[1] > " + browser.evaluate(counts + "[0]").asString());
     }
 
     private static void goToStep(String name) throws Exception {
         click("#tour-next");
-        assertThat(browser.evaluate("document.body.dataset.tour").asText()).isEqualTo(name);
+        assertThat(browser.evaluate("document.body.dataset.tour").asString()).isEqualTo(name);
     }
 
     /** Puts or gets the key, and returns the message of the page. */

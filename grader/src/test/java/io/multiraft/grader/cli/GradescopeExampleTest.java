@@ -3,7 +3,6 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The script that Gradescope runs for each upload. */
 @Tag("ci")
@@ -40,13 +40,13 @@ class GradescopeExampleTest {
 
         assertThat(process.waitFor()).isZero();
         JsonNode result = Json.read(folder.resolve("results/results.json"), JsonNode.class);
-        assertThat(result.get("output").asText())
+        assertThat(result.get("output").asString())
                 .contains("no grade yet", "more than once", "&lt;b&gt;")
                 .doesNotContain("<b>", folder.toString());
         assertThat(result.has("score")).isFalse();
         assertThat(result.get("tests")).singleElement().satisfies(test -> {
             assertThat(test.has("score")).isTrue();
-            assertThat(test.get("visibility").asText()).isEqualTo("after_published");
+            assertThat(test.get("visibility").asString()).isEqualTo("after_published");
         });
     }
 }

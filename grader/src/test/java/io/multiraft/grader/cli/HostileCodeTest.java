@@ -3,8 +3,6 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Misbehaving code fails only the tests that run it, and the failure is explained in one line. */
 @Tag("ci")
@@ -92,7 +92,7 @@ class HostileCodeTest {
 
     private static JsonNode test(JsonNode report, String name) {
         for (JsonNode test : report.at("/labs/0/steps/0/tests")) {
-            if (test.get("name").asText().equals(name)) {
+            if (test.get("name").asString().equals(name)) {
                 return test;
             }
         }
@@ -100,10 +100,10 @@ class HostileCodeTest {
     }
 
     private static void assertFailed(JsonNode test, String property, String message) {
-        assertThat(test.get("status").asText()).isEqualTo("failed");
+        assertThat(test.get("status").asString()).isEqualTo("failed");
         assertThat(test.get("earned").asLong()).isZero();
-        assertThat(test.at("/failure/property").asText()).isEqualTo(property);
-        assertThat(test.at("/failure/message").asText()).contains(message).hasLineCount(1);
+        assertThat(test.at("/failure/property").asString()).isEqualTo(property);
+        assertThat(test.at("/failure/message").asString()).contains(message).hasLineCount(1);
     }
 
     @ParameterizedTest
@@ -142,7 +142,7 @@ class HostileCodeTest {
         insertInHandler(code);
         JsonNode report = grade();
         assertFailed(test(report, AFFECTED), property, message);
-        assertThat(test(report, UNAFFECTED).get("status").asText()).isEqualTo("passed");
+        assertThat(test(report, UNAFFECTED).get("status").asString()).isEqualTo("passed");
     }
 
     @ParameterizedTest

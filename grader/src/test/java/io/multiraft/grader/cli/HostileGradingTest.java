@@ -3,8 +3,6 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.load.HostileSubmission;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * With {@code --isolated}, hostile submissions cannot earn undeserved points, change or reveal files, or forge reports.
@@ -109,7 +109,7 @@ class HostileGradingTest {
     private static int pointsIn(JsonNode report, String test) {
         return report.findValues("tests").stream()
                 .flatMap(Streams::stream)
-                .filter(each -> each.path("name").asText().equals(test))
+                .filter(each -> each.path("name").asString().equals(test))
                 .mapToInt(each -> each.get("earned").asInt())
                 .sum();
     }

@@ -4,8 +4,6 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.run.TestCatalogue;
@@ -19,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Exit codes and reports of the command line. */
 @Tag("ci")
@@ -51,10 +51,10 @@ class LabTest {
         JsonNode report = grade(0, "1A", "--impl", "reference", "--schedules", "20");
         assertThat(report.get("score").asLong()).isEqualTo(20);
         assertThat(report.get("max").asLong()).isEqualTo(20);
-        assertThat(report.get("layers").get("raft").asText()).isEqualTo("reference");
+        assertThat(report.get("layers").get("raft").asString()).isEqualTo("reference");
         JsonNode test = report.at("/labs/0/steps/0/tests/0");
-        assertThat(test.get("status").asText()).isEqualTo("passed");
-        assertThat(test.get("traceHash").asText()).hasSize(16);
+        assertThat(test.get("status").asString()).isEqualTo("passed");
+        assertThat(test.get("traceHash").asString()).hasSize(16);
     }
 
     @Test
@@ -69,7 +69,7 @@ class LabTest {
     }
 
     private static String hash(JsonNode report) {
-        return report.at("/labs/0/steps/0/tests/0/traceHash").asText();
+        return report.at("/labs/0/steps/0/tests/0/traceHash").asString();
     }
 
     @Test
@@ -83,7 +83,7 @@ class LabTest {
         String repository = studentRepository("throw new io.multiraft.node.TodoException(\"1A\", \"write it\");");
         JsonNode report = grade(1, "1A", "--impl", repository, "--schedules", "5");
         assertThat(report.get("score").asLong()).isZero();
-        assertThat(report.at("/labs/0/steps/0/status").asText()).isEqualTo("not-started");
+        assertThat(report.at("/labs/0/steps/0/status").asString()).isEqualTo("not-started");
     }
 
     @Test
@@ -91,8 +91,8 @@ class LabTest {
         String repository = studentRepository("Runtime.getRuntime().halt(0); return null;");
         JsonNode report = grade(1, "electionsUnderRandomFaults", "--schedules", "1", "--impl", repository)
                 .at("/labs/0/steps/0/tests/0");
-        assertThat(report.get("status").asText()).isEqualTo("failed");
-        assertThat(report.at("/failure/property").asText()).isEqualTo("CRASH");
+        assertThat(report.get("status").asString()).isEqualTo("failed");
+        assertThat(report.at("/failure/property").asString()).isEqualTo("CRASH");
     }
 
     @Test
@@ -103,13 +103,13 @@ class LabTest {
         JsonNode brief = grade(1, withBrief).at("/labs/0/steps/0/tests/0");
         JsonNode full = grade(1, withoutBrief).at("/labs/0/steps/0/tests/0");
         assertThat(brief.get("earned").asLong()).isZero();
-        assertThat(brief.at("/failure/message").asText()).contains("it does not work");
-        assertThat(brief.at("/failure/replay").asText())
+        assertThat(brief.at("/failure/message").asString()).contains("it does not work");
+        assertThat(brief.at("/failure/replay").asString())
                 .contains("./lab replay --test electionsUnderRandomFaults --seed " + brief.get("seed"));
         assertThat(brief.get("failure").has("schedule")).isFalse();
-        assertThat(full.at("/failure/schedule").asText()).endsWith(".schedule.json");
-        assertThat(full.at("/failure/layer").asText()).isEqualTo("raft");
-        assertThat(LabHome.path().resolve(full.at("/failure/picture").asText()))
+        assertThat(full.at("/failure/schedule").asString()).endsWith(".schedule.json");
+        assertThat(full.at("/failure/layer").asString()).isEqualTo("raft");
+        assertThat(LabHome.path().resolve(full.at("/failure/picture").asString()))
                 .content()
                 .contains("it does not work");
     }
@@ -184,7 +184,7 @@ class LabTest {
         JsonNode progress =
                 new ObjectMapper().readTree(LabCommand.run("progress", "--json").out());
         assertThat(progress).hasSize(15);
-        assertThat(progress.at("/0/step").asText()).isEqualTo("1A");
+        assertThat(progress.at("/0/step").asString()).isEqualTo("1A");
         assertThat(progress.at("/0/max").asLong()).isEqualTo(20);
     }
 

@@ -3,8 +3,6 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@code ./lab live} with real processes. The results do not depend on the speed of the machine. */
 @Tag("release")
@@ -50,7 +50,7 @@ class LiveTest {
     @Test
     void theReferencePassesUnderFaultsOfEachKind() throws IOException {
         JsonNode report = live(ExitCode.OK, "lab2", "--kv", "reference", "--seconds", "15", "--seed", "1");
-        assertThat(report.get("verdict").asText()).isEqualTo("passed");
+        assertThat(report.get("verdict").asString()).isEqualTo("passed");
         assertThat(report.has("failure")).isFalse();
         for (String fault : FAULTS) {
             assertThat(report.at("/faults/" + fault).asLong()).as(fault).isPositive();
@@ -84,7 +84,7 @@ class LiveTest {
     @Test
     void theReferencePassesWhileBucketsMove() throws IOException {
         JsonNode report = live(ExitCode.OK, "lab4", "--impl", "reference", "--seconds", "10", "--seed", "1");
-        assertThat(report.get("verdict").asText()).isEqualTo("passed");
+        assertThat(report.get("verdict").asString()).isEqualTo("passed");
         for (String fault : FAULTS) {
             assertThat(report.at("/faults/" + fault).asLong()).as(fault).isPositive();
         }
@@ -97,9 +97,9 @@ class LiveTest {
     void aStoreThatAppendsTwiceIsDetectedAndTheEvidenceIsKept() throws IOException {
         JsonNode report =
                 live(ExitCode.FAILURE, "lab2", "--kv", storeThatAppendsTwice(), "--seconds", "600", "--seed", "1");
-        assertThat(report.get("verdict").asText()).isEqualTo("violated");
-        assertThat(report.at("/failure/property").asText()).isEqualTo("EXACTLY_ONCE");
-        Path kept = Path.of(report.at("/failure/folder").asText());
+        assertThat(report.get("verdict").asString()).isEqualTo("violated");
+        assertThat(report.at("/failure/property").asString()).isEqualTo("EXACTLY_ONCE");
+        Path kept = Path.of(report.at("/failure/folder").asString());
         for (String file : List.of("schedule.json", "events.txt", "history.html", "server-1.log", "server-1/FORMAT")) {
             assertThat(kept.resolve(file)).isNotEmptyFile();
         }

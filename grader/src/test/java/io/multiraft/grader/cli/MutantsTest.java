@@ -6,8 +6,6 @@ import static io.multiraft.grader.testing.PatchFixture.header;
 import static io.multiraft.grader.testing.PatchFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,6 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@code ./lab mutants} with generated patches and with a few patches of the repository. */
 @Tag("ci")
@@ -46,7 +46,7 @@ class MutantsTest {
 
     private static JsonNode find(JsonNode report, String id) {
         for (JsonNode each : report.get("mutants")) {
-            if (each.get("id").asText().equals(id)) {
+            if (each.get("id").asString().equals(id)) {
                 return each;
             }
         }
@@ -65,21 +65,21 @@ class MutantsTest {
         JsonNode report = runMutants(3, "--dir", folder.toString());
 
         JsonNode killed = find(report, "half");
-        assertThat(killed.get("status").asText()).isEqualTo("killed");
+        assertThat(killed.get("status").asString()).isEqualTo("killed");
         assertThat(killed.get("killed").asBoolean()).isTrue();
-        assertThat(killed.get("lab").asText()).isEqualTo("lab1");
-        assertThat(killed.get("property").asText()).isEqualTo("ELECTION_SAFETY");
+        assertThat(killed.get("lab").asString()).isEqualTo("lab1");
+        assertThat(killed.get("property").asString()).isEqualTo("ELECTION_SAFETY");
         assertThat(killed.get("expected")).hasSize(1);
         assertThat(killed.get("tests")).isNotEmpty();
         assertThat(killed.get("schedules").asLong()).isPositive();
         JsonNode wrongProperty = find(report, "half-with-wrong-properties");
-        assertThat(wrongProperty.get("status").asText()).isEqualTo("wrong-property");
+        assertThat(wrongProperty.get("status").asString()).isEqualTo("wrong-property");
         assertThat(wrongProperty.get("killed").asBoolean()).isFalse();
-        assertThat(wrongProperty.get("property").asText()).isEqualTo("ELECTION_SAFETY");
+        assertThat(wrongProperty.get("property").asString()).isEqualTo("ELECTION_SAFETY");
         JsonNode harmless = find(report, "harmless");
-        assertThat(harmless.get("status").asText()).isEqualTo("survived");
+        assertThat(harmless.get("status").asString()).isEqualTo("survived");
         assertThat(harmless.get("property").isNull()).isTrue();
-        assertThat(find(report, "broken").get("status").asText()).isEqualTo("bad-patch");
+        assertThat(find(report, "broken").get("status").asString()).isEqualTo("bad-patch");
         assertThat(printed).contains("lab1/broken.patch does not compile: ").endsWith("killed 1/4");
         assertThat(report.get("killed").asInt()).isEqualTo(1);
         assertThat(report.get("total").asInt()).isEqualTo(4);
@@ -109,9 +109,9 @@ class MutantsTest {
 
         JsonNode report = runMutants(1, "--variants", "--dir", folder.toString());
 
-        assertThat(report.at("/variants/0/status").asText()).isEqualTo("clean");
-        assertThat(report.at("/variants/1/status").asText()).isEqualTo("blamed");
-        assertThat(report.at("/variants/1/blames/0/property").asText()).isEqualTo("ELECTION_SAFETY");
+        assertThat(report.at("/variants/0/status").asString()).isEqualTo("clean");
+        assertThat(report.at("/variants/1/status").asString()).isEqualTo("blamed");
+        assertThat(report.at("/variants/1/blames/0/property").asString()).isEqualTo("ELECTION_SAFETY");
         assertThat(printed).contains("ELECTION_SAFETY: ").endsWith("clean 1/2");
     }
 
@@ -123,9 +123,9 @@ class MutantsTest {
                 .isPositive()
                 .isEqualTo(first.get("total").asInt());
 
-        Files.writeString(folder.resolve("lab1.txt"), first.at("/mutants/0/id").asText() + " allowed no harm\n");
+        Files.writeString(folder.resolve("lab1.txt"), first.at("/mutants/0/id").asString() + " allowed no harm\n");
         JsonNode second = runMutants(1, "--generated", "Quorum.majority", "--dir", folder.toString());
-        assertThat(second.at("/mutants/0/status").asText()).isEqualTo("blamed");
+        assertThat(second.at("/mutants/0/status").asString()).isEqualTo("blamed");
         assertThat(second.at("/mutants/0/test")).isEqualTo(first.at("/mutants/0/test"));
     }
 

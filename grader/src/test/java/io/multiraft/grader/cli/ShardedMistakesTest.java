@@ -7,8 +7,6 @@ import static io.multiraft.grader.cli.RealServers.lab;
 import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.cluster.ClusterFile;
 import io.multiraft.grader.cluster.LocalMembers;
 import io.multiraft.grader.launcher.ExitCode;
@@ -20,6 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Mistakes with the addresses and directories of a sharded cluster that runs as processes. */
 @Tag("release")
@@ -116,10 +116,10 @@ class ShardedMistakesTest {
         JsonNode status =
                 new ObjectMapper().readTree(outputOf("cluster status --json --wait 120 --servers " + configServers));
         return status.get("servers").findParents("role").stream()
-                .filter(server -> server.get("role").asText().equals("follower"))
+                .filter(server -> server.get("role").asString().equals("follower"))
                 .findFirst()
                 .orElseThrow()
                 .get("address")
-                .asText();
+                .asString();
     }
 }

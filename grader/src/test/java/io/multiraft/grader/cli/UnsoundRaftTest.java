@@ -3,8 +3,6 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Lab 2 on a Raft that commits entries of older terms by counting replicas (Raft §5.4.2, Figure 8). */
 @Tag("release")
@@ -69,10 +69,10 @@ class UnsoundRaftTest {
     void lab2IsGradedOnTheReferenceRaftAndStep2DIsInconclusive() throws IOException {
         JsonNode report = grade(WRITE_TEST, READ_TEST, "--schedules", "40");
 
-        assertThat(report.at("/layers/raft").asText()).isEqualTo("reference");
-        assertThat(report.at("/labs/0/steps/0/status").asText()).isEqualTo("passed");
-        assertThat(report.at("/labs/0/steps/1/step").asText()).isEqualTo("2D");
-        assertThat(report.at("/labs/0/steps/1/status").asText()).isEqualTo("did-not-test");
+        assertThat(report.at("/layers/raft").asString()).isEqualTo("reference");
+        assertThat(report.at("/labs/0/steps/0/status").asString()).isEqualTo("passed");
+        assertThat(report.at("/labs/0/steps/1/step").asString()).isEqualTo("2D");
+        assertThat(report.at("/labs/0/steps/1/status").asString()).isEqualTo("did-not-test");
         assertThat(report.at("/labs/0/steps/1/score").asLong(-1)).isZero();
     }
 
@@ -88,16 +88,16 @@ class UnsoundRaftTest {
 
         JsonNode step = grade(READ_TEST).at("/labs/0/steps/0");
 
-        assertThat(step.get("status").asText()).isEqualTo("not-started");
-        assertThat(step.at("/tests/0/failure/message").asText()).isEqualTo("1D: compact the log");
+        assertThat(step.get("status").asString()).isEqualTo("not-started");
+        assertThat(step.at("/tests/0/failure/message").asString()).isEqualTo("1D: compact the log");
     }
 
     @Test
     void anExplicitlyChosenRaftIsUsedAndReportedAsFaulty() throws IOException {
         JsonNode test = grade(RANDOM_TEST, "--raft", repository).at("/labs/0/steps/0/tests/0");
 
-        assertThat(test.get("status").asText()).isEqualTo("failed");
-        assertThat(test.at("/failure/property").asText()).isEqualTo("LEADER_COMPLETENESS");
-        assertThat(test.at("/failure/layer").asText()).isEqualTo("raft");
+        assertThat(test.get("status").asString()).isEqualTo("failed");
+        assertThat(test.at("/failure/property").asString()).isEqualTo("LEADER_COMPLETENESS");
+        assertThat(test.at("/failure/layer").asString()).isEqualTo("raft");
     }
 }

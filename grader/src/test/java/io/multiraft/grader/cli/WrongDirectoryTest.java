@@ -8,7 +8,6 @@ import static io.multiraft.grader.cli.RealServers.lab;
 import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.launcher.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Server processes that are started with an empty, foreign or outdated directory, or with other addresses. */
 @Tag("release")
@@ -87,7 +87,7 @@ class WrongDirectoryTest {
         outputOf("kv put origin " + data.getFileName() + " --impl reference --servers " + peers);
         String status = outputOf("cluster status --json --wait 120 --servers " + peers);
         cluster.terminate();
-        String id = new ObjectMapper().readTree(status).at("/servers/0/cluster").asText();
+        String id = new ObjectMapper().readTree(status).at("/servers/0/cluster").asString();
         assertThat(id).isNotEmpty();
         return id;
     }

@@ -2,11 +2,8 @@
 package io.multiraft.grader.compat;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.google.protobuf.Descriptors;
+import io.multiraft.grader.files.Json;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,10 +13,16 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.ClassIntrospector;
 
 /** Collects the names on which scripts and gRPC clients rely, one line for each. */
 final class PublicNames {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.builder(new JsonFactory()).build();
 
     private final SortedSet<String> lines = new TreeSet<>();
 
@@ -70,13 +73,12 @@ final class PublicNames {
                         "json",
                         document,
                         path,
-                        JSON.convertValue(value, JsonNode.class).asText());
+                        JSON.convertValue(value, JsonNode.class).asString());
             }
         } else if (isObject(type.getRawClass()) && !enclosing.contains(type)) {
             List<JavaType> deeper = new ArrayList<>(enclosing);
             deeper.add(type);
-            for (BeanPropertyDefinition property :
-                    JSON.getSerializationConfig().introspect(type).findProperties()) {
+            for (BeanPropertyDefinition property : propertiesOf(type)) {
                 if (property.couldSerialize()) {
                     String key = path + "." + property.getName();
                     add("json", document, key);
@@ -84,6 +86,12 @@ final class PublicNames {
                 }
             }
         }
+    }
+
+    private static List<BeanPropertyDefinition> propertiesOf(JavaType type) {
+        ClassIntrospector classes = JSON.serializationConfig().classIntrospectorInstance();
+        return classes.introspectForSerialization(type, classes.introspectClassAnnotations(type))
+                .findProperties();
     }
 
     private static boolean isObject(Class<?> type) {

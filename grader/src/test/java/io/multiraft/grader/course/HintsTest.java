@@ -86,8 +86,7 @@ class HintsTest {
         Set<String> places = new HashSet<>();
         new TestCatalogue().all().forEach(test -> places.addAll(List.of(test.lab(), test.step(), test.name())));
         for (Hint hint : ALL) {
-            assertThat(hint.table().fieldNames())
-                    .toIterable()
+            assertThat(hint.table().propertyNames())
                     .as(hint.id())
                     .isSubsetOf(
                             "begins",

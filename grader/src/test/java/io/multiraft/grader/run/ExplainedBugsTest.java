@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Streams;
@@ -15,6 +14,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** How report, page, hint and replay explain typical bugs of labs 3 and 4. */
 @Tag("release")
@@ -30,7 +30,7 @@ class ExplainedBugsTest {
 
     private static List<String> labelsOf(List<JsonNode> calls) {
         return calls.stream()
-                .flatMap(call -> call.findValuesAsText("text").stream())
+                .flatMap(call -> call.findValuesAsString("text").stream())
                 .toList();
     }
 
@@ -51,7 +51,7 @@ class ExplainedBugsTest {
                 .singleElement()
                 .asString()
                 .contains("returns", "id=" + bucket + ", status=SERVING");
-        assertThat(bug.timeline.path("listing").findValuesAsText("name"))
+        assertThat(bug.timeline.path("listing").findValuesAsString("name"))
                 .as("only the grader calls Status")
                 .doesNotContain("StatusPage.build");
         assertThat(PageClaims.falseLabelsIn(bug.timeline)).isEmpty();
@@ -76,7 +76,7 @@ class ExplainedBugsTest {
         assertThat(bug.outcome.message()).containsPattern("After \\d s");
         assertThat(bug.outcome.run().events()).isLessThan(60_000);
         assertThat(bug.timeline.path("events").size()).isLessThan(4_000);
-        assertThat(bug.timeline.path("omission").asText()).contains("left out");
+        assertThat(bug.timeline.path("omission").asString()).contains("left out");
         assertThat(bug.markedEvents()).anyMatch(event -> event.path("repeats").asInt() > 2);
         assertThat(labelsOf(bug.openCalls(bug.markedEvents()).get("BucketMetadata.isNextChunk")))
                 .contains("returns false");
@@ -108,7 +108,7 @@ class ExplainedBugsTest {
         PlantedBug bug =
                 plant("aNewOwnerServesItsBucketAfterTheLastChunk", "GroupState", "bucketsToPull.remove\\([^;]*;", "");
 
-        assertThat(bug.timeline.findValuesAsText("ShardKv.group.bucketsToPull[2]"))
+        assertThat(bug.timeline.findValuesAsString("ShardKv.group.bucketsToPull[2]"))
                 .contains("[1]");
         assertThat(labelsOf(bug.timeline.findValues("calls"))).contains("group.bucketsToPull[2] = [1]");
         assertThat(bug.openCalls(bug.markedEvents()).keySet()).contains("GroupState.install");

@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
@@ -19,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The report and the page of a failure lead to the event that has caused it. */
 @Tag("ci")
@@ -75,7 +75,7 @@ class FailureCausesTest {
                 .map(Text::toString)
                 .containsSubsequence("n1 accepts entry 2@4 after 1@1 from n3 (term 4).", "n1 crashes and restarts.");
         assertThat(outcome.facts().has("raft.restarted-since")).isTrue();
-        assertThat(timeline.findValuesAsText("text"))
+        assertThat(timeline.findValuesAsString("text"))
                 .contains("reports entry 3 in its log after the restart, but not before it");
     }
 
@@ -107,7 +107,7 @@ class FailureCausesTest {
 
         assertThat(timeline.path("events").toString())
                 .containsSubsequence("serves buckets", "arrive at g1-1", "freezes buckets", "stores k = ");
-        assertThat(timeline.path("lanes").findValuesAsText("name")).contains("cfg1");
+        assertThat(timeline.path("lanes").findValuesAsString("name")).contains("cfg1");
     }
 
     @Test
@@ -116,7 +116,7 @@ class FailureCausesTest {
                 "everyPlacementOfTwoDisturbancesInTwoBucketsIsSafe",
                 studentsCode(Layer.SHARD, Map.of("record.get().getCommitted()", "false")));
 
-        assertThat(timeline.findValuesAsText("text"))
+        assertThat(timeline.findValuesAsString("text"))
                 .as(outcome.message())
                 .contains(
                         "DECIDE T1 abort is answered with ABORTED, although T1 has committed",

@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The report and the page begin with the first wrong action, and correct code has none. */
 @Tag("ci")
@@ -45,7 +45,7 @@ class FirstMistakeTest {
     private static void assertOpensAt(PlantedBug bug, String method, String code) {
         assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains(method);
         assertThat(bug.mainLine()).contains(code);
-        assertThat(bug.timeline.at("/story/mistake/sentences/0").asText().split(" "))
+        assertThat(bug.timeline.at("/story/mistake/sentences/0").asString().split(" "))
                 .hasSizeBetween(10, 30);
     }
 
@@ -64,7 +64,7 @@ class FirstMistakeTest {
                 .containsPattern("hint +Which line has changed this key");
         assertThat(bug.analyseInIsolation().firstMistake()).isEqualTo(full.firstMistake());
         String json = Json.toSingleLine(full);
-        assertThat(Json.parse(json, JsonNode.class).at("/mistake/kind").asText())
+        assertThat(Json.parse(json, JsonNode.class).at("/mistake/kind").asString())
                 .isEqualTo("diagnosis.removes-received-key");
         assertThat(Json.parse(json, GradeReport.Failure.class).cause()).isEqualTo(full.cause());
     }
@@ -226,7 +226,7 @@ class FirstMistakeTest {
                 home, ALL_LEAVE, Design.named("push").with("PushServer", "sender.startTransfers();", ""));
 
         assertThat(reportOf(bug)).containsPattern("from group [12]").doesNotContainIgnoringCase("group 0");
-        assertThat(bug.timeline.path("buckets").findValuesAsText("gid"))
+        assertThat(bug.timeline.path("buckets").findValuesAsString("gid"))
                 .contains("1", "2", "3")
                 .doesNotContain("0");
     }

@@ -49,7 +49,7 @@ class FirstScreenTest {
                   const { left, top, width, height } = each.getBoundingClientRect();
                   return document.elementsFromPoint(left + width / 2, top + height / 2).includes(each.closest('svg') ?? each);
                 }).map((each) => each.textContent).join('\\n')
-                """.formatted(selector)).asText();
+                """.formatted(selector)).asString();
     }
 
     @Test
@@ -60,7 +60,7 @@ class FirstScreenTest {
                 "(currentTerm = term;[^;]*;)[^;]*;",
                 "$1");
 
-        assertThat(bug.focus().path("kind").asText()).isNotEqualTo("start");
+        assertThat(bug.focus().path("kind").asString()).isNotEqualTo("start");
         assertThat(visible(".code-line")).contains("currentTerm = term;");
     }
 

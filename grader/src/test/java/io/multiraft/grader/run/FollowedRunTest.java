@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.testing.Browser;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** On the page of a real failure, a reader follows a key or a bucket, and sees what a wrong read contradicts. */
 @Tag("ci")
@@ -56,7 +56,7 @@ class FollowedRunTest {
                         [...document.querySelectorAll('%s .label')]
                           .map((label) => [...label.childNodes].map((line) => line.textContent).join(' '))""".formatted(selector))
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 
@@ -68,7 +68,7 @@ class FollowedRunTest {
                 .filter(event -> !event.has("appliedBefore"))
                 .flatMap(event -> event.path("marks")
                         .valueStream()
-                        .map(mark -> mark.path("text").asText())
+                        .map(mark -> mark.path("text").asString())
                         .map(text -> text.replaceFirst(" \\(c\\d.*", "")) // only a recorded message names the client
                         .filter(text -> text.matches("applies .*(put|delete) " + key + "\\b.*")
                                 || text.matches("group .* bucket " + bucket))
@@ -104,7 +104,7 @@ class FollowedRunTest {
                 .path("buckets")
                 .valueStream()
                 .filter(change -> change.path("bucket").asInt() == bucket
-                        && change.path("status").asText().equals("frozen"))
+                        && change.path("status").asString().equals("frozen"))
                 .findFirst()
                 .orElseThrow();
         browser.click("[data-event='" + freeze.path("event") + "'] circle");
@@ -115,7 +115,7 @@ class FollowedRunTest {
                 .as("no version of the future")
                 .last()
                 .asString()
-                .isEqualTo(freeze.path("version").asText());
+                .isEqualTo(freeze.path("version").asString());
     }
 
     /** Follows {@code key} with all changes, and returns for each write that has a row its number and the value afterwards. */
@@ -125,7 +125,7 @@ class FollowedRunTest {
         List<String> writes = new ArrayList<>();
         for (JsonNode row :
                 browser.evaluate("[...document.querySelectorAll('.event.apply')].map((row) => row.dataset.event)")) {
-            browser.click("[data-event='" + row.asText() + "'] circle");
+            browser.click("[data-event='" + row.asString() + "'] circle");
             if (browser.text("#panel .marks").matches(".*applies entry \\d+: (put|delete) " + key + "\\b.*")) {
                 writes.add(
                         browser.text("#panel .when") + ": " + browser.text("#panel [data-part='value:" + key + "']"));
@@ -149,7 +149,7 @@ class FollowedRunTest {
         assertThat(browser.text("#heading > dl")).contains("are left out");
         assertThat(bug.timeline.path("events"))
                 .as("a write is among the events that are left out")
-                .anyMatch(event -> event.path("kind").asText().equals("earlier")
+                .anyMatch(event -> event.path("kind").asString().equals("earlier")
                         && event.path("facts").has("value:" + key));
         assertThat(historyOf(bug, key, bucket)).isEqualTo(history);
         assertThat(followWritesTo(key)).isEqualTo(writes);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** The part of {@link PageClaims} that is about the labels beside lines of code. A new kind of label needs a claim. */
 final class LineClaims {
@@ -55,14 +55,14 @@ final class LineClaims {
     }
 
     private boolean holds(JsonNode label, JsonNode call, JsonNode method, int index) {
-        String text = label.path("text").asText();
+        String text = label.path("text").asString();
         String source = method.path("source").toString();
-        String line = method.at("/source/" + label.path("line")).asText();
-        return switch (EventCode.Kind.valueOf(label.path("kind").asText())) {
+        String line = method.at("/source/" + label.path("line")).asString();
+        return switch (EventCode.Kind.valueOf(label.path("kind").asString())) {
             case MESSAGE ->
                 isSent(text, index)
                         && (!RAFT_REPLY.matcher(text).matches()
-                                || method.path("path").asText().contains("/lab1/"));
+                                || method.path("path").asString().contains("/lab1/"));
             case WRITE ->
                 text.startsWith("writes to the state") || event(index).has("writes") || sharesItsHandler(index);
             case TIMER -> line.contains("(");
@@ -70,13 +70,13 @@ final class LineClaims {
                 !text.contains(" → ")
                         || event(index)
                                 .path("variables")
-                                .has(label.path("field").asText())
-                        || event(index).path("kind").asText().equals("direct")
+                                .has(label.path("field").asString())
+                        || event(index).path("kind").asString().equals("direct")
                         || text.contains(" = ");
             case RESULT -> source.contains("return") || method.path("lambda").asBoolean();
             case READ -> hasValue(label, index);
             case EXCEPTION ->
-                call.path("values").findValuesAsText("kind").stream().noneMatch("RESULT"::equals);
+                call.path("values").findValuesAsString("kind").stream().noneMatch("RESULT"::equals);
         };
     }
 
@@ -95,7 +95,7 @@ final class LineClaims {
                 && (sent.get(index).stream()
                                 .anyMatch(message -> message.has("reply") == isReply
                                         && timeline.at("/lanes/" + message.path("to") + "/name")
-                                                .asText()
+                                                .asString()
                                                 .equals(said.group(1)))
                         || event(index).has("discarded")
                         || recordingEndsSoonAfter(index));
@@ -104,7 +104,7 @@ final class LineClaims {
     private boolean recordingEndsSoonAfter(int index) {
         int end = index;
         while (end < timeline.path("events").size() - 1
-                && !event(end).path("kind").asText().equals("earlier")) {
+                && !event(end).path("kind").asString().equals("earlier")) {
             end++;
         }
         return event(end).path("time").asLong() - event(index).path("time").asLong() < LONGEST_SYNC_MICROS;
@@ -112,13 +112,13 @@ final class LineClaims {
 
     /** The event has not changed the field. A simple value is the one that the named event has recorded. */
     private boolean hasValue(JsonNode label, int index) {
-        String field = label.path("field").asText();
-        Matcher said = SCALAR_READING.matcher(label.path("text").asText());
+        String field = label.path("field").asString();
+        Matcher said = SCALAR_READING.matcher(label.path("text").asString());
         for (int earlier = index; earlier >= 0 && said.matches(); earlier--) {
             JsonNode event = event(earlier);
             if (event.path("lane").equals(event(index).path("lane"))
                     && event.path("variables").has(field)) {
-                return event.path("variables").path(field).asText().equals(said.group(1))
+                return event.path("variables").path(field).asString().equals(said.group(1))
                         && (said.group(2) == null || event.path("number").asLong() <= Long.parseLong(said.group(2)));
             }
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What each sentence about an event claims, in terms of the recorded state. A sentence that is not listed here accuses
@@ -34,7 +34,7 @@ final class PageClaims {
     record Observation(
             String node, JsonNode event, JsonNode received, List<JsonNode> sent, JsonNode before, JsonNode after) {
         boolean is(String part, String value) {
-            return after.path(part).asText().equals(value);
+            return after.path(part).asString().equals(value);
         }
 
         long growthOf(String part) {
@@ -46,7 +46,7 @@ final class PageClaims {
         }
 
         boolean isStart() {
-            return event.path("kind").asText().equals("start");
+            return event.path("kind").asString().equals("start");
         }
 
         /** A crash may discard the reply. */
@@ -60,11 +60,11 @@ final class PageClaims {
         /** Compares with the field of the reference, where it was recorded. */
         boolean hasVotedFor(String candidate) {
             return !after.hasNonNull(VOTED_FOR_FIELD)
-                    || after.get(VOTED_FOR_FIELD).asText().contains(candidate.equals("itself") ? node : candidate);
+                    || after.get(VOTED_FOR_FIELD).asString().contains(candidate.equals("itself") ? node : candidate);
         }
 
         boolean showsTrueVote() {
-            String shown = after.path("votedFor").asText();
+            String shown = after.path("votedFor").asString();
             return !shown.matches("[\\w-]+") || hasVotedFor(shown);
         }
 
@@ -89,9 +89,9 @@ final class PageClaims {
     private PageClaims() {}
 
     static Verdict check(JsonNode mark, Observation seen) {
-        String kind = mark.path("kind").asText();
-        String text = mark.path("text").asText();
-        if (QUOTATIONS.contains(kind) || seen.event().path("kind").asText().equals("fault")) {
+        String kind = mark.path("kind").asString();
+        String text = mark.path("text").asString();
+        if (QUOTATIONS.contains(kind) || seen.event().path("kind").asString().equals("fault")) {
             return new Verdict(kind, true);
         } else if (kind.equals("commit")) {
             return new Verdict(kind, text.equals("commitIndex " + seen.after().path("commitIndex")));
@@ -99,7 +99,7 @@ final class PageClaims {
             return new Verdict(kind, bucketsAreAsSaid(text, mark.path("buckets"), seen));
         }
         if (ABOUT_END_OF_LOG.contains(kind)
-                && (seen.before().path("log").asText() + seen.after().path("log")).contains("…")) {
+                && (seen.before().path("log").asString() + seen.after().path("log")).contains("…")) {
             return new Verdict(kind, true); // the recorded log is cut off, so there is nothing to compare with
         }
         for (Claim claim : CLAIMS) {
@@ -173,7 +173,7 @@ final class PageClaims {
                 "page.compacts",
                 (said, seen) -> seen.after()
                         .path("log")
-                        .asText()
+                        .asString()
                         .startsWith(Text.format("page.compacted", numberOf(said, "index"))));
         claim(
                 "page.may-compact",
@@ -202,14 +202,14 @@ final class PageClaims {
                 (said, seen) -> seen.after()
                         .path("buckets")
                         .valueStream()
-                        .noneMatch(each -> each.path("bucket").asText().equals(said.group("bucket"))
-                                && each.path("status").asText().equals("serving")));
+                        .noneMatch(each -> each.path("bucket").asString().equals(said.group("bucket"))
+                                && each.path("status").asString().equals("serving")));
     }
 
     private static boolean bucketsAreAsSaid(String text, JsonNode buckets, Observation seen) {
         Map<Integer, String> statuses = new HashMap<>();
         for (JsonNode bucket : seen.after().path("buckets")) {
-            statuses.put(bucket.path("bucket").asInt(), bucket.path("status").asText());
+            statuses.put(bucket.path("bucket").asInt(), bucket.path("status").asString());
         }
         for (JsonNode bucket : buckets) {
             String verb = switch (statuses.getOrDefault(bucket.asInt(), "absent")) {
@@ -226,7 +226,7 @@ final class PageClaims {
     }
 
     private static boolean hasNewerLog(Observation seen) {
-        String log = seen.after().path("log").asText();
+        String log = seen.after().path("log").asString();
         if (!log.matches(".*@\\d+")) {
             return lastIndexIn(seen.after()) > 0; // the last entry is compacted, or the log is too long to be shown
         }
@@ -243,7 +243,7 @@ final class PageClaims {
     }
 
     private static long lastIndexIn(JsonNode state) {
-        String indices = state.path("log").asText().replaceAll("@\\S+", "");
+        String indices = state.path("log").asString().replaceAll("@\\S+", "");
         return NUMBER.matcher(indices)
                 .results()
                 .mapToLong(number -> Long.parseLong(number.group()))
@@ -261,7 +261,7 @@ final class PageClaims {
     }
 
     private static List<String> factsIn(JsonNode state) {
-        return state.path("facts").findValuesAsText("text");
+        return state.path("facts").findValuesAsString("text");
     }
 
     private static boolean hasLock(JsonNode state, String transaction) {

@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.testing.Tab;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** Follows each link that names an event on a failure page, and checks that it arrives there. */
 public record PageLinks(Tab tab) {
@@ -99,7 +99,7 @@ public record PageLinks(Tab tab) {
     private List<String> visible(String selector) throws IOException, InterruptedException {
         return tab.evaluate(SELECTORS.formatted(selector))
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 }

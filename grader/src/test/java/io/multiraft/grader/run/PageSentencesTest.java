@@ -3,10 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.course.LabStep;
@@ -30,6 +26,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** On passing runs of the reference, each sentence of a page agrees with the state that was recorded with it. */
 class PageSentencesTest {
@@ -116,7 +116,7 @@ class PageSentencesTest {
                 after.set(PageClaims.VOTED_FOR_FIELD, event.path("variables").get(PageClaims.VOTED_FOR_FIELD));
             }
             states.put(lane, after);
-            String node = timeline.path("lanes").path(lane).path("name").asText();
+            String node = timeline.path("lanes").path(lane).path("name").asString();
             JsonNode received =
                     timeline.path("messages").path(event.path("message").asInt(-1));
             observations.add(new Observation(node, event, received, sent.get(observations.size()), before, after));

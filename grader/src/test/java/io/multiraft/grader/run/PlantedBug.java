@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.code.CodeSummary;
@@ -31,6 +30,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What a student gets to see who has written one lab like the reference, but with one bug. The reference stands in for
@@ -149,7 +149,7 @@ final class PlantedBug {
     String mainLine() {
         JsonNode main = focus().findParent("mainLine");
         return timeline.at("/listing/methods/" + main.path("method") + "/source/" + main.path("mainLine"))
-                .asText();
+                .asString();
     }
 
     /** The unfolded calls of these events, by the names of their methods. */
@@ -157,10 +157,10 @@ final class PlantedBug {
         ListMultimap<String, JsonNode> open = ArrayListMultimap.create();
         events.stream()
                 .flatMap(event -> event.at("/code/calls").valueStream())
-                .filter(call -> call.path("fold").asText().equals("OPEN"))
+                .filter(call -> call.path("fold").asString().equals("OPEN"))
                 .forEach(call -> open.put(
                         timeline.at("/listing/methods/" + call.path("method") + "/name")
-                                .asText(),
+                                .asString(),
                         call));
         return open;
     }

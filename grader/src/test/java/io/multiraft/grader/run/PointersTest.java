@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.course.Hints;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.Layer;
@@ -14,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Reports, hints and pages point only to what the run shows. */
 @Tag("ci")

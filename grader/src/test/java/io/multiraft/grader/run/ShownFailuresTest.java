@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CompiledLayers;
@@ -29,6 +28,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What report and page say about typical mistakes. */
 @Tag("ci")
@@ -60,7 +60,7 @@ class ShownFailuresTest {
 
         JsonNode wrong = timeline.path("operations").findParent("problem");
         assertThat(wrong).as(outcome.message()).isNotNull();
-        assertThat(wrong.path("result").asText()).isEqualTo("Superseded");
+        assertThat(wrong.path("result").asString()).isEqualTo("Superseded");
         assertThat(timeline.path("keyEvents")).contains(wrong.get("from"), wrong.get("to"));
         assertThat(timeline.path("messages")).hasSizeGreaterThan(1);
         assertThat(timeline.findValues("entries").toString()).contains("\"index\":1");
@@ -129,7 +129,7 @@ class ShownFailuresTest {
                         }))
                 .path("events");
 
-        assertThat(calls.get(calls.size() - 1).at("/prints/0").asText()).endsWith("no line break");
+        assertThat(calls.get(calls.size() - 1).at("/prints/0").asString()).endsWith("no line break");
         assertThat(outcome.lastRun().orElseThrow().transcript())
                 .map(Text::toString)
                 .singleElement()

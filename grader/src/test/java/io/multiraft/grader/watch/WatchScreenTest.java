@@ -123,9 +123,9 @@ class WatchScreenTest {
     @Test
     void hintsAppearOneByOne() {
         screen.finished(failed(voteTest(), "n1 voted twice"));
-        assertThat(text()).contains("?").doesNotContain("rule 1A.9");
+        assertThat(text()).contains("?").doesNotContain("Rule 1A.9");
         screen.showNextHint();
-        assertThat(text()).contains("rule 1A.9").doesNotContain("RaftNode.requestVote");
+        assertThat(text()).contains("Rule 1A.9").doesNotContain("RaftNode.requestVote");
         screen.showNextHint();
         assertThat(text()).containsIgnoringWhitespaces("look at RaftNode.requestVote");
     }
@@ -221,8 +221,8 @@ class WatchScreenTest {
 
     @Test
     void theNotesAfterManyCompilerErrorsAreShown() {
-        screen.stopped("A.java:1: error\n".repeat(50) + "note: code is compiled as Java 17\n50 errors");
-        assertThat(text()).contains("note: code is compiled as Java 17", "... 50 errors");
+        screen.stopped("A.java:1: error\n".repeat(50) + "note: code is compiled with no further libraries\n50 errors");
+        assertThat(text()).contains("note: code is compiled with no further libraries", "... 50 errors");
     }
 
     @Test

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explorepage;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.explore.InvalidRunException;
 import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.explore.session.RunView;
@@ -20,6 +19,7 @@ import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /** The page of {@code ./lab explore} and {@code ./lab puzzle}. */
 public final class ExplorePage implements AutoCloseable {
@@ -99,26 +99,26 @@ public final class ExplorePage implements AutoCloseable {
 
     private Reply perform(JsonNode request) {
         RunSession.Revision revision = new RunSession.Revision(
-                request.path("run").asText(), request.path("version").asLong(-1));
+                request.path("run").asString(""), request.path("version").asLong(-1));
         if (!revision.equals(session.revision())) {
             return new Reply(false, Text.format("explore.stale"), state(), /* isStale= */ true, null);
         }
-        return switch (request.path("action").asText()) {
+        return switch (request.path("action").asString("")) {
             case "add" ->
                 changed(session.add(
                         request.path("after").asInt(Integer.MAX_VALUE),
-                        request.path("line").asText()));
-            case "go-to" -> changed(session.goTo(request.path("count").asInt()));
-            case "compare" -> changed(session.compare(request.path("both").asBoolean()));
-            case "open" -> open(request.path("puzzle").asText());
-            case "fork" -> changed(session.forkAt(request.path("event").asLong()));
+                        request.path("line").asString("")));
+            case "go-to" -> changed(session.goTo(request.path("count").asInt(0)));
+            case "compare" -> changed(session.compare(request.path("both").asBoolean(false)));
+            case "open" -> open(request.path("puzzle").asString(""));
+            case "fork" -> changed(session.forkAt(request.path("event").asLong(0)));
             case "code" ->
                 new Reply(
                         true,
                         "",
                         null,
                         /* isStale= */ false,
-                        session.code(request.path("event").asLong()).timeline());
+                        session.code(request.path("event").asLong(0)).timeline());
             case "save" -> save();
             default -> refusal(Text.of("pageserver.no-action"));
         };

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.puzzle;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /** The puzzles of a repository: the tables of all TOML files in {@link #FOLDER}. */
 public final class Puzzles {
@@ -125,7 +125,7 @@ public final class Puzzles {
 
     private Puzzle parse(String name, JsonNode table, Path folder) {
         Stream.of(table, table.path("zh"))
-                .forEach(each -> each.fieldNames().forEachRemaining(key -> {
+                .forEach(each -> each.propertyNames().forEach(key -> {
                     if (!oneOf(key, KEYS).equals(key)) {
                         throw new InvalidRunException(0, Text.of("explore.missing-key", oneOf(key, KEYS)));
                     }
@@ -135,8 +135,8 @@ public final class Puzzles {
         RunFile setup = table.has("setup")
                 ? new RunFile(required(table, "setup"))
                 : RunFile.of(SystemKind.of(step.lab(), step.name()).orElse(SystemKind.RAFT));
-        int level = LEVELS.indexOf(oneOf(table.path("level").asText("medium"), LEVELS)) + 1;
-        String points = table.path("points").asText(Integer.toString(level));
+        int level = LEVELS.indexOf(oneOf(table.path("level").asString("medium"), LEVELS)) + 1;
+        String points = table.path("points").asString(Integer.toString(level));
         if (!points.matches("\\d{1,6}")) {
             throw new InvalidRunException(0, Text.of("explore.invalid-points"));
         }
@@ -145,7 +145,9 @@ public final class Puzzles {
                 .dropWhile(lab -> !lab.equals(setup.system().lab().name()))
                 .toList();
         Puzzle.Scoring scoring = scoring(
-                name, labs.get(0), Optional.ofNullable(table.get("graded-with")).map(lab -> oneOf(lab.asText(), labs)));
+                name,
+                labs.get(0),
+                Optional.ofNullable(table.get("graded-with")).map(lab -> oneOf(lab.asString(""), labs)));
         return new Puzzle(
                 name,
                 oneOf(rule, step.rules()),
@@ -221,8 +223,8 @@ public final class Puzzles {
 
     /** A single text counts as a list. */
     private static List<String> texts(JsonNode list) {
-        return (list.isTextual() ? Stream.of(list) : Streams.stream(list))
-                .map(JsonNode::asText)
+        return (list.isString() ? Stream.of(list) : Streams.stream(list))
+                .map(text -> text.asString(""))
                 .toList();
     }
 
@@ -231,10 +233,10 @@ public final class Puzzles {
     }
 
     private static String required(JsonNode table, String key) {
-        if (table.path(key).asText().isBlank()) {
+        if (table.path(key).asString("").isBlank()) {
             throw new InvalidRunException(0, Text.of("explore.missing-key", key));
         }
-        return table.get(key).asText().strip();
+        return table.get(key).asString("").strip();
     }
 
     /** The puzzles of the labs that the repository has, by lab, and then from easy to hard. */

@@ -157,7 +157,7 @@ class ExplorePageSafetyTest {
 
             assertThat(session.revision()).isEqualTo(revision);
             assertThat(tab.text("#notice")).contains("your action was not performed");
-            assertThat(tab.evaluate("puzzle.value").asText()).isEqualTo("late-vote");
+            assertThat(tab.evaluate("puzzle.value").asString()).isEqualTo("late-vote");
             assertThat(file()).doesNotExist();
 
             other.back();
@@ -182,7 +182,7 @@ class ExplorePageSafetyTest {
         assertThat(session.lastView().orElseThrow().actions()).hasSize(1);
 
         tab.press("Tab");
-        assertThat(tab.evaluate("document.activeElement.id").asText()).isEqualTo("puzzle");
+        assertThat(tab.evaluate("document.activeElement.id").asString()).isEqualTo("puzzle");
         tab.press("s");
         awaitReplies();
         assertThat(file()).doesNotExist();

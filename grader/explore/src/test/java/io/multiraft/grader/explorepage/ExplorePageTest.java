@@ -69,7 +69,7 @@ class ExplorePageTest {
         page.close();
         if (hasFont) {
             assertThat(browser.evaluate("[document.documentElement.scrollHeight, picture.style.overflow].join()")
-                            .asText())
+                            .asString())
                     .isEqualTo("720,clip");
         }
         assertThat(browser.consoleMessages()).isEmpty();
@@ -103,7 +103,7 @@ class ExplorePageTest {
 
     private static String code(String selector) throws IOException, InterruptedException {
         return browser.evaluate("document.querySelector('#code " + selector + "').innerText")
-                .asText();
+                .asString();
     }
 
     @Test
@@ -120,7 +120,7 @@ class ExplorePageTest {
 
         String row = browser.evaluate("""
                 [...diagram.querySelectorAll('.event')]
-                  .findLast((row) => row.textContent.includes('replies to g1-1')).dataset.event""").asText();
+                  .findLast((row) => row.textContent.includes('replies to g1-1')).dataset.event""").asString();
         browser.click("[data-event='" + row + "'] circle");
         browser.evaluate(IDLE);
         assertThat(code(".code-body")).contains("ShardKv.pull");
@@ -155,7 +155,7 @@ class ExplorePageTest {
         browser.evaluate(IDLE);
         return browser.evaluate(
                         "[...document.querySelectorAll('" + selector + "')].map((each) => each.textContent).join('|')")
-                .asText();
+                .asString();
     }
 
     @Test
@@ -243,7 +243,7 @@ class ExplorePageTest {
     }
 
     private static String typedText() throws IOException, InterruptedException {
-        return browser.evaluate("document.getElementById('line').value").asText();
+        return browser.evaluate("document.getElementById('line').value").asString();
     }
 
     @Test

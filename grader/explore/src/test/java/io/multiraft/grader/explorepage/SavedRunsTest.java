@@ -3,7 +3,6 @@ package io.multiraft.grader.explorepage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.RunFile;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Two commands on the same file, with two tabs each, get a random sequence of requests. */
 @Tag("ci")
@@ -143,7 +143,7 @@ class SavedRunsTest {
             assertThat(command.session.revision()).isEqualTo(revision);
             assertThat(files()).isEqualTo(files);
         } else if (action.get("action").equals("save")) {
-            assertThat(reply.at("/state/saved/content").asText()).isEqualTo("this-run");
+            assertThat(reply.at("/state/saved/content").asString()).isEqualTo("this-run");
         }
     }
 

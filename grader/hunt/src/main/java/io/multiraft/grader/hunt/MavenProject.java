@@ -31,8 +31,7 @@ final class MavenProject {
     /** Maven warns if the path of a dependency names the folder of the project directly. */
     private static final String MODULE = """
               <properties>
-                <maven.compiler.source>17</maven.compiler.source>
-                <maven.compiler.target>17</maven.compiler.target>
+                <maven.compiler.release>25</maven.compiler.release>
                 <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
                 <hunt>${project.basedir}/..</hunt>
               </properties>

@@ -3,7 +3,6 @@ package io.multiraft.grader.classroom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.multiraft.grader.classroom.table.GradeTable;
@@ -21,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /** What the students and the platform of a {@link RandomSemester} have got, and which changes the instructor has allowed since. */
 final class ReturnedSemester {

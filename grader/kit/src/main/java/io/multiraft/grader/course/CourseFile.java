@@ -101,7 +101,7 @@ public final class CourseFile {
 
     private Assignment assignment(TomlValue table, List<Assignment> earlier) {
         requireKeys(table, List.of("name", "steps", "puzzles", "bonus"));
-        String name = Normalizer.normalize(table.get("name").node().asText().strip(), Normalizer.Form.NFKC);
+        String name = Normalizer.normalize(table.get("name").string().strip(), Normalizer.Form.NFKC);
         if (!NAME.matcher(name).matches()) {
             throw table.get("name").mistake(Text.format("course.invalid-name"));
         } else if (RESERVED.matcher(name).matches()
@@ -137,9 +137,8 @@ public final class CourseFile {
         };
         List<String> parts = new ArrayList<>();
         for (TomlValue item : list.items()) {
-            String word = item.node().isTextual()
-                    ? item.node().asText().strip()
-                    : item.node().toString();
+            String word =
+                    item.node().isString() ? item.string().strip() : item.node().toString();
             List<String> ofLab = LabStep.namesOf(Course.requiredStepsOf(word));
             List<String> meant = known.stream()
                     .filter(name -> name.equalsIgnoreCase(word) || ofLab.contains(name))

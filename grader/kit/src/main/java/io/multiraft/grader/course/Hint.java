@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
@@ -11,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A hint in three levels, from a question to what should be checked. It is a table in a file of {@link Hints}. Its words
@@ -44,7 +44,7 @@ public record Hint(String id, JsonNode table) {
         if (Rule.findAll(rules).stream().allMatch(Rule::isGeneral)) {
             return this;
         }
-        ObjectNode narrowed = table.deepCopy();
+        ObjectNode narrowed = table.asObject().deepCopy();
         rules.forEach(narrowed.putArray("cites")::add);
         return new Hint(id, narrowed);
     }
@@ -64,7 +64,7 @@ public record Hint(String id, JsonNode table) {
     }
 
     boolean begins(LabStep step) {
-        return table.path("begins").asText().equals(step.name());
+        return table.path("begins").asString().equals(step.name());
     }
 
     boolean appliesTo(Finding finding, LabStep step, String test) {
@@ -74,7 +74,7 @@ public record Hint(String id, JsonNode table) {
                 && (rules().isEmpty() || (!finding.rules().isEmpty() && rules().containsAll(finding.rules())))
                 && table.path("arguments").properties().stream()
                         .allMatch(argument -> hasArgument(
-                                finding, argument.getKey(), argument.getValue().asText()))
+                                finding, argument.getKey(), argument.getValue().asString()))
                 && (where().isEmpty() || where().stream().anyMatch(List.of(test, step.name(), step.lab())::contains));
     }
 
@@ -120,7 +120,7 @@ public record Hint(String id, JsonNode table) {
 
     /** The methods of the skeleton that the hint concerns, for example {@code RaftNode.requestVote}. */
     List<String> methods() {
-        return table.path("method").isTextual() ? List.of(table.get("method").asText()) : strings("method");
+        return table.path("method").isString() ? List.of(table.get("method").asString()) : strings("method");
     }
 
     /** The first of the {@link #methods}, which is the main one. */
@@ -194,7 +194,7 @@ public record Hint(String id, JsonNode table) {
     }
 
     private Optional<String> string(String key) {
-        return Optional.ofNullable(table.get(key)).map(JsonNode::asText);
+        return Optional.ofNullable(table.get(key)).map(JsonNode::asString);
     }
 
     private List<String> strings(String key) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.common.io.Resources;
@@ -18,6 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.toml.TomlMapper;
 
 /**
  * A lab, as the resource {@code lab.toml} of its module describes it. The module also has the lab's graded tests, its
@@ -59,8 +59,8 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
 
     private static LabDescription of(JsonNode lab) {
         return new LabDescription(
-                lab.required("name").asText(),
-                lab.required("handout").asText(),
+                lab.required("name").asString(),
+                lab.required("handout").asString(),
                 strings(lab.required("layers")).map(Layer::valueOf).toList(),
                 lab.required("classSchedules").asLong(),
                 lab);
@@ -76,7 +76,7 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
                     table,
                     step,
                     step.has("buildsOn") ? strings(step.get("buildsOn")).toList() : previous));
-            previous = List.of(step.get("name").asText());
+            previous = List.of(step.get("name").asString());
         }
         return steps;
     }
@@ -87,21 +87,21 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
     }
 
     private static LabStep stepOf(JsonNode lab, JsonNode step, List<String> buildsOn) {
-        String name = step.required("name").asText();
+        String name = step.required("name").asString();
 
         return new LabStep(
                 name,
-                lab.get("name").asText(),
-                (step.has("handout") ? step : lab).get("handout").asText() + "#"
-                        + step.required("section").asText(),
+                lab.get("name").asString(),
+                (step.has("handout") ? step : lab).get("handout").asString() + "#"
+                        + step.required("section").asString(),
                 step.path("optional").asBoolean(),
                 buildsOn,
                 strings(step.path("needs")).toList(),
-                Optional.ofNullable(step.get("extendsLayer")).map(layer -> Layer.valueOf(layer.asText())));
+                Optional.ofNullable(step.get("extendsLayer")).map(layer -> Layer.valueOf(layer.asString())));
     }
 
     static Stream<String> strings(JsonNode array) {
-        return Streams.stream(array).map(JsonNode::asText);
+        return Streams.stream(array).map(JsonNode::asString);
     }
 
     /** The lab with this name, if there is one. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.load.SourceMethods.UnwrittenMethod;
 import io.multiraft.grader.load.Stubs;
 import io.multiraft.grader.text.Text;
@@ -12,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A small part of a step, which ends with a check that passes. A file such as {@code tasks-lab4.toml} lists the tasks of

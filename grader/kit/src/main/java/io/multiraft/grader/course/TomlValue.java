@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
@@ -18,6 +14,10 @@ import java.util.stream.Stream;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlTable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.dataformat.toml.TomlMapper;
 
 /**
  * A value in a TOML file that an instructor has written. It knows its place, so that a mistake is reported with its line.
@@ -36,15 +36,15 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
     private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"[^\"]*\"|'[^']*'|#.*");
     private static final Pattern DECIMAL_COMMA = Pattern.compile("[^#\"]*= *-?\\d+,\\d+.*");
 
-    /** Up to six digits. The parser turns {@code 30.0} into {@code 3E+1}. */
-    private static final Pattern WHOLE_NUMBER = Pattern.compile("\\d{1,6}(\\.0+)?|\\d(\\.\\d)?E\\+[1-5]");
+    /** Up to six digits. */
+    private static final Pattern WHOLE_NUMBER = Pattern.compile("\\d{1,6}(\\.0+)?");
 
     /** The whole {@code file}, which messages call {@code name}. */
     public static TomlValue read(Path file, String name) {
         String text = TextFile.read(file).replaceAll("\\p{Zs}", " ").replaceAll("\\p{Cf}", "");
         try {
             return new TomlValue(name, text, List.of(), new TomlMapper().readTree(text));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             int number =
                     e.getLocation() == null ? 1 : Math.max(1, e.getLocation().getLineNr());
             String line = text.lines().skip(number - 1L).findFirst().orElse("");
@@ -104,9 +104,14 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
         return items;
     }
 
+    /** This value as text; empty for a list, a table or a missing value. */
+    public String string() {
+        return node.asString("");
+    }
+
     /** This value as a whole number of at least {@code min}. */
     public int wholeNumber(int min) {
-        if (!WHOLE_NUMBER.matcher(node.asText().strip()).matches() || node.asDouble() < min) {
+        if (!WHOLE_NUMBER.matcher(string().strip()).matches() || node.asDouble() < min) {
             throw mistake(Text.format("course.toml-no-number", key(), min));
         }
         return (int) node.asDouble();

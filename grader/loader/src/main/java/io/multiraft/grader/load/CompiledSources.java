@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.probe.SourceCode;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The sources from which cached classes were compiled, so that a page shows the code that ran, whatever was edited
@@ -26,7 +26,7 @@ final class CompiledSources {
                 Json.parse(FileAccess.read(fileOf(classes)), JsonNode.class).properties()) {
             files.put(
                     file.getKey(),
-                    new SourceCode(file.getKey(), file.getValue().asText(), lab, classes.belongsToReference()));
+                    new SourceCode(file.getKey(), file.getValue().asString(), lab, classes.belongsToReference()));
         }
     }
 

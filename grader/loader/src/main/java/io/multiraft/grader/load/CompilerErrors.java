@@ -59,8 +59,8 @@ final class CompilerErrors {
                 .flatMap(error -> missingType(error).stream())
                 .findFirst()
                 .ifPresent(type -> lines.add(note(Text.of("load.missing-type", type))));
-        if (errors.stream().anyMatch(CompilerErrors::mayExceedLimits)) {
-            lines.add(note(Text.of("load.java-17-only")));
+        if (errors.stream().anyMatch(CompilerErrors::mayNeedLibrary)) {
+            lines.add(note(Text.of("load.no-libraries")));
         }
         lines.add(
                 errors.size() > 3
@@ -103,38 +103,8 @@ final class CompilerErrors {
                 .findFirst();
     }
 
-    /**
-     * Whether the code may be right for a newer Java or with a library. The compiler of JDK 17 knows neither, so it
-     * cannot tell them from a spelling mistake.
-     */
-    private static boolean mayExceedLimits(Diagnostic<?> error) {
-        String code = String.valueOf(error.getCode());
-        String message = error.getMessage(Locale.ROOT);
-        if (code.contains("cant.resolve") || code.contains("invalid.mref") || code.contains("cant.apply")) {
-            if (missingType(error).isPresent()) {
-                return hasWildcardImport(error); // otherwise, the import of such a class is an error of its own
-            }
-            return IN_JDK.matcher(message).find()
-                    || (code.contains("cant.resolve") && !message.contains("location:"))
-                    || code.contains("invalid.mref");
-        }
-        return code.contains("doesnt.exist")
-                || code.contains("feature.")
-                || code.contains("preview")
-                || code.contains("underscore")
-                || hasRecordPattern(error);
-    }
-
-    private static boolean hasWildcardImport(Diagnostic<?> error) {
-        return error.getSource() instanceof JavaFileObject file
-                && FileAccess.unchecked(() -> file.getCharContent(true).toString())
-                        .contains(".*;");
-    }
-
-    /** To the compiler of JDK 17, a record pattern or a guard is an ordinary syntax error. */
-    private static boolean hasRecordPattern(Diagnostic<?> error) {
-        return Pattern.compile("\\b(instanceof|case) +[A-Z][\\w.]*+\\(|\\bcase +[A-Z][\\w.]*+ +\\w++ +when\\b")
-                .matcher(error.toString())
-                .find();
+    /** Whether the code may be right with a library. */
+    private static boolean mayNeedLibrary(Diagnostic<?> error) {
+        return String.valueOf(error.getCode()).contains("doesnt.exist");
     }
 }

@@ -35,8 +35,8 @@ final class FieldUses {
     /** Methods that only read the collection or array on which they are called. */
     private static final Pattern READING_METHODS = Pattern.compile("get.*|contains.*|size|isEmpty|iterator|listIterator"
             + "|hasNext|next|stream|forEach|values|keySet|entrySet|equals|hashCode|toString|.*[iI]ndexOf|toArray|clone"
-            + "|first.*|last.*|floor.*|ceiling.*|higher.*|lower.*|(head|tail|sub)(Map|Set|List)|descending.*"
-            + "|navigableKeySet|length|cardinality|(next|previous)(Set|Clear)Bit|comparator");
+            + "|first.*|last.*|floor.*|ceiling.*|higher.*|lower.*|(head|tail|sub)(Map|Set|List)|descending.*|reversed"
+            + "|navigableKeySet|sequenced.*|length|cardinality|(next|previous)(Set|Clear)Bit|comparator");
 
     /** Methods of the libraries that only read the collections and arrays in their arguments. */
     private static final Pattern ARGUMENT_READERS = Pattern.compile("java/util/\\w+\\.(<init>|copyOf|of|containsAll"
@@ -319,9 +319,9 @@ final class FieldUses {
                     && ARGUMENT_READERS.matcher(call.owner + "." + call.name).matches();
         }
 
-        /** Whether a concatenation of strings, or a method reference, only reads the values that it uses. */
+        /** Whether a concatenation of strings, a switch or a method reference only reads the values that it uses. */
         private static boolean isReading(InvokeDynamicInsnNode lambda) {
-            return lambda.name.equals("makeConcatWithConstants")
+            return lambda.name.matches("makeConcatWithConstants|typeSwitch|enumSwitch")
                     || (lambda.bsmArgs.length > 1
                             && lambda.bsmArgs[1] instanceof Handle target
                             && target.getOwner().startsWith("java/util/")

@@ -44,7 +44,8 @@ public final class IdentityHashUses extends TreePathScanner<Void, Void> implemen
     private static final int MAX_DEPTH = 3;
     private static final Pattern TABLE = Pattern.compile("java\\.util\\..*(Set|Map|Hashtable|KeySetView|Collection)");
     private static final Set<String> HASH_TABLES = Set.of("HashSet", "HashMap", "Hashtable", "ConcurrentHashMap");
-    private static final Set<String> FACTORIES = Set.of("of", "ofEntries", "copyOf", "collect", "newKeySet");
+    private static final Set<String> FACTORIES =
+            Set.of("of", "ofEntries", "copyOf", "collect", "newKeySet", "newHashMap", "newHashSet");
     private static final Set<String> ITERATIONS = Set.of(
             "iterator",
             "forEach",

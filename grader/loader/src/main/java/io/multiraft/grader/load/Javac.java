@@ -48,7 +48,7 @@ final class Javac {
         try (StandardJavaFileManager files =
                 compiler.getStandardFileManager(diagnostics, Locale.ROOT, StandardCharsets.UTF_8)) {
             List<String> options =
-                    List.of("--release", "17", "-proc:none", "-parameters", "-g", "-Xlint:none", "-nowarn");
+                    List.of("--release", "25", "-proc:none", "-parameters", "-g", "-Xlint:none", "-nowarn");
             files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(target));
             files.setLocationFromPaths(StandardLocation.CLASS_PATH, classPath);
             StringWriter output = new StringWriter();

@@ -20,14 +20,17 @@ enum Restriction {
                     + "|java.util.(Splittable)?Random.new|java.util.random.RandomGenerator.(\\w+[.])?(of|getDefault)"
                     + "|java.math.BigInteger.probablePrime|java.util.random.RandomGeneratorFactory[.].*"
                     + "|java.util.concurrent.ThreadLocalRandom[.].*|java.security.SecureRandom[.](?!getProvider).*"),
-    IDENTITY(Text.of("load.identity-hash"), "java.lang.System.identityHashCode|java.lang.(Object|Enum|Class).hashCode"),
+    IDENTITY(
+            Text.of("load.identity-hash"),
+            "java.lang.System.identityHashCode|java.lang.(Object|Enum|Class).hashCode|java.util.Objects.toIdentityString"),
     STATIC_STATE(Text.of("load.static-state"), "java.lang.String.intern"),
     ENVIRONMENT(
             Text.of("load.environment"),
             "java.lang.System.(getenv|getProperty)|java.lang.(Boolean|Integer|Long).get(Boolean|Integer|Long)"
                     + "|java.lang.Runtime.(availableProcessors|freeMemory|maxMemory|totalMemory)"
                     + "|java.nio.ByteOrder.nativeOrder|java.nio.charset.Charset.(availableCharsets|defaultCharset)"
-                    + "|java.time.ZoneId.systemDefault|java.util.(Locale|TimeZone).getDefault"),
+                    + "|java.time.ZoneId.systemDefault|java.util.(Locale|TimeZone).getDefault"
+                    + "|java.util.Locale.availableLocales"),
     CALL_STACK(
             Text.of("load.call-stack"),
             "java.lang.(Throwable|Thread).(.*StackTraces?|dumpStack)|java.lang.Throwable.printStackTrace"
@@ -41,7 +44,7 @@ enum Restriction {
     THREADS(
             Text.of("load.threads"),
             "java.lang.(Inheritable)?Thread(Group|Local)?[.].*|java.util.Timer(Task)?[.].*|java.util.concurrent[.](?!atomic).*"
-                    + "|java.util.*[.]parallel.*"),
+                    + "|java.(util|math).*[.]parallel.*|java.util.stream.Gatherers.mapConcurrent"),
     GARBAGE_COLLECTOR(
             Text.of("load.garbage-collector"),
             "java.lang.ref[.].*|java.util.WeakHashMap[.].*|java.lang.Object.finalize|java.lang.*[.](gc|runFinalization)"),

@@ -49,9 +49,6 @@ final class StaticFieldScanner {
 
     private static final String INITIALISER = "<clinit>";
 
-    /** Name of the {@code invokedynamic} call that concatenates strings. The other such calls create functions. */
-    private static final String CONCATENATION = "makeConcatWithConstants";
-
     /** A class that extends another class of a library, such as a map, inherits state that can change. */
     private static final Set<String> STATELESS_SUPERCLASSES =
             Set.of("java/lang/Object", "java/lang/Record", "java/lang/Enum");
@@ -125,7 +122,7 @@ final class StaticFieldScanner {
         AbstractInsnNode value = assignment.map(AbstractInsnNode::getPrevious).orElse(null);
         if (value != null && value.getOpcode() == Opcodes.ACONST_NULL) {
             return Optional.empty();
-        } else if (value instanceof InvokeDynamicInsnNode lambda && !lambda.name.equals(CONCATENATION)) {
+        } else if (createsLambda(value)) {
             ownersOfFunctions.add(owner);
             return Optional.empty();
         } else if (value instanceof MethodInsnNode call && call.name.equals("<init>")) {
@@ -262,7 +259,7 @@ final class StaticFieldScanner {
 
     /** Why the function that {@code instruction} creates might change; empty if it creates none. */
     private Optional<Doubt> doubtAboutFunction(AbstractInsnNode instruction) {
-        if (instruction instanceof InvokeDynamicInsnNode lambda && !lambda.name.equals(CONCATENATION)) {
+        if (instruction instanceof InvokeDynamicInsnNode lambda && createsLambda(lambda)) {
             return first(Stream.of(Type.getArgumentTypes(lambda.desc)), this::doubtAboutCaptured);
         } else if (instruction.getOpcode() != Opcodes.NEW) {
             return Optional.empty();
@@ -270,6 +267,11 @@ final class StaticFieldScanner {
         return types.declaration(((TypeInsnNode) instruction).desc)
                 .filter(type -> types.isOwn(type.name) && !type.interfaces.isEmpty())
                 .flatMap(type -> doubtAboutFields(type, Text.of("load.static-field-of", type.name)));
+    }
+
+    private static boolean createsLambda(AbstractInsnNode instruction) {
+        return instruction instanceof InvokeDynamicInsnNode call
+                && call.bsm.getOwner().equals("java/lang/invoke/LambdaMetafactory");
     }
 
     private Optional<Doubt> doubtAboutCaptured(Type captured) {

@@ -29,7 +29,8 @@ final class ChangeProbes {
 
     /** Methods of {@code java.util} through whose result their object can be changed. */
     private static final Pattern VIEWING =
-            Pattern.compile("(sub|head|tail|descending)(List|Map|Set)|keySet|entrySet|values|\\w*[iI]terator");
+            Pattern.compile("(sub|head|tail|descending)(List|Map|Set)|keySet|entrySet|values"
+                    + "|reversed|sequenced\\w+|\\w*[iI]terator");
 
     /** The types of the values of the instructions from IASTORE to SASTORE. */
     private static final List<Type> ELEMENT_TYPES = List.of(

@@ -148,10 +148,9 @@ final class LineProbes {
         }
     }
 
-    /** The compiler adds this case to a switch that covers all constants of an enum. */
+    /** The compiler adds this case to a switch that covers all constants or subtypes. */
     private static boolean isImplicitDefault(AbstractInsnNode instruction) {
-        return instruction instanceof TypeInsnNode creation
-                && creation.desc.equals("java/lang/IncompatibleClassChangeError");
+        return instruction instanceof TypeInsnNode creation && creation.desc.equals("java/lang/MatchException");
     }
 
     /** The compiler turns {@code a < b} into a branch between two constants, which is no branch for a reader. */

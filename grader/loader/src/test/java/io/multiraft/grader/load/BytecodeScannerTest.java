@@ -102,6 +102,8 @@ class BytecodeScannerTest {
                     Object a() { return java.time.Clock.systemUTC(); }     | A.java:3 uses Clock.systemUTC: use context.nowMicros()
                     Object a() { return new java.text.SimpleDateFormat().get2DigitYearStart(); } | A.java:3 uses new SimpleDateFormat: use context.nowMicros()
                     int a(Object o) { return System.identityHashCode(o); } | A.java:3 uses System.identityHashCode: identity hash codes differ
+                    Object a() { return Objects.toIdentityString(this); }  | A.java:3 uses Objects.toIdentityString: identity hash codes differ
+                    static final List<A> L = new ArrayList<>(); void a() { L.reversed().removeLast(); } | A.java:3 can change the content of
                     Object a() { return System.getenv(); }                 | A.java:3 uses System.getenv: the result depends on the machine
                     """)
     void nondeterministicCodeIsReportedWithItsLine(String member, String finding) throws IOException {
@@ -150,6 +152,9 @@ class BytecodeScannerTest {
                     native void a();                                       | A.java declares the native method a: a node must not
                     protected void finalize() {}                           | A.java declares the method finalize: the garbage collector
                     Object a() { return new java.lang.ref.WeakReference<>(this); } | A.java:3 uses new WeakReference: the garbage collector runs
+                    Object a(java.math.BigInteger n) { return n.parallelMultiply(n); } | A.java:3 uses BigInteger.parallelMultiply
+                    Object a() { return java.util.stream.Gatherers.mapConcurrent(2, x -> x); } | A.java:3 uses Gatherers.mapConcurrent
+                    Object a() { return IO.readln(); }                     | A.java:3 uses IO.readln
                     """)
     void forbiddenCodeIsReported(String member, String finding) throws IOException {
         BytecodeScanner.Findings findings = scan(member);
@@ -190,6 +195,36 @@ class BytecodeScannerTest {
                 .singleElement()
                 .asString()
                 .contains("nested too deeply");
+    }
+
+    @Test
+    void theFeaturesOfJava25AreAccepted() throws IOException {
+        BytecodeScanner.Findings findings = scan("""
+                sealed interface Role permits Leader, Follower, Observer {}
+                record Leader(long term) implements Role {}
+                record Follower(String leader) implements Role {}
+                enum Observer implements Role { SILENT, LOUD }
+                static final Role INITIAL = new Follower("n1");
+                static final List<String> NAMES = new ArrayList<>(List.of("a", "b"));
+                static final java.util.function.Supplier<String> FIRST = describe(INITIAL)::strip;
+                static String describe(Role role) {
+                    return switch (role) {
+                        case Leader(long term) when term > 1 -> "leader in " + term;
+                        case Leader _, Follower(String _) -> NAMES.reversed().getLast();
+                        case Observer.SILENT -> "silent";
+                        case Observer.LOUD -> "loud";
+                    };
+                }
+                final SequencedMap<Long, String> log = new LinkedHashMap<>();
+                final long limit;
+                A(long limit) { this.limit = Math.clamp(limit, 1, 9); super(); }
+                Object batches(SequencedCollection<String> entries) {
+                    IO.println(log.firstEntry() + entries.getFirst());
+                    return entries.stream().gather(java.util.stream.Gatherers.windowFixed(2)).toList();
+                }
+                """);
+        assertThat(findings.forbiddenUses()).isEmpty();
+        assertThat(findings.nondeterministicUses()).isEmpty();
     }
 
     @Test

@@ -34,31 +34,22 @@ class CompilerErrorsTest {
                 .singleElement()
                 .asString()
                 .contains("A.java", "save the file as UTF-8");
-        assertThat(errors).doesNotContain("Java 17").endsWith("1 error: the code does not compile");
+        assertThat(errors).doesNotContain("libraries").endsWith("1 error: the code does not compile");
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "class A { Object x = java.util.List.of(1).getFirst(); }",
-                "class A { long x = Math.clamp(1L, 2L, 3L); }",
-                "import java.util.*; class A { SequencedMap<A, A> x; }",
-                "import lombok.Data; @Data class A {}",
-                "import com.google.common.collect.Lists; class A {}",
-                "class A { int f(Object o) { return switch (o) { case String s -> 1; default -> 2; }; } }",
-                "record A(int x) { boolean f(Object o) { return o instanceof A(int y); } }",
-                "class A { java.util.function.IntConsumer c = _ -> {}; }"
-            })
-    void whatIsNewerThanJava17OrNeedsALibraryIsExplained(String source) {
-        assertThat(errorsOf(source, "UTF-8")).contains("Java 17", "no further libraries");
+            strings = {"import lombok.Data; @Data class A {}", "import com.google.common.collect.Lists; class A {}"})
+    void whatNeedsALibraryIsExplained(String source) {
+        assertThat(errorsOf(source, "UTF-8")).contains("no further libraries");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"class A { Object x = Duration.ZERO; }", "class A { Duration x; }"})
-    void aMissingImportIsNotBlamedOnJava17(String source) {
+    void aMissingImportIsNotBlamedOnALibrary(String source) {
         assertThat(errorsOf(source, "UTF-8"))
                 .contains("check the spelling of Duration, and that the file imports it")
-                .doesNotContain("Java 17");
+                .doesNotContain("libraries");
     }
 
     @Test

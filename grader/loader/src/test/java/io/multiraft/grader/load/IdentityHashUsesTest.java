@@ -23,9 +23,11 @@ class IdentityHashUsesTest {
                   Set<Seen> onlyAsked = new HashSet<>(); boolean known = onlyAsked.contains(null);
                   Object byValue = new HashMap<Id, A>().values(), byText = new HashSet<String>().stream();
                   Object ordered = new LinkedHashSet<A>().stream(), roles = EnumSet.of(Role.X).stream();
+                  Object sized() { Set<A> all = HashSet.newHashSet(3); return all.stream(); }
                 }
                 """);
         CompiledLayers classes = new CompiledLayers(Map.of(Layer.RAFT, new LayerCompiler(home).compile(tree)));
-        assertThat(IdentityHashUses.in(classes)).containsExactly("A.java:3", "A.java:4", "A.java:5", "A.java:6");
+        assertThat(IdentityHashUses.in(classes))
+                .containsExactly("A.java:3", "A.java:4", "A.java:5", "A.java:6", "A.java:10");
     }
 }

@@ -53,7 +53,7 @@ final class ChangedDeclarations {
 
     private static Stream<SimpleName> declaredInJava(String source) {
         ParserConfiguration configuration = new ParserConfiguration()
-                .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_17)
+                .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_25)
                 .setAttributeComments(false);
         return new JavaParser(configuration)
                 .parse(source).getResult().stream()

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.text.Argument;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks that the events in a report are about its failure. For each server, client, key and bucket that the finding
@@ -67,7 +67,7 @@ final class ListedEvents {
         for (int index = 0; index < timeline.path("events").size(); index++) {
             JsonNode event = timeline.path("events").get(index);
             for (JsonNode words : event.path("sentences")) {
-                sentences.add(new Sentence(words.asText(), event.has("lane"), marked.contains(index)));
+                sentences.add(new Sentence(words.asString(), event.has("lane"), marked.contains(index)));
             }
         }
     }
@@ -109,8 +109,8 @@ final class ListedEvents {
     /** Each step of the test is then about this node, even one that only lets time pass. */
     private boolean isOnlyNodeUnderTest(Subject subject) {
         return items(timeline, "lanes")
-                .filter(lane -> !lane.path("role").asText().equals("test"))
-                .map(lane -> lane.path("name").asText())
+                .filter(lane -> !lane.path("role").asString().equals("test"))
+                .map(lane -> lane.path("name").asString())
                 .toList()
                 .equals(List.of(subject.name()));
     }
@@ -118,6 +118,6 @@ final class ListedEvents {
     private boolean hasSentMessage(Subject subject) {
         return items(timeline, "messages")
                 .map(message -> timeline.path("lanes").path(message.path("from").asInt()))
-                .anyMatch(lane -> lane.path("name").asText().equals(subject.name()));
+                .anyMatch(lane -> lane.path("name").asString().equals(subject.name()));
     }
 }

@@ -102,11 +102,11 @@ public final class TaskStages {
     }
 
     private Stream<Member> membersOf(String file, String source) {
-        ParserConfiguration java17 = new ParserConfiguration()
-                .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_17)
+        ParserConfiguration configuration = new ParserConfiguration()
+                .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_25)
                 .setAttributeComments(false);
         List<String> lines = source.lines().toList();
-        return new JavaParser(java17)
+        return new JavaParser(configuration)
                 .parse(source).getResult().orElseThrow().getTypes().stream()
                         .flatMap(type -> membersOf(file, type, lines));
     }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.mutants;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.files.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** The content of the HTML page that shows a failed run. */
 public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages) {
@@ -49,7 +49,7 @@ public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages
     }
 
     Marks marks() {
-        if (timeline.at("/events/0/kind").asText().equals("direct")) {
+        if (timeline.at("/events/0/kind").asString().equals("direct")) {
             return Marks.VALUES;
         }
         boolean hasDiagram = timeline.path("events").size() > 1; // the last event is the end of the run
@@ -67,9 +67,9 @@ public record WrittenPage(JsonNode heading, JsonNode timeline, JsonNode messages
     }
 
     private static void addTexts(JsonNode data, List<String> texts) {
-        if (data.isTextual()) {
-            texts.add(data.asText());
-        } else if (data.path("kind").asText().equals("direct")) {
+        if (data.isString()) {
+            texts.add(data.asString());
+        } else if (data.path("kind").asString().equals("direct")) {
             return; // arguments and results are data
         } else if (data.isArray()) {
             data.forEach(item -> addTexts(item, texts));

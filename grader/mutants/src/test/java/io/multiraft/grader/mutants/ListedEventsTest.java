@@ -3,11 +3,11 @@ package io.multiraft.grader.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.text.Argument;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class ListedEventsTest {
     private static final String FIRST = "n2 pulls bucket 1.";

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.GivenCode;
 import io.multiraft.grader.code.Listing;
@@ -18,6 +17,7 @@ import io.multiraft.node.port.NodeEffect;
 import io.multiraft.node.port.NodeEvent;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Records the code and the fields of some consecutive events of a run by hand. */
 public final class LiveCode implements RunRecorder {

@@ -2,14 +2,8 @@
 package io.multiraft.grader.timeline;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.SizeLimit;
 import io.multiraft.grader.text.Catalogue;
 import io.multiraft.grader.text.Language;
@@ -25,12 +19,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.ObjectMapper;
 
 /** Writes an HTML page that shows a {@link Timeline}. The page loads no other files. */
 public final class TimelinePage {
     /** Escapes everything that is not ASCII, so that any text can be written, even an unpaired surrogate. */
-    private static final ObjectMapper JSON = JsonMapper.builder(
-                    new JsonFactoryBuilder().characterEscapes(new TagEscapes()).build())
+    private static final ObjectMapper JSON = Json.builder(
+                    JsonFactory.builder().characterEscapes(new TagEscapes()).build())
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .build();
 
@@ -144,12 +144,14 @@ public final class TimelinePage {
 
     private static boolean writeIfItFits(Timeline timeline, ByteArrayOutputStream json) {
         json.reset();
+        SizeLimit limit = new SizeLimit(MAX_DATA_BYTES);
         try {
-            JSON.writeValue(new SizeLimit(MAX_DATA_BYTES).apply(json), timeline);
-        } catch (SizeLimit.ExceededException e) {
-            return false;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            JSON.writeValue(limit.apply(json), timeline);
+        } catch (JacksonException e) {
+            if (limit.isExceeded()) {
+                return false;
+            }
+            throw e;
         }
         return true;
     }
@@ -214,11 +216,7 @@ public final class TimelinePage {
 
     /** JSON that can be embedded in an HTML page. */
     public static String embeddable(Object value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.writeValueAsString(value);
     }
 
     private static String escape(String text) {

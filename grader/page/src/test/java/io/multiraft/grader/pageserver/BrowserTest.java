@@ -81,12 +81,12 @@ class BrowserTest {
             browser.awaitTrue("document.hidden");
             second.click("a");
             second.back();
-            assertThat(second.evaluate("location.hash + log.textContent").asText())
+            assertThat(second.evaluate("location.hash + log.textContent").asString())
                     .isEqualTo("1");
             assertThat(browser.text("#log")).isEmpty();
             second.forward();
             second.reload();
-            assertThat(second.evaluate("location.hash + log.textContent").asText())
+            assertThat(second.evaluate("location.hash + log.textContent").asString())
                     .isEqualTo("#next");
         }
     }

@@ -74,7 +74,7 @@ class CodePanelTest {
 
     private static String of(String selector, String expression) throws IOException, InterruptedException {
         return browser.evaluate("document.querySelector(`" + selector + "`)." + expression)
-                .asText();
+                .asString();
     }
 
     @Test
@@ -84,7 +84,7 @@ class CodePanelTest {
         open(withFold);
         browser.click(COUNT);
 
-        assertThat(browser.evaluate("location.hash").asText()).isEqualTo("#event=1");
+        assertThat(browser.evaluate("location.hash").asString()).isEqualTo("#event=1");
         assertThat(of(".origin", "textContent")).contains("count += step();", "count: 7 → 8");
         assertThat(of("#code", "innerText")).doesNotContain("return 1;");
         browser.click(".code-fold:last-of-type > summary");

@@ -3,7 +3,6 @@ package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.timeline.Timeline.Event;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The lanes of groups, in a browser. */
 @Tag("ci")
@@ -84,7 +84,7 @@ class GroupLanesTest {
     private static List<String> textsOf(String selector) throws IOException, InterruptedException {
         return browser.evaluate("[...document.querySelectorAll('" + selector + "')].map(each => each.textContent)")
                 .valueStream()
-                .map(JsonNode::asText)
+                .map(JsonNode::asString)
                 .toList();
     }
 

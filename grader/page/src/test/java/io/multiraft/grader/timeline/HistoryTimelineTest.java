@@ -3,8 +3,6 @@ package io.multiraft.grader.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.multiraft.grader.check.history.ExplainedHistory;
 import io.multiraft.grader.check.history.History;
 import io.multiraft.grader.check.history.KvModel;
@@ -20,6 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class HistoryTimelineTest {
     private static final Pattern DATA = Pattern.compile("id=\"(heading-data|timeline)\">(.*?)</script>");
@@ -66,12 +66,12 @@ class HistoryTimelineTest {
         read(2, "x", "1");
         PageData page = writePage(1_000_000);
 
-        assertThat(page.heading().get("property").asText()).isEqualTo("Not linearizable");
+        assertThat(page.heading().get("property").asString()).isEqualTo("Not linearizable");
         assertThat(page.timeline().get("lanes")).hasSize(3);
         assertThat(page.timeline().get("keyEvents").toString())
                 .as("call and return of the second put and of the read")
                 .isEqualTo("[2,3,5,6]");
-        assertThat(page.timeline().at("/events/6/marks/0/text").asText())
+        assertThat(page.timeline().at("/events/6/marks/0/text").asString())
                 .isEqualTo("get(x) -> \"1\" ✗ but x can only have been \"2\" or \"2late\" at that point");
         assertThat(page.timeline().at("/operations/1/order").asInt()).isEqualTo(2);
         assertThat(page.timeline().at("/operations/2").has("to"))
@@ -84,9 +84,9 @@ class HistoryTimelineTest {
         for (int i = 0; i < 20; i++) {
             put(1, "x", "" + i);
         }
-        assertThat(writePage(1_000_000).heading().get("property").asText()).isEqualTo("Linearizable");
+        assertThat(writePage(1_000_000).heading().get("property").asString()).isEqualTo("Linearizable");
         JsonNode undecided = writePage(15).heading();
-        assertThat(undecided.get("property").asText()).isEqualTo("Undecided");
-        assertThat(undecided.get("facts").asText()).contains("the first 10 of 20 operations");
+        assertThat(undecided.get("property").asString()).isEqualTo("Undecided");
+        assertThat(undecided.get("facts").asString()).contains("the first 10 of 20 operations");
     }
 }

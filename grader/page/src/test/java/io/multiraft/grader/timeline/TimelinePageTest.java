@@ -113,7 +113,7 @@ class TimelinePageTest {
     }
 
     private static String selected() throws IOException, InterruptedException {
-        return browser.evaluate("location.hash").asText();
+        return browser.evaluate("location.hash").asString();
     }
 
     private static void assertNothingWasLoadedOrReported() {
@@ -131,10 +131,10 @@ class TimelinePageTest {
 
         assertThat(selected()).isEqualTo("#event=31");
         assertThat(browser.evaluate("document.getElementById('heading').textContent")
-                        .asText())
+                        .asString())
                 .contains("VOTE_ONCE", "n2 voted twice.", "hint");
         assertThat(browser.evaluate("document.getElementById('panel').textContent")
-                        .asText())
+                        .asString())
                 .contains("votes for n1", "command 15", "currentTerm");
         browser.press("c");
         assertThat(selected())
@@ -192,7 +192,7 @@ class TimelinePageTest {
     private static String textsOf(String selector) throws IOException, InterruptedException {
         return browser.evaluate(
                         "[...document.querySelectorAll('" + selector + "')].map(each => each.textContent).join('|')")
-                .asText();
+                .asString();
     }
 
     @Test
@@ -313,9 +313,9 @@ class TimelinePageTest {
 
         assertThat(browser.evaluate("document.querySelectorAll('img').length").asInt())
                 .isZero();
-        assertThat(browser.evaluate("document.title").asText()).isEqualTo("a test: VOTE_ONCE");
+        assertThat(browser.evaluate("document.title").asString()).isEqualTo("a test: VOTE_ONCE");
         assertThat(browser.evaluate("document.getElementById('panel').textContent")
-                        .asText())
+                        .asString())
                 .contains("<img src=x")
                 .doesNotContain("\u202e");
         assertNothingWasLoadedOrReported();

@@ -61,18 +61,13 @@ public final class Console {
     }
 
     /** Whether a person sees standard output while it is written. */
-    @SuppressWarnings("SystemConsoleNull") // Java 17 has no other way to tell
+    @SuppressWarnings("SystemConsoleNull") // from Java 25, there is again no console if the output is redirected
     public static boolean isTerminal() {
         if (IS_WINDOWS && Kernel32.LIBRARY.isPresent()) {
             return WindowsConsole.output().isPresent();
         }
         java.io.Console console = System.console();
-        try { // some versions of Java, from 22, have a console even if the output is redirected
-            return console != null
-                    && (boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     /** Whether escape codes may be written, if the output {@link #isTerminal is a terminal}. */

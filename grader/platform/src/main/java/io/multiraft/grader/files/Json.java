@@ -1,30 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.files;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.function.Supplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads and writes JSON, in the same way everywhere in the grader. */
 public final class Json {
-    private static final ObjectMapper LINE = new ObjectMapper();
-    private static final ObjectMapper PRETTY = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+    private static final JsonMapper MAPPER = builder(new JsonFactory()).build();
 
     private Json() {}
 
-    /** {@code value} as JSON in a single line. */
-    public static String toSingleLine(Object value) {
-        return FileAccess.unchecked(() -> LINE.writeValueAsString(value));
+    /**
+     * The settings of each mapper in the grader. Stored files and printed reports rely on these defaults of Jackson 2: keys
+     * are written in the order of their declaration, enums by their names, and an unknown key is an error.
+     */
+    public static JsonMapper.Builder builder(JsonFactory factory) {
+        return JsonMapper.builder(factory).configureForJackson2();
     }
 
+    /** {@code value} as JSON in a single line. */
+    public static String toSingleLine(Object value) {
+        return MAPPER.writeValueAsString(value);
+    }
+
+    /** Like {@link #read}, for a text. */
     public static <T> T parse(String text, Class<T> type) {
-        return FileAccess.unchecked(() -> LINE.readValue(text, type));
+        return reading(() -> MAPPER.readValue(text, type));
     }
 
     /** {@code value} as indented JSON. */
     public static String toIndentedText(Object value) {
-        return FileAccess.unchecked(() -> PRETTY.writeValueAsString(value));
+        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value);
     }
 
     /** Writes {@code value} as indented JSON. Creates the folder if it does not exist. */
@@ -43,6 +54,15 @@ public final class Json {
      * @throws UncheckedIOException if the file cannot be read or its content is not a {@code type} in JSON
      */
     public static <T> T read(Path file, Class<T> type) {
-        return FileAccess.unchecked(() -> LINE.readValue(FileAccess.readBytes(file), type));
+        return reading(() -> MAPPER.readValue(FileAccess.readBytes(file), type));
+    }
+
+    /** Lets damaged content fail like a file that cannot be read, because callers treat both alike. */
+    private static <T> T reading(Supplier<T> content) {
+        try {
+            return content.get();
+        } catch (JacksonException e) {
+            throw new UncheckedIOException(new IOException(e.getMessage(), e));
+        }
     }
 }

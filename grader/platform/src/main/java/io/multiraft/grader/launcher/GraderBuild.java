@@ -161,7 +161,7 @@ public final class GraderBuild {
 
     private static void build(Set<Source> sources, Set<Source> seen) throws IOException, InterruptedException {
         String maven = findMaven()
-                .orElseThrow(() -> new IOException("needs Maven 3.8.7 or newer to build the grader (found none):"
+                .orElseThrow(() -> new IOException("needs Maven 3.10 or newer to build the grader (found none):"
                         + " install it or put mvn on the PATH"));
         say(
                 seen.isEmpty()

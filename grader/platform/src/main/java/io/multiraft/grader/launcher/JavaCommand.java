@@ -13,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Composes the command lines with which the grader starts its own classes in other processes. */
 public final class JavaCommand {
-    private static final int FIRST_JAVA_THAT_WARNS_OF_NATIVE_CODE = 24;
-
     private static final String ARCHIVE_OPTION = "-XX:SharedArchiveFile=";
     private static final String HUGE_PAGES_OPTION = "-XX:+UseTransparentHugePages";
 
@@ -33,9 +31,7 @@ public final class JavaCommand {
                 .forEach(command::add);
         command.addAll(inheritedOptions());
         command.add("-D" + Language.PROPERTY + "=" + Language.current().code());
-        if (Runtime.version().feature() >= FIRST_JAVA_THAT_WARNS_OF_NATIVE_CODE) {
-            command.add("--enable-native-access=ALL-UNNAMED"); // the manifest of the jar says so only for java -jar
-        }
+        command.add("--enable-native-access=ALL-UNNAMED"); // the manifest of the jar says so only for java -jar
         command.addAll(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         return command;

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 
 /** The options of the JVM in which a command runs. */
 public final class JavaOptions {
-    private static final int FIRST_JAVA_THAT_WARNS_OF_UNSAFE = 24;
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
     /** A word that may have parts in quotes, as in {@code JAVA_TOOL_OPTIONS}. */
@@ -73,16 +72,14 @@ public final class JavaOptions {
 
     private JavaOptions() {}
 
-    /** The options with which each JVM of the labs behaves alike, whatever the system, its language and the JDK. */
+    /** The options with which each JVM of the labs behaves alike, whatever the system and its language. */
     public static List<String> portable() {
         List<String> options =
                 new ArrayList<>(List.of("-Dfile.encoding=UTF-8", "-Duser.language=en", "-Duser.country="));
         if (File.separatorChar == '\\') {
             options.add("-Dline.separator=\n");
         }
-        if (Runtime.version().feature() >= FIRST_JAVA_THAT_WARNS_OF_UNSAFE) {
-            options.add("--sun-misc-unsafe-memory-access=allow");
-        }
+        options.add("--sun-misc-unsafe-memory-access=allow"); // Netty, protobuf and LevelDB use Unsafe
         return options;
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.multiraft.grader.course.TestNames;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Converts the stored forms of the fault schedules in {@code .lab/failures}. */
 final class SavedSchedules {
@@ -15,7 +15,7 @@ final class SavedSchedules {
      */
     static void migrate(JsonNode file) {
         if (file instanceof ObjectNode root && root.hasNonNull("test")) {
-            root.put("test", TestNames.current(root.get("test").asText()));
+            root.put("test", TestNames.current(root.get("test").asString("")));
         }
         JsonNode schedule = file.path("schedule");
         schedule.path("faults").forEach(SavedSchedules::migrateFault);
@@ -32,7 +32,7 @@ final class SavedSchedules {
         ObjectNode effect = fault.deepCopy();
         effect.remove("atMicros");
         effect.remove("forMicros");
-        switch (effect.path("type").asText()) {
+        switch (effect.path("type").asString("")) {
             case "hold" -> effect.put("type", "delay").put("duplicates", false);
             case "duplicate" -> effect.put("type", "delay").put("duplicates", true);
             case "noise" -> effect.put("type", "unreliable-network");

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
@@ -9,6 +8,7 @@ import io.multiraft.grader.sim.Schedule;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A fault schedule that makes a test fail, as stored in {@code .lab/failures}.
@@ -29,7 +29,7 @@ public record StoredSchedule(int format, String test, Property property, String 
     public static StoredSchedule read(Path file) {
         try {
             JsonNode json = Json.parse(TextFile.read(file), JsonNode.class);
-            if (json.path("format").asInt() > FORMAT) {
+            if (json.path("format").asInt(0) > FORMAT) {
                 throw new IllegalArgumentException(Text.format("run.newer-schedule", file));
             } else if (!json.path("schedule").isObject()) {
                 throw new IllegalArgumentException(Text.format("run.schedule-missing", file));

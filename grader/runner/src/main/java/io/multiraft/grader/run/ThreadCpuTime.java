@@ -35,7 +35,7 @@ final class ThreadCpuTime {
 
     /** Adds the time since the last call. The shorter the intervals between calls, the tighter the cap. */
     void measure() {
-        long threadNow = THREADS.getThreadCpuTime(thread.getId());
+        long threadNow = THREADS.getThreadCpuTime(thread.threadId());
         long processNow = PROCESS.getProcessCpuTime();
         long collectorNow = 0;
         for (GarbageCollectorMXBean each : COLLECTORS) {

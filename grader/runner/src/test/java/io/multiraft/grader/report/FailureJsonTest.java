@@ -3,7 +3,6 @@ package io.multiraft.grader.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.files.Json;
@@ -11,6 +10,7 @@ import io.multiraft.grader.report.GradeReport.Failure;
 import io.multiraft.grader.text.Text;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class FailureJsonTest {
     private static Failure failure(boolean endedByEvent) {

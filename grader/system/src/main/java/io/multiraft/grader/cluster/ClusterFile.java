@@ -3,10 +3,6 @@ package io.multiraft.grader.cluster;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.common.collect.Maps;
 import io.multiraft.config.ConfigLayers;
 import io.multiraft.grader.files.TextFile;
@@ -15,7 +11,6 @@ import io.multiraft.host.server.GroupPosition;
 import io.multiraft.kv.KvLayers;
 import io.multiraft.node.Address;
 import io.multiraft.shard.ShardLayers;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The file {@code cluster.json}, in which {@code ./lab cluster up} saves the addresses of its servers. Clients read
@@ -94,14 +95,14 @@ public record ClusterFile(
                 throw new CannotRunException(Text.format("cluster.not-a-cluster-file", file));
             }
             return Optional.of(read);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
             throw new CannotRunException(Text.format("cluster.unreadable", file, reason), e);
         }
     }
 
     /** Uses the streaming parser, because Jackson's data binding would noticeably delay each client command. */
-    private static ClusterFile parse(Path file) throws IOException {
+    private static ClusterFile parse(Path file) {
         List<String> kv = null;
         List<String> config = null;
         SortedMap<Long, List<String>> groups = null;
@@ -109,9 +110,9 @@ public record ClusterFile(
         Map<String, String> added = Map.of();
         List<String> removed = List.of();
         Map<String, String> successors = Map.of();
-        try (JsonParser json = new JsonFactory().createParser(TextFile.read(file))) {
+        try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), TextFile.read(file))) {
             require(json, json.nextToken() == JsonToken.START_OBJECT);
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
+            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String field = json.currentName();
                 json.nextToken();
                 switch (field) {
@@ -122,28 +123,28 @@ public record ClusterFile(
                     case "added" -> added = parseTextsByName(json, SERVER_DIRECTORY_PATTERN);
                     case "removed" -> removed = parseTexts(json);
                     case "successors" -> successors = parseTextsByName(json, ".+");
-                    default -> throw new JsonParseException(json, Text.format("cluster.unknown-field", field));
+                    default -> throw new StreamReadException(json, Text.format("cluster.unknown-field", field));
                 }
             }
         }
         return new ClusterFile(kv, config, groups, buckets, added, removed, successors);
     }
 
-    private static Map<String, String> parseTextsByName(JsonParser json, String namePattern) throws IOException {
+    private static Map<String, String> parseTextsByName(JsonParser json, String namePattern) {
         require(json, json.currentToken() == JsonToken.START_OBJECT);
         Map<String, String> texts = new TreeMap<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             require(json, name.matches(namePattern) && json.nextToken() == JsonToken.VALUE_STRING);
-            texts.put(name, json.getText());
+            texts.put(name, json.getString());
         }
         return texts;
     }
 
-    private static SortedMap<Long, List<String>> parseGroups(JsonParser json) throws IOException {
+    private static SortedMap<Long, List<String>> parseGroups(JsonParser json) {
         require(json, json.currentToken() == JsonToken.START_OBJECT);
         SortedMap<Long, List<String>> groups = new TreeMap<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String gid = json.currentName();
             require(json, gid.matches("\\d{1,18}"));
             json.nextToken();
@@ -152,19 +153,19 @@ public record ClusterFile(
         return groups;
     }
 
-    private static List<String> parseTexts(JsonParser json) throws IOException {
+    private static List<String> parseTexts(JsonParser json) {
         require(json, json.currentToken() == JsonToken.START_ARRAY);
         List<String> texts = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
             require(json, json.currentToken() == JsonToken.VALUE_STRING);
-            texts.add(json.getText());
+            texts.add(json.getString());
         }
         return texts;
     }
 
-    private static void require(JsonParser json, boolean valid) throws JsonParseException {
+    private static void require(JsonParser json, boolean valid) {
         if (!valid) {
-            throw new JsonParseException(json, Text.format("cluster.no-cluster-in-file"));
+            throw new StreamReadException(json, Text.format("cluster.no-cluster-in-file"));
         }
     }
 

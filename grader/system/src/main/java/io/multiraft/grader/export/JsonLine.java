@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.export;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
@@ -14,7 +10,6 @@ import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
-import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.io.JsonStringEncoder;
+import tools.jackson.core.json.JsonFactory;
 
 /** A line of an export: {@code {"key":"…","value":"…"}}. Bytes that are not UTF-8 go into fields for Base64. */
 public final class JsonLine {
@@ -89,15 +90,15 @@ public final class JsonLine {
     /** The Put for a line. */
     static KvCommand parse(String line) throws InvalidLineException {
         Map<String, ByteString> fields = new HashMap<>();
-        try (JsonParser parser = JSON.createParser(line)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), line)) {
             boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
-            while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (isObject && parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 readField(parser, fields);
             }
             if (!isObject || parser.nextToken() != null) {
                 throw new InvalidLineException(Text.format("export.not-an-object"));
             }
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw new InvalidLineException(Text.format("export.not-an-object"));
         }
         return KvCommands.command(
@@ -106,8 +107,7 @@ public final class JsonLine {
                 required(fields, VALUE, KvLimits.DEFAULT.maxValueBytes()));
     }
 
-    private static void readField(JsonParser parser, Map<String, ByteString> fields)
-            throws IOException, InvalidLineException {
+    private static void readField(JsonParser parser, Map<String, ByteString> fields) throws InvalidLineException {
         String name = parser.currentName();
         if (!FIELDS.contains(name)) {
             throw new InvalidLineException(
@@ -116,7 +116,7 @@ public final class JsonLine {
             throw new InvalidLineException(Text.format("export.not-a-string", name));
         }
         String plainName = name.replace(BASE64, "");
-        if (fields.put(plainName, decode(name, parser.getText())) != null) {
+        if (fields.put(plainName, decode(name, parser.getString())) != null) {
             throw new InvalidLineException(Text.format("export.field-twice", plainName));
         }
     }

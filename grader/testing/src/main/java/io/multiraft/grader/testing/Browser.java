@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -18,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import tools.jackson.databind.JsonNode;
 
 /** A headless Chromium, and its first tab. */
 public final class Browser extends Tab {
@@ -93,7 +93,7 @@ public final class Browser extends Tab {
         JsonNode tab = DevTools.JSON.readTree(HttpClient.newHttpClient()
                 .send(request, HttpResponse.BodyHandlers.ofString())
                 .body());
-        return URI.create(tab.path("webSocketDebuggerUrl").asText());
+        return URI.create(tab.path("webSocketDebuggerUrl").asString());
     }
 
     @Override

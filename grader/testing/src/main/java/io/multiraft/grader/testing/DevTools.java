@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
@@ -16,6 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A connection to one tab of Chromium, over the DevTools protocol. */
 final class DevTools implements AutoCloseable {
@@ -78,15 +77,11 @@ final class DevTools implements AutoCloseable {
         }
 
         private void receive(String message) {
-            try {
-                JsonNode received = JSON.readTree(message);
-                if (received.has("id")) {
-                    pendingCalls.remove(received.path("id").asInt()).complete(received);
-                } else {
-                    listener.accept(received.path("method").asText(), received.path("params"));
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+            JsonNode received = JSON.readTree(message);
+            if (received.has("id")) {
+                pendingCalls.remove(received.path("id").asInt()).complete(received);
+            } else {
+                listener.accept(received.path("method").asString(), received.path("params"));
             }
         }
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -14,6 +12,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * A tab of a {@link Browser}, which a test uses as a person does: with keys and the mouse. Each method fails with an
@@ -59,16 +59,16 @@ public class Tab implements AutoCloseable {
         switch (name) {
             case "Runtime.exceptionThrown" -> report(event, true); // also for a rejected promise that nobody handles
             case "Runtime.consoleAPICalled" ->
-                report(event.path("args"), event.path("type").asText().matches("error|assert"));
+                report(event.path("args"), event.path("type").asString().matches("error|assert"));
             case "Log.entryAdded" ->
                 report(
                         event,
-                        event.at("/entry/level").asText().equals("error")
-                                && !event.at("/entry/source").asText().equals("network"));
+                        event.at("/entry/level").asString().equals("error")
+                                && !event.at("/entry/source").asString().equals("network"));
             case "Network.requestWillBeSent" ->
-                requestedUrls.add(event.at("/request/url").asText());
+                requestedUrls.add(event.at("/request/url").asString());
             case "Page.javascriptDialogOpening" -> {
-                dialogs.add(event.path("type").asText());
+                dialogs.add(event.path("type").asString());
                 var unused = devTools.send("Page.handleJavaScriptDialog", Map.of("accept", true));
             }
             default -> {
@@ -104,7 +104,7 @@ public class Tab implements AutoCloseable {
     /** Loads a page anew, and waits until its script has run. Returns how long this has taken, in milliseconds. */
     public final double open(URI page) throws IOException, InterruptedException {
         activate();
-        if (page.toString().startsWith(evaluate("location.href.split('#')[0]").asText())) {
+        if (page.toString().startsWith(evaluate("location.href.split('#')[0]").asString())) {
             call("Page.navigate", Map.of("url", "about:blank")); // a new fragment alone would not load the page
         }
         call("Page.navigate", Map.of("url", page.toString()));
@@ -127,7 +127,7 @@ public class Tab implements AutoCloseable {
     private String loaderId() throws IOException, InterruptedException {
         return call("Page.getFrameTree", Map.of())
                 .at("/frameTree/frame/loaderId")
-                .asText();
+                .asString();
     }
 
     /** Presses the browser's Back button. */
@@ -201,7 +201,7 @@ public class Tab implements AutoCloseable {
     public final void choose(String selector, String value) throws IOException, InterruptedException {
         int position = evaluate(
                         "[...%s.options].filter((each) => !each.disabled).findIndex((each) => each.value === %s)"
-                                .formatted(find(selector), new TextNode(value)))
+                                .formatted(find(selector), new StringNode(value)))
                 .asInt();
         if (position < 0) {
             throw new AssertionError(selector + " has no option " + value);
@@ -228,8 +228,8 @@ public class Tab implements AutoCloseable {
         activate();
         Polling polling = new Polling();
         JsonNode point = reach(selector);
-        for (; point.isTextual(); point = reach(selector)) {
-            polling.pause(selector + " " + point.asText());
+        for (; point.isString(); point = reach(selector)) {
+            polling.pause(selector + " " + point.asString());
         }
         JsonNode x = point.path("x");
         JsonNode y = point.path("y");
@@ -275,20 +275,21 @@ public class Tab implements AutoCloseable {
 
     /** The text of the first element that {@code selector} finds; empty if there is none. */
     public final String text(String selector) throws IOException, InterruptedException {
-        return evaluate(find(selector) + "?.textContent ?? ''").asText();
+        return evaluate(find(selector) + "?.textContent ?? ''").asString();
     }
 
     /** The text of each element that {@code selector} finds. */
     public final List<String> texts(String selector) throws IOException, InterruptedException {
         List<String> texts = new ArrayList<>();
-        evaluate("[...document.querySelectorAll(%s)].map((each) => each.textContent)".formatted(new TextNode(selector)))
-                .forEach(text -> texts.add(text.asText()));
+        evaluate("[...document.querySelectorAll(%s)].map((each) => each.textContent)"
+                        .formatted(new StringNode(selector)))
+                .forEach(text -> texts.add(text.asString()));
         return texts;
     }
 
     /** Whether a user can scroll to an element and click it. Scrolls there. */
     public final boolean isReachable(String selector) throws IOException, InterruptedException {
-        return !reach(selector).isTextual();
+        return !reach(selector).isString();
     }
 
     /** Whether all of an element lies inside the window, with nothing on top of its centre. Does not scroll. */
@@ -303,13 +304,13 @@ public class Tab implements AutoCloseable {
     }
 
     private static String find(String selector) {
-        return "document.querySelector(" + new TextNode(selector) + ")";
+        return "document.querySelector(" + new StringNode(selector) + ")";
     }
 
     /** Writes a picture of the window to a PNG file. */
     public final void screenshot(Path file) throws IOException, InterruptedException {
         activate();
-        String picture = call("Page.captureScreenshot", Map.of()).path("data").asText();
+        String picture = call("Page.captureScreenshot", Map.of()).path("data").asString();
         Files.write(file, Base64.getDecoder().decode(picture));
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.hunt.search;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.LabStep;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * How a hunt chooses among the rules that a finding names. A lab says so in the table {@code hunt} of its {@code
@@ -31,17 +31,17 @@ record RuleChoices(JsonNode table) {
         List<String> remaining = new ArrayList<>(rules);
         for (var excluded : table.path("excludedRules").properties()) {
             if (finding.facts().has(excluded.getKey())) {
-                excluded.getValue().forEach(rule -> remaining.remove(rule.asText()));
+                excluded.getValue().forEach(rule -> remaining.remove(rule.asString()));
             }
         }
         for (var pair : table.path("restoringRule").properties()) {
             if (remaining.contains(pair.getKey())) {
-                remaining.remove(pair.getValue().asText());
+                remaining.remove(pair.getValue().asString());
             }
         }
         for (var pair : table.path("stoppingRule").properties()) {
             String storing = pair.getKey();
-            String stopping = pair.getValue().asText();
+            String stopping = pair.getValue().asString();
             if (remaining.equals(List.of(storing, stopping)) && purpose != StepCode.Purpose.UNCLEAR) {
                 remaining.remove(purpose == StepCode.Purpose.STORES ? stopping : storing);
             }
@@ -51,6 +51,6 @@ record RuleChoices(JsonNode table) {
 
     /** The rule that takes the place of {@code rule} if the bug first shows after a restart. */
     String afterRestart(String rule) {
-        return table.path("restoringRule").path(rule).asText(rule);
+        return table.path("restoringRule").path(rule).asString(rule);
     }
 }

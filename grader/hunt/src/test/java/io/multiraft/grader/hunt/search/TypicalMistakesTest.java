@@ -24,7 +24,7 @@ class TypicalMistakesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', textBlock = """
+    @CsvSource(delimiter = '#', commentCharacter = '`', textBlock = """
             return a<b;                   # return a<=b;
             return a && b;                # return a || b; @ return a; @ return b;
             return term == other;         # return term >= other; @ return term <= other;

@@ -57,7 +57,7 @@ final class RulesFile {
                 "corrections");
         if (!root.get("time-zone").isMissing()) {
             timeZone = Optional.of(
-                    zone(root.get("time-zone"), root.get("time-zone").node().asText()));
+                    zone(root.get("time-zone"), root.get("time-zone").string()));
         }
         Map<String, Double> weights = byLab(root.get("weights"), this::amount);
         if (!weights.isEmpty() && weights.values().stream().allMatch(weight -> weight == 0)) {
@@ -83,10 +83,10 @@ final class RulesFile {
     }
 
     private boolean isBest(TomlValue value) {
-        if (!List.of("best", "last").contains(value.node().asText())) {
+        if (!List.of("best", "last").contains(value.string())) {
             throw value.mistake(value.key() + " must be \"best\" or \"last\"");
         }
-        return value.node().asText().equals("best");
+        return value.string().equals("best");
     }
 
     private Map<String, Double> daysByUpload(TomlValue value) {
@@ -126,21 +126,20 @@ final class RulesFile {
             }
             corrections.add(new Correction(
                     required(correction, hasStudent ? "student" : "submission", "\"ID\"")
-                            .node()
-                            .asText(),
+                            .string(),
                     lab(
                             correction.get(labKey),
-                            required(correction, labKey, "\"lab1\"").node().asText()),
+                            required(correction, labKey, "\"lab1\"").string()),
                     hasPercent ? 0 : number(correction.get("points")),
                     hasPercent ? amount(correction.get("percent")) : null,
-                    required(correction, "why", "\"the reason\"").node().asText(),
-                    correction.get("feedback").node().asText().strip()));
+                    required(correction, "why", "\"the reason\"").string(),
+                    correction.get("feedback").string().strip()));
         }
         return corrections;
     }
 
     private TomlValue required(TomlValue correction, String key, String example) {
-        if (correction.get(key).node().asText().isBlank()) {
+        if (correction.get(key).string().isBlank()) {
             throw correction.mistake(
                     "this correction has no " + key + "; add a line such as: " + key + " = " + example);
         }
@@ -148,10 +147,10 @@ final class RulesFile {
     }
 
     private String reason(TomlValue value) {
-        if (!value.node().isTextual() || value.node().asText().isBlank()) {
+        if (!value.node().isString() || value.string().isBlank()) {
             throw value.mistake("give the reason in quotes, for example: " + value.key() + " = \"ill\"");
         }
-        return value.node().asText();
+        return value.string();
     }
 
     private Extension extension(TomlValue value) {
@@ -160,7 +159,7 @@ final class RulesFile {
 
     /** A date without a time means the end of the day, and a time without seconds the end of the minute. */
     private ZonedDateTime time(TomlValue value) {
-        Matcher time = TIME.matcher(value.node().asText().strip());
+        Matcher time = TIME.matcher(value.string().strip());
         if (!time.matches()) {
             throw value.mistake(value.key() + " must be a time such as \"2027-03-01 23:59 Asia/Shanghai\"");
         }
@@ -176,7 +175,7 @@ final class RulesFile {
                     .atTime(part.applyAsInt(2, 23), part.applyAsInt(3, 59), part.applyAsInt(4, 59))
                     .atZone(zone);
         } catch (DateTimeException e) {
-            throw value.mistake("there is no such date or time: " + value.node().asText());
+            throw value.mistake("there is no such date or time: " + value.string());
         }
     }
 
@@ -192,7 +191,7 @@ final class RulesFile {
     private double number(TomlValue value) {
         String number = value.node().isNumber()
                 ? Double.toString(value.node().asDouble())
-                : value.node().asText().strip();
+                : value.string().strip();
         if (!number.matches("[+-]?\\d+(\\.\\d+)?(E-?\\d)?")) {
             throw value.mistake(value.key() + " must be a number, such as 2 or 1.5");
         }

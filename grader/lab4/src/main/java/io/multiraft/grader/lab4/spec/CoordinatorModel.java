@@ -136,8 +136,8 @@ final class CoordinatorModel {
 
     void onRequest(Exchange exchange) {
         TxnRequest request = exchange.request;
-        usesOtherProtocol |=
-                request.getType() == TxnRequest.Type.OTHER || !request.getExtra().isEmpty();
+        usesOtherProtocol |= request.getType() == TxnRequest.Type.OTHER
+                || !request.getExtra().isEmpty();
         if (request.getType() == TxnRequest.Type.RUN || request.getType() == TxnRequest.Type.PREPARE) {
             attempts.put(exchange.sender, idOf(request));
             clients.put(idOf(request), exchange.sender);

@@ -57,7 +57,7 @@ public final class Mutations {
 
     static List<Mutation> of(ReferenceFile file) {
         ParseResult<CompilationUnit> parsed = new JavaParser(new ParserConfiguration()
-                        .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_17)
+                        .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_25)
                         .setAttributeComments(false))
                 .parse(file.source());
         if (!parsed.isSuccessful()) {
