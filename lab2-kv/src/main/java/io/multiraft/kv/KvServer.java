@@ -52,22 +52,23 @@ public final class KvServer implements Node {
 
     /** Converts {@code outcome} to the reply that is sent to the client. */
     public static KvReply toReply(Outcome outcome) {
-        if (outcome instanceof Outcome.Replied replied) {
-            return decode(replied.reply());
-        } else if (outcome instanceof Outcome.NotLeader notLeader) {
-            return KvReply.newBuilder()
-                    .setError(ErrorCode.NOT_LEADER)
-                    .setLeaderHint(notLeader.leaderHint().map(Address::text).orElse(""))
-                    .build();
-        } else if (outcome instanceof Outcome.TooLarge tooLarge) {
-            return KvReply.newBuilder()
-                    .setError(ErrorCode.TOO_LARGE)
-                    .setLimitBytes(tooLarge.limitBytes())
-                    .build();
-        } else if (outcome instanceof Outcome.Superseded) {
-            return KvReply.newBuilder().setError(ErrorCode.SUPERSEDED).build();
-        }
-        return KvReply.newBuilder().setError(ErrorCode.TIMEOUT).build();
+        return switch (outcome) {
+            case Outcome.Replied replied -> decode(replied.reply());
+            case Outcome.NotLeader notLeader ->
+                KvReply.newBuilder()
+                        .setError(ErrorCode.NOT_LEADER)
+                        .setLeaderHint(notLeader.leaderHint().map(Address::text).orElse(""))
+                        .build();
+            case Outcome.TooLarge tooLarge ->
+                KvReply.newBuilder()
+                        .setError(ErrorCode.TOO_LARGE)
+                        .setLimitBytes(tooLarge.limitBytes())
+                        .build();
+            case Outcome.Superseded _ ->
+                KvReply.newBuilder().setError(ErrorCode.SUPERSEDED).build();
+            case null, default ->
+                KvReply.newBuilder().setError(ErrorCode.TIMEOUT).build();
+        };
     }
 
     private static KvReply decode(ByteString reply) {

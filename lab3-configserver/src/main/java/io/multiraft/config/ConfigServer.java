@@ -60,22 +60,23 @@ public final class ConfigServer implements Node {
 
     /** Converts {@code outcome} to the reply that is sent to the client. */
     public static ConfigReply toReply(Outcome outcome) {
-        if (outcome instanceof Outcome.Replied replied) {
-            return decode(replied.reply());
-        } else if (outcome instanceof Outcome.NotLeader notLeader) {
-            return ConfigReply.newBuilder()
-                    .setError(ErrorCode.NOT_LEADER)
-                    .setLeaderHint(notLeader.leaderHint().map(Address::text).orElse(""))
-                    .build();
-        } else if (outcome instanceof Outcome.TooLarge tooLarge) {
-            return ConfigReply.newBuilder()
-                    .setError(ErrorCode.TOO_LARGE)
-                    .setLimitBytes(tooLarge.limitBytes())
-                    .build();
-        } else if (outcome instanceof Outcome.Superseded) {
-            return ConfigReply.newBuilder().setError(ErrorCode.SUPERSEDED).build();
-        }
-        return ConfigReply.newBuilder().setError(ErrorCode.TIMEOUT).build();
+        return switch (outcome) {
+            case Outcome.Replied replied -> decode(replied.reply());
+            case Outcome.NotLeader notLeader ->
+                ConfigReply.newBuilder()
+                        .setError(ErrorCode.NOT_LEADER)
+                        .setLeaderHint(notLeader.leaderHint().map(Address::text).orElse(""))
+                        .build();
+            case Outcome.TooLarge tooLarge ->
+                ConfigReply.newBuilder()
+                        .setError(ErrorCode.TOO_LARGE)
+                        .setLimitBytes(tooLarge.limitBytes())
+                        .build();
+            case Outcome.Superseded _ ->
+                ConfigReply.newBuilder().setError(ErrorCode.SUPERSEDED).build();
+            case null, default ->
+                ConfigReply.newBuilder().setError(ErrorCode.TIMEOUT).build();
+        };
     }
 
     private static ConfigReply decode(ByteString reply) {

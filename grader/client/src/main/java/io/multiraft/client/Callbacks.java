@@ -99,7 +99,7 @@ final class Callbacks {
         ResultFuture<T> future = new ResultFuture<>();
         // A result that is already there need not take room in a full queue: its future has no callbacks yet.
         Consumer<Delivery<T>> receiver = converted.isDone() && isFull() ? Delivery::run : this::add;
-        CompletableFuture<?> unused = converted.whenComplete((value, failure) -> {
+        CompletableFuture<?> _ = converted.whenComplete((value, failure) -> {
             if (failure == null) {
                 long bytes = Call.OVERHEAD_BYTES + size.applyAsLong(source.join());
                 receiver.accept(new Delivery<>(future, value, null, bytes));

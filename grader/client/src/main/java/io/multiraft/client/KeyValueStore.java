@@ -315,21 +315,22 @@ public final class KeyValueStore implements AutoCloseable {
     }
 
     private static TxnResult requireExecuted(Transaction transaction, TxnResult result) {
-        if (result instanceof TxnResult.TooLarge tooLarge) {
-            throw new CommandFailedException(
-                    "a key, a resulting value, the transaction or what it reads or writes is too large: the limit is "
-                            + tooLarge.limitBytes() + " bytes");
-        } else if (result instanceof TxnResult.TooManyOperations tooMany) {
-            throw new CommandFailedException(
-                    "the transaction has too many operations: the limit is " + tooMany.limit());
-        } else if (result instanceof TxnResult.Unsupported unsupported) {
-            throw new CommandFailedException(unsupported.reason() + "; " + adviceFor(unsupported.reason()));
-        } else if (result instanceof TxnResult.Aborted aborted) {
-            throw new CommandFailedException("the transaction was aborted: " + aborted.reason());
-        } else if (result instanceof TxnResult.Unknown unknown) {
-            throw StoreException.afterSending(transaction.isReadOnly(), "no result: " + unknown.reason(), null);
-        }
-        return result;
+        return switch (result) {
+            case TxnResult.TooLarge tooLarge ->
+                throw new CommandFailedException(
+                        "a key, a resulting value, the transaction or what it reads or writes is too large: the limit is "
+                                + tooLarge.limitBytes() + " bytes");
+            case TxnResult.TooManyOperations tooMany ->
+                throw new CommandFailedException(
+                        "the transaction has too many operations: the limit is " + tooMany.limit());
+            case TxnResult.Unsupported unsupported ->
+                throw new CommandFailedException(unsupported.reason() + "; " + adviceFor(unsupported.reason()));
+            case TxnResult.Aborted aborted ->
+                throw new CommandFailedException("the transaction was aborted: " + aborted.reason());
+            case TxnResult.Unknown unknown ->
+                throw StoreException.afterSending(transaction.isReadOnly(), "no result: " + unknown.reason(), null);
+            case null, default -> result;
+        };
     }
 
     private static String adviceFor(String reasonOfRefusal) {

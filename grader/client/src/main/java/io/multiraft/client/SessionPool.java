@@ -109,7 +109,7 @@ final class SessionPool {
                         .toList());
         long interval = ClusterWatch.INTERVAL.toNanos();
         timer.setRemoveOnCancelPolicy(true);
-        Future<?> unused = timer.scheduleWithFixedDelay(this::followCluster, interval, interval, TimeUnit.NANOSECONDS);
+        Future<?> _ = timer.scheduleWithFixedDelay(this::followCluster, interval, interval, TimeUnit.NANOSECONDS);
     }
 
     static ClientHost<Node> openHost(
@@ -211,7 +211,7 @@ final class SessionPool {
         if (!call.result.isDone()) {
             Future<?> expiry = timer.schedule(
                     () -> expire(call), nanosLeft(call) + limits.grace().toNanos(), TimeUnit.NANOSECONDS);
-            CompletableFuture<?> unused = call.result.whenComplete((result, failure) -> expiry.cancel(false));
+            CompletableFuture<?> _ = call.result.whenComplete((result, failure) -> expiry.cancel(false));
             queue.add(call);
             sendReadyCalls();
         }
@@ -265,7 +265,7 @@ final class SessionPool {
     private <R> void send(Call<R> call) {
         callsInProgress++;
         Optional<Session> idle = Optional.ofNullable(idleSessions.poll());
-        CompletableFuture<?> unused = host.<Runnable>call(0, (first, afterBatch) -> {
+        CompletableFuture<?> _ = host.<Runnable>call(0, (first, afterBatch) -> {
                     Session session = idle.orElseGet(this::startSession);
                     call.execution.accept(session, result -> afterBatch.accept(() -> finish(call, session, result)));
                 })

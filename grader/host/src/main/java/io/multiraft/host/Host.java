@@ -161,7 +161,7 @@ public final class Host implements AutoCloseable {
                 done.complete(null); // no effect if it has already failed
             }));
             config.peers().forEach(transport::connect);
-            Future<?> unused = eventLoop.schedule(
+            Future<?> _ = eventLoop.schedule(
                     () -> mayStart.complete(null),
                     config.limits().peerWaitTimeout().toNanos(),
                     TimeUnit.NANOSECONDS);
@@ -311,7 +311,7 @@ public final class Host implements AutoCloseable {
     private void runTracked(CompletableFuture<?> result, Runnable action) {
         long id = lastResultId.incrementAndGet();
         pendingResults.put(id, result);
-        CompletableFuture<?> unused = result.whenComplete((value, error) -> pendingResults.remove(id));
+        CompletableFuture<?> _ = result.whenComplete((value, error) -> pendingResults.remove(id));
         try {
             action.run();
         } catch (RejectedExecutionException e) {

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -252,20 +251,17 @@ final class NodeLoop {
     }
 
     private void carryOut(NodeEffect effect, long now) {
-        if (effect instanceof NodeEffect.SetTimer timer) {
-            // A timer without a delay fires in the current batch, so that it shares the batch's sync.
-            timers.set(timer.name(), timer.delayMicros() == 0 ? timerCutoffMicros : now + timer.delayMicros());
-        } else if (effect instanceof NodeEffect.CancelTimer timer) {
-            timers.cancel(timer.name());
-        } else if (effect instanceof NodeEffect.Traced traced) {
-            listener.traceEmitted(self.get(), now, traced.event());
-        } else if (effect instanceof NodeEffect.Call call) {
-            stageLatencies.startRoundTrip(call.callId());
-            output.add(call);
-        } else {
-            // The buffer ignores Write effects (NodeRuntime has already applied them)
-            // and Report effects (only the grader needs them).
-            output.add(effect);
+        switch (effect) {
+            case NodeEffect.SetTimer timer ->
+                // A timer without a delay fires in the current batch, so that it shares the batch's sync.
+                timers.set(timer.name(), timer.delayMicros() == 0 ? timerCutoffMicros : now + timer.delayMicros());
+            case NodeEffect.CancelTimer timer -> timers.cancel(timer.name());
+            case NodeEffect.Traced traced -> listener.traceEmitted(self.get(), now, traced.event());
+            case NodeEffect.Call call -> {
+                stageLatencies.startRoundTrip(call.callId());
+                output.add(call);
+            }
+            default -> output.add(effect);
         }
     }
 
@@ -361,7 +357,7 @@ final class NodeLoop {
     }
 
     private void schedule(Runnable task, long delayMicros) {
-        Future<?> unused = eventLoop.schedule(failNodeOnError(task), delayMicros, TimeUnit.MICROSECONDS);
+        var _ = eventLoop.schedule(failNodeOnError(task), delayMicros, TimeUnit.MICROSECONDS);
     }
 
     /** Wraps {@code task} so that an exception stops the node, because it may leave the loop inconsistent. */

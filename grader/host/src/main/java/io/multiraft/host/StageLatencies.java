@@ -49,7 +49,7 @@ public final class StageLatencies {
     void stop(Stage stage, long startNanos) {
         if (startNanos != NOT_MEASURED && enabled) {
             histograms
-                    .computeIfAbsent(stage, unused -> new LatencyHistogram())
+                    .computeIfAbsent(stage, _ -> new LatencyHistogram())
                     .record((System.nanoTime() - startNanos) / 1_000);
         }
     }

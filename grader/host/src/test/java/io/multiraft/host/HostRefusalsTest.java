@@ -25,7 +25,6 @@ import io.multiraft.storage.Keys;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /** A bad message fails alone, but a bug of the node still stops it. */
@@ -72,8 +71,7 @@ class HostRefusalsTest extends HostTestBase {
                             "cannot parse a LogEntry", new InvalidProtocolBufferException("cut"));
                 }));
 
-        Future<?> unused =
-                RaftServiceGrpc.newFutureStub(channelTo(host)).requestVote(RequestVoteRequest.getDefaultInstance());
+        var _ = RaftServiceGrpc.newFutureStub(channelTo(host)).requestVote(RequestVoteRequest.getDefaultInstance());
 
         assertThat(failure.join())
                 .contains("RequestVote")

@@ -57,7 +57,7 @@ final class CourseUpdateCommand extends Subcommand {
         } else if (ofCourse.containsAll(present) && hasWholeCourse(repository, present)) {
             labs = ofCourse;
         } else {
-            labs = CourseNewCommand.labs(home, present.get(present.size() - 1).substring("lab".length()));
+            labs = CourseNewCommand.labs(home, present.getLast().substring("lab".length()));
         }
         if (!labs.containsAll(present)) {
             throw new IllegalArgumentException(

@@ -291,7 +291,7 @@ public final class Lab implements Callable<Integer> {
      */
     private static Text missingSubcommand(CommandSpec command) {
         List<String> names = new ArrayList<>(command.subcommands().keySet());
-        String last = names.remove(names.size() - 1);
+        String last = names.removeLast();
         String example =
                 withHelpTexts(command).usageMessage().headerHeading().replaceFirst("(?s).*?(\\./lab.*?)%n.*", "$1");
         return Text.of("cli.missing-subcommand", Text.join("text.join.or", List.of(Text.list(names), last)), example);

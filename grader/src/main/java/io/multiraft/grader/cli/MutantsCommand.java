@@ -218,8 +218,7 @@ final class MutantsCommand extends Subcommand {
 
     private void print(MutantResult mutant) {
         String details = switch (mutant.status()) {
-            case KILLED ->
-                mutant.property() + " in " + mutant.tests().get(mutant.tests().size() - 1);
+            case KILLED -> mutant.property() + " in " + mutant.tests().getLast();
             case SURVIVED -> "expected " + OR.join(mutant.expected());
             case WRONG_PROPERTY ->
                 "expected " + OR.join(mutant.expected()) + ", but violated "

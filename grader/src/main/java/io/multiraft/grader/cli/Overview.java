@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.course.Assignment;
 import io.multiraft.grader.course.Course;
@@ -51,7 +50,7 @@ final class Overview {
                     .orElse(course.assignments().get(0));
             next = describe(current.get(), progress);
         } else {
-            assignment = Iterables.getLast(course.assignments());
+            assignment = course.assignments().getLast();
             next = Text.of(course.goesLabByLab() ? "cli.all-steps-complete" : "cli.course-complete");
         }
         Text heading = course.goesLabByLab()

@@ -220,7 +220,7 @@ class ReplacedShardGroupTest {
                 (id, store, options) -> new ThrottledMember(new ShardKvFactory().create(id, store, options), chunks);
         ShardLayers layers =
                 new ShardLayers(new RaftNodeFactory(), new ReplicaFactory(), new StoreFactory(), throttled);
-        Future<?> unused = servers.start(layers.define(gid, position, configServers, OPTIONS), folder);
+        var _ = servers.start(layers.define(gid, position, configServers, OPTIONS), folder);
     }
 
     /** Refuses to send a chunk unless it gets a permit. */

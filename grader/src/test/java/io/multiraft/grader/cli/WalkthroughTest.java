@@ -95,7 +95,7 @@ class WalkthroughTest {
             if (block.group(1).equals("sh")) {
                 examples.add(new Example(block.group(2), ""));
             } else {
-                Example last = examples.remove(examples.size() - 1);
+                Example last = examples.removeLast();
                 examples.add(new Example(last.commands(), block.group(2)));
             }
         }

@@ -98,23 +98,20 @@ final class Garbling {
     }
 
     private Object extremeLike(Object value) {
-        if (value instanceof Long number) {
-            return pick(List.of(-1L, Long.MIN_VALUE, Long.MAX_VALUE, 1L << 32, number + 1, number + 1_000));
-        } else if (value instanceof Integer number) {
-            return pick(List.of(-1, Integer.MIN_VALUE, Integer.MAX_VALUE, number + 1, number + 1_000));
-        } else if (value instanceof Boolean flag) {
-            return !flag;
-        } else if (value instanceof String text) {
-            return pick(List.of("nobody", text + "x", "x".repeat(10_000)));
-        } else if (value instanceof ByteString bytes) {
-            ByteString ones = ByteString.fromHex("ff".repeat(Math.max(1, bytes.size())));
-            return pick(List.of(ones, bytes.substring(0, bytes.size() / 2), bytes.concat(ones)));
-        } else if (value instanceof EnumValueDescriptor constant) {
-            return pick(constant.getType().getValues());
-        }
-        return value instanceof Enum<?> constant
-                ? pick(List.of(constant.getDeclaringClass().getEnumConstants()))
-                : value;
+        return switch (value) {
+            case Long number ->
+                pick(List.of(-1L, Long.MIN_VALUE, Long.MAX_VALUE, 1L << 32, number + 1, number + 1_000));
+            case Integer number -> pick(List.of(-1, Integer.MIN_VALUE, Integer.MAX_VALUE, number + 1, number + 1_000));
+            case Boolean flag -> !flag;
+            case String text -> pick(List.of("nobody", text + "x", "x".repeat(10_000)));
+            case ByteString bytes -> {
+                ByteString ones = ByteString.fromHex("ff".repeat(Math.max(1, bytes.size())));
+                yield pick(List.of(ones, bytes.substring(0, bytes.size() / 2), bytes.concat(ones)));
+            }
+            case EnumValueDescriptor constant -> pick(constant.getType().getValues());
+            case Enum<?> constant -> pick(List.of(constant.getDeclaringClass().getEnumConstants()));
+            case null, default -> value;
+        };
     }
 
     private <T> T pick(List<T> choices) {

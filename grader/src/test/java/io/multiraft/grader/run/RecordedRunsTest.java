@@ -3,7 +3,6 @@ package io.multiraft.grader.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.code.CodeText;
@@ -199,7 +198,7 @@ class RecordedRunsTest {
         HintText text = HintText.forFailure(
                 home, home, hint, Optional.empty(), VOTE_TEST.name(), Text.EMPTY, failure.property());
 
-        assertThat(Iterables.getLast(text.levels())).doesNotContain("onBallot", "requestVote");
+        assertThat(text.levels().getLast()).doesNotContain("onBallot", "requestVote");
         assertThat(text.place()).isEmpty();
         CodeSummary summary =
                 CodeSummary.readBeside(home.resolve(failure.picture())).orElseThrow();

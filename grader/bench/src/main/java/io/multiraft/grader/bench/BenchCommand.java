@@ -354,6 +354,7 @@ public final class BenchCommand extends Subcommand {
         return numbers.stream().mapToLong(number -> number).average().orElse(0);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the program does not depend on the annotations of Error Prone
     private static void line(PrintWriter writer, String format, Object... values) {
         writer.println(String.format(Locale.ROOT, format, values));
     }

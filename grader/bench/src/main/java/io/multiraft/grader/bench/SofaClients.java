@@ -111,7 +111,7 @@ record SofaClients(BiFunction<byte[], byte[], CompletableFuture<?>> store) imple
     public void execute(int client, KvCommand command, Consumer<KvResult> onResult) {
         byte[] value =
                 command.getOperation() == Operation.PUT ? command.getValue().toByteArray() : null;
-        CompletableFuture<?> unused = store.apply(command.getKey().toByteArray(), value)
+        CompletableFuture<?> _ = store.apply(command.getKey().toByteArray(), value)
                 .whenComplete((reply, error) -> {
                     if (error == null) {
                         onResult.accept(new KvResult.Done());

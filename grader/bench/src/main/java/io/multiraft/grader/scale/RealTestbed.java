@@ -137,7 +137,7 @@ final class RealTestbed implements Testbed {
         return IntStream.range(0, count)
                 .<Client>mapToObj(index -> action -> {
                     // the call never has a result, so it fails whenever the code of a client throws
-                    CompletableFuture<?> unused = host.call(index, (client, onResult) -> action.accept(client))
+                    CompletableFuture<?> _ = host.call(index, (client, onResult) -> action.accept(client))
                             .exceptionally(clientFailure::complete);
                 })
                 .toList();

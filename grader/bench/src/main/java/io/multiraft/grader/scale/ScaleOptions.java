@@ -74,7 +74,7 @@ final class ScaleOptions {
      */
     Settings settings() {
         List<Integer> counts = groupCounts();
-        int mostGroups = counts.get(counts.size() - 1);
+        int mostGroups = counts.getLast();
         requireRange("--buckets", buckets, 1, MAX_BUCKETS);
         if (buckets < mostGroups) {
             throw new IllegalArgumentException(Text.format("scale.too-few-buckets", mostGroups));

@@ -3,7 +3,6 @@ package io.multiraft.grader.scale;
 
 import static io.multiraft.grader.scale.Chart.number;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.scale.Chart.Line;
 import io.multiraft.grader.scale.Chart.Point;
 import io.multiraft.grader.scale.Chart.Style;
@@ -92,12 +91,12 @@ record Sections(ScaleReport report) {
                 List.of(growthChart(Experiment.UNIFORM, Text.of("scale.uniform.chart"), lines)),
                 Text.sentences(
                         growth(runs),
-                        predicted == null ? limit(Iterables.getLast(runs)) : agreement(runs, predicted),
+                        predicted == null ? limit(runs.getLast()) : agreement(runs, predicted),
                         moreClients()));
     }
 
     private static Text growth(List<Run> runs) {
-        Run last = Iterables.getLast(runs);
+        Run last = runs.getLast();
         return runs.size() == 1
                 ? Text.EMPTY
                 : Text.of(
@@ -171,8 +170,8 @@ record Sections(ScaleReport report) {
         List<Line> lines = List.of(
                 line(Text.of("scale.line.spread"), Style.FIRST, shared.spread()),
                 line(Text.of("scale.line.crowded"), Style.SECOND, shared.crowded()));
-        Run spread = Iterables.getLast(shared.spread());
-        Run crowded = Iterables.getLast(shared.crowded());
+        Run spread = shared.spread().getLast();
+        Run crowded = shared.crowded().getLast();
         int machines = report.settings().machines();
         return new Section(
                 title(Experiment.SHARED),
@@ -314,7 +313,7 @@ record Sections(ScaleReport report) {
 
     private static Line proportional(List<Run> runs) {
         double perGroup = (double) runs.get(0).opsPerSecond() / runs.get(0).groups();
-        int last = Iterables.getLast(runs).groups();
+        int last = runs.getLast().groups();
         return new Line(
                 Text.of("scale.line.proportional"),
                 Style.GUIDE,

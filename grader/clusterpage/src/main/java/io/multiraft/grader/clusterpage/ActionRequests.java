@@ -69,7 +69,7 @@ final class ActionRequests {
                     (key, last) -> last == null
                             ? CompletableFuture.runAsync(work, THREADS)
                             : last.thenRunAsync(work, THREADS));
-            CompletableFuture<?> unused = end.thenRun(() -> lastCommands.remove(command.key(), end));
+            CompletableFuture<?> _ = end.thenRun(() -> lastCommands.remove(command.key(), end));
         } else {
             THREADS.execute(work);
         }

@@ -149,7 +149,7 @@ final class CheckedLoad {
 
         /** A step fails only if the code of a client has thrown, which stops all of them. */
         private <T> void continueAfter(CompletableFuture<T> step, CompletableFuture<Void> end, Consumer<T> next) {
-            CompletableFuture<?> unused = step.whenCompleteAsync(
+            CompletableFuture<?> _ = step.whenCompleteAsync(
                     (result, error) -> {
                         if (error == null) {
                             next.accept(result);

@@ -49,18 +49,18 @@ record KeyActions(
 
     private ActionResult describe(KvCommand command, KvResult result) {
         Text key = Quotation.of(command.getKey());
-        if (result instanceof KvResult.Done) {
-            return ActionResult.done(Text.of("clusterpage.stored", key, Quotation.of(command.getValue())));
-        } else if (result instanceof KvResult.Found found) {
-            return ActionResult.done(Text.of("clusterpage.found", key, Quotation.of(found.value())));
-        } else if (result instanceof KvResult.NoSuchKey) {
-            return ActionResult.done(Text.of("clusterpage.no-such-key", key));
-        } else if (result instanceof KvResult.TooLarge tooLarge) {
-            return ActionResult.failed(
-                    Text.of("cluster.too-large", tooLarge.limitBytes()).asSentence());
-        }
-        return withoutResult(
-                command, obstacles.ofCommand(bucketOf(command, cluster.layout()), ((KvResult.GaveUp) result).reason()));
+        return switch (result) {
+            case KvResult.Done _ ->
+                ActionResult.done(Text.of("clusterpage.stored", key, Quotation.of(command.getValue())));
+            case KvResult.Found found ->
+                ActionResult.done(Text.of("clusterpage.found", key, Quotation.of(found.value())));
+            case KvResult.NoSuchKey _ -> ActionResult.done(Text.of("clusterpage.no-such-key", key));
+            case KvResult.TooLarge tooLarge ->
+                ActionResult.failed(
+                        Text.of("cluster.too-large", tooLarge.limitBytes()).asSentence());
+            case KvResult.GaveUp gaveUp ->
+                withoutResult(command, obstacles.ofCommand(bucketOf(command, cluster.layout()), gaveUp.reason()));
+        };
     }
 
     private static ActionResult withoutResult(KvCommand command, Text reason) {

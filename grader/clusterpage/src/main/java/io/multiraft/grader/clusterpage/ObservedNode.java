@@ -221,7 +221,7 @@ final class ObservedNode implements Node {
             });
             OptionalLong index =
                     definition.status().get().lastIndex() == next ? OptionalLong.of(next) : OptionalLong.empty();
-            CompletableFuture<?> unused = replied.thenAccept(answer -> {
+            CompletableFuture<?> _ = replied.thenAccept(answer -> {
                 if (isExecuted(answer)) {
                     followed.setExecution(new FollowedCommand.Execution(identity(), definition.address(), index));
                 }

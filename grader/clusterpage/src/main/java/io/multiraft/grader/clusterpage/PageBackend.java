@@ -109,7 +109,7 @@ final class PageBackend {
     private synchronized void restartIdleTimer() {
         idle.complete(false);
         idle = new CompletableFuture<Boolean>().completeOnTimeout(true, IDLE_SECONDS, TimeUnit.SECONDS);
-        CompletableFuture<?> unused = idle.thenAccept(isIdle -> {
+        CompletableFuture<?> _ = idle.thenAccept(isIdle -> {
             if (isIdle) {
                 if (load.explainStop(Text.of("clusterpage.no-page-visible", IDLE_SECONDS))) {
                     Text reason =
@@ -138,20 +138,18 @@ final class PageBackend {
     }
 
     private ActionResult dispatch(Action action) {
-        if (action instanceof Action.Put put) {
-            ActionResult result = keyActions.put(put.key(), put.value());
-            watcher.keysHaveChanged();
-            return result;
-        } else if (action instanceof Action.Get get) {
-            return keyActions.get(get.key());
-        } else if (action instanceof Action.SetLoad setLoad) {
-            return setLoad(setLoad.running());
-        } else if (action instanceof Action.SetSpeed setSpeed) {
-            return setSpeed(setSpeed.slowdown());
-        } else if (action instanceof Action.OnServer onServer) {
-            return serverActions.perform(onServer);
-        }
-        return groupActions.perform((Action.OnGroups) action);
+        return switch (action) {
+            case Action.Put put -> {
+                ActionResult result = keyActions.put(put.key(), put.value());
+                watcher.keysHaveChanged();
+                yield result;
+            }
+            case Action.Get get -> keyActions.get(get.key());
+            case Action.SetLoad setLoad -> setLoad(setLoad.running());
+            case Action.SetSpeed setSpeed -> setSpeed(setSpeed.slowdown());
+            case Action.OnServer onServer -> serverActions.perform(onServer);
+            case Action.OnGroups onGroups -> groupActions.perform(onGroups);
+        };
     }
 
     private ActionResult setLoad(boolean running) {
@@ -164,7 +162,7 @@ final class PageBackend {
 
     /** Returns what the load has found, which the next one would otherwise replace on the page. */
     private Text stopLoad() {
-        CompletableFuture<?> unused = load.stop().thenRun(watcher::keysHaveChanged);
+        CompletableFuture<?> _ = load.stop().thenRun(watcher::keysHaveChanged);
         CheckedLoad.Counts counts = load.counts();
         return Text.of("clusterpage.load-result", counts.checked(), counts.lost());
     }

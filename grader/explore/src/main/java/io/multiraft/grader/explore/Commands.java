@@ -180,7 +180,7 @@ final class Commands {
         recorder.awaitResult(client, result -> {
             commands.set(commands.size() - 1, command + RunNames.result(result));
             check.ifPresent(each -> each.accept(result));
-            return commands.get(commands.size() - 1);
+            return commands.getLast();
         });
     }
 

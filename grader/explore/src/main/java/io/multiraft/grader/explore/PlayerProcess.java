@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
@@ -32,8 +31,7 @@ public final class PlayerProcess implements Player, AutoCloseable {
             return reply.get().position();
         }
         close();
-        int lastLine =
-                run.actions().isEmpty() ? 0 : Iterables.getLast(run.actions()).number();
+        int lastLine = run.actions().isEmpty() ? 0 : run.actions().getLast().number();
         Position.End end = reply.map(aborted -> aborted.position().end())
                 .orElse(new Position.End(
                         Position.Cause.FAILURE, lastLine, Property.CRASH, Text.of("explore.process-ended")));

@@ -3,7 +3,6 @@ package io.multiraft.grader.explore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.explore.Position.Cause;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunSession;
@@ -98,7 +97,7 @@ class ExplorationTest {
         Position position =
                 play(RunFile.of(SystemKind.find(system).orElseThrow()).text() + run);
 
-        assertThat(Iterables.getLast(position.steps()).words())
+        assertThat(position.steps().getLast().words())
                 .containsOnlyOnce(effect)
                 .noneMatch(line -> line.matches(".*(commitIndex|appends entry).*"));
     }
@@ -140,7 +139,7 @@ class ExplorationTest {
         Position position = play(
                 "system raft;snapshots;timeout n1;crash n3;settle;propose n1 a;propose n1 b;propose n1 c;settle;restart n3;run 100");
 
-        assertThat(Iterables.getLast(position.steps()).words()).anyMatch(effect -> effect.matches("n3: .*snapshot.*"));
+        assertThat(position.steps().getLast().words()).anyMatch(effect -> effect.matches("n3: .*snapshot.*"));
         assertThat(position.nodes().get(2).fields()).containsEntry("RaftNode.lastApplied", "3");
     }
 

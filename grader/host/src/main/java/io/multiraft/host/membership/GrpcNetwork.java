@@ -39,7 +39,7 @@ final class GrpcNetwork implements Network {
     public void greet(Greeting greeting, Consumer<Answer> onAnswer) {
         Duration sentAt = now();
         long repliesBefore = replies;
-        Future<?> unused = transport
+        Future<?> _ = transport
                 .callOnNewConnection(
                         new Address(greeting.getTo()), MembershipServiceGrpc.getGreetMethod(), greeting, timeout)
                 .<Answer>handle((reply, error) -> error == null ? new Replied(reply) : classify(error))
@@ -64,7 +64,7 @@ final class GrpcNetwork implements Network {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        Future<?> unused = loop.schedule(() -> callbacks.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> _ = loop.schedule(() -> callbacks.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

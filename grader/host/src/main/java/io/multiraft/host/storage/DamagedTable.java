@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ record DamagedTable(LevelDbFolder folder, Manifest.Table table) {
                     ranges.add(span(lastIntact, entries.get(0).getKey()));
                 }
                 isInGap = entries.isEmpty();
-                lastIntact = isInGap ? lastIntact : Iterables.getLast(entries).getKey();
+                lastIntact = isInGap ? lastIntact : entries.getLast().getKey();
             }
         }
         if (isInGap) {

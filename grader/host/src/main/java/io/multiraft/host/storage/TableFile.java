@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -178,7 +177,7 @@ final class TableFile implements Closeable {
                 throw new IOException(path + " was not written completely");
             }
             return new Manifest.Table(
-                    level, number, written.length(), encodeKey(entries.get(0)), encodeKey(Iterables.getLast(entries)));
+                    level, number, written.length(), encodeKey(entries.get(0)), encodeKey(entries.getLast()));
         }
     }
 

@@ -31,7 +31,7 @@ final class ConnectObserver extends ChannelOutboundHandlerAdapter {
     @Override
     public void connect(
             ChannelHandlerContext context, SocketAddress remote, SocketAddress local, ChannelPromise promise) {
-        ChannelFuture unused = context.connect(remote, local, promise).addListener(attempt -> {
+        ChannelFuture _ = context.connect(remote, local, promise).addListener(attempt -> {
             // a closed socket means that this side has given up
             if (!attempt.isSuccess() && !(attempt.cause() instanceof ClosedChannelException)) {
                 onFailure.accept(attempt.cause());

@@ -78,7 +78,7 @@ public final class ConnectionLimit {
                     .orElseThrow();
             open.remove(quietest);
             // This bypasses gRPC, which would wait for the other side to confirm.
-            ChannelFuture unused = quietest.context.close();
+            var _ = quietest.context.close();
             if (reports.tryAcquire()) {
                 onExceeded.run();
             }
@@ -98,7 +98,7 @@ public final class ConnectionLimit {
         public void handlerAdded(ChannelHandlerContext ownContext) {
             context = ownContext;
             add(this);
-            ChannelFuture unused = context.channel().closeFuture().addListener(closed -> remove(this));
+            ChannelFuture _ = context.channel().closeFuture().addListener(closed -> remove(this));
         }
 
         @Override

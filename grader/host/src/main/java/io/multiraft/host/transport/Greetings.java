@@ -41,16 +41,13 @@ final class Greetings {
     }
 
     private static boolean isValid(Object value) {
-        if (value instanceof String text) {
-            return !text.isBlank() && text.length() <= MAX_TEXT_LENGTH;
-        } else if (value instanceof Long number) {
-            return number >= 0;
-        } else if (value instanceof List<?> elements) {
-            return elements.stream().allMatch(Greetings::isValid);
-        } else if (value instanceof Message part) {
-            return hasRequiredFields(part) && hasValidFields(part);
-        }
-        return true;
+        return switch (value) {
+            case String text -> !text.isBlank() && text.length() <= MAX_TEXT_LENGTH;
+            case Long number -> number >= 0;
+            case List<?> elements -> elements.stream().allMatch(Greetings::isValid);
+            case Message part -> hasRequiredFields(part) && hasValidFields(part);
+            default -> true;
+        };
     }
 
     private static boolean hasRequiredFields(Message part) {

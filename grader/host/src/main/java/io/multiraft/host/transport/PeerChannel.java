@@ -71,7 +71,7 @@ final class PeerChannel {
     private void lookUpIfDue(Supplier<CompletableFuture<InetSocketAddress>> lookup) {
         if (!lookingUp && System.nanoTime() - nextLookupNanos >= 0) {
             lookingUp = true;
-            CompletableFuture<Void> unused =
+            CompletableFuture<Void> _ =
                     lookup.get().thenAcceptAsync(this::use, loop).whenCompleteAsync(this::endLookup, loop);
         }
     }

@@ -14,7 +14,6 @@ import io.multiraft.node.Address;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -141,7 +140,7 @@ final class PeerConnection {
     }
 
     private void runAfterBackoff(Runnable next) {
-        Future<?> unused = loop.schedule(next, backoffMillis, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(next, backoffMillis, TimeUnit.MILLISECONDS);
         backoffMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
     }
 

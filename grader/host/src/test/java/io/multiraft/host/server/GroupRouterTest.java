@@ -54,7 +54,7 @@ class GroupRouterTest {
                 CallOptions.DEFAULT,
                 reply -> {});
         context.run(MOMENT);
-        return context.called.get(context.called.size() - 1);
+        return context.called.getLast();
     }
 
     @Test

@@ -432,7 +432,7 @@ class DataDirectoryTest {
 
     private Path lastSegment() throws IOException {
         List<Path> segments = segments();
-        return segments.get(segments.size() - 1);
+        return segments.getLast();
     }
 
     private static int usedBytes(byte[] log) {

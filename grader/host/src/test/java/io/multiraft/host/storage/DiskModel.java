@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
-import com.google.common.collect.Iterables;
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -58,7 +57,7 @@ final class DiskModel implements AutoCloseable {
         }
         List<Map<Path, Object>> history =
                 listings.computeIfAbsent(folder, created -> new ArrayList<>(List.of(Map.of())));
-        if (!Iterables.getLast(history).equals(listing)) {
+        if (!history.getLast().equals(listing)) {
             history.add(listing);
         }
     }

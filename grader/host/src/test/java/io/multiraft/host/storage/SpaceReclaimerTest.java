@@ -129,7 +129,7 @@ class SpaceReclaimerTest {
 
     @Test
     void whatAnEarlierRunHasLeftIsFreedAfterTheStart() throws Exception {
-        StorageView unused = storage.view();
+        var _ = storage.view();
         commit(WriteBatch.builder().deleteRange("data", Keys.ofLong(1), ByteString.EMPTY));
         storage.close();
         open(INLINE);

@@ -88,7 +88,7 @@ class ChannelsTest {
                 },
                 () -> {},
                 reported::add);
-        var unused = loop.scheduleAtFixedRate(channel::reconnect, 0, 10, TimeUnit.MILLISECONDS);
+        var _ = loop.scheduleAtFixedRate(channel::reconnect, 0, 10, TimeUnit.MILLISECONDS);
 
         assertThat(reported.take()).isSameAs(failure);
         assertThat(reported.take()).isSameAs(failure);

@@ -18,7 +18,6 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,7 +56,7 @@ class ConnectionLimitTest {
     private static final class Echo extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            Future<?> unused = context.writeAndFlush(bytes);
+            var _ = context.writeAndFlush(bytes);
         }
     }
 
@@ -66,7 +65,7 @@ class ConnectionLimitTest {
         for (Socket socket : sockets) {
             socket.close();
         }
-        Future<?> unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
     private Socket connect() throws IOException {

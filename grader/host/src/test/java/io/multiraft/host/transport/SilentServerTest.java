@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,7 +69,7 @@ class SilentServerTest {
 
         assertThatThrownBy(call::join).isInstanceOf(CompletionException.class);
         assertThat(reasons).containsOnly("timed out");
-        Future<?> unused = loop.shutdownGracefully();
+        var _ = loop.shutdownGracefully();
     }
 
     private record FailureListener(List<String> reasons) implements TransportListener {

@@ -3,7 +3,6 @@ package io.multiraft.grader.classroom;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.SubmissionResult.Settings;
 import io.multiraft.grader.classroom.SubmissionResult.Status;
 import io.multiraft.grader.classroom.download.AssignedFile;
@@ -33,9 +32,7 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
 
     /** The revision that the tests are run on. A regrade overrules a rejection. */
     public Optional<Revision> graded() {
-        return revisions.size() > (rejection == null ? 0 : 1)
-                ? Optional.of(Iterables.getLast(revisions))
-                : Optional.empty();
+        return revisions.size() > (rejection == null ? 0 : 1) ? Optional.of(revisions.getLast()) : Optional.empty();
     }
 
     /** Whether it may have code that the grader cannot read. */
@@ -105,7 +102,7 @@ public record Attempt(Origin origin, UploadDetails arrival, SubmissionResult rej
     /** This attempt, whose last revision is to be graded with {@code settings}. */
     Attempt with(Settings settings) {
         List<Revision> all = new ArrayList<>(revisions);
-        all.add(all.remove(all.size() - 1).with(settings));
+        all.add(all.removeLast().with(settings));
         return with(all);
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.download.Origin;
 import io.multiraft.grader.submission.Submission;
 import java.math.BigInteger;
@@ -36,8 +35,7 @@ final class AttemptOrder {
         List<Attempt> all = new ArrayList<>(sorted);
         for (Attempt attempt : dated) {
             int later = Iterables.indexOf(
-                    Lists.reverse(all),
-                    other -> time(other) != null && time(other).compareTo(time(attempt)) <= 0);
+                    all.reversed(), other -> time(other) != null && time(other).compareTo(time(attempt)) <= 0);
             all.add(later < 0 ? 0 : all.size() - later, attempt);
         }
         return all;

@@ -49,7 +49,7 @@ public final class Choice {
                         || (attempt.isUnreadable() && lab.facts().checksUploads()))
                 .toList();
         List<Attempt> candidates = withCode.isEmpty()
-                ? List.of(Iterables.getLast(Iterables.filter(all, Attempt::isUnreadable), Iterables.getLast(all)))
+                ? List.of(Iterables.getLast(Iterables.filter(all, Attempt::isUnreadable), all.getLast()))
                 : withCode;
         return AttemptOrder.merged(candidates, lab.unreadAttemptsOf(submission)).stream()
                 .map(attempt -> new Choice(lab, submission, attempt, candidates, List.of(), List.of()))
@@ -112,7 +112,7 @@ public final class Choice {
 
     /** Whether no stored attempt with code is newer. */
     public boolean isNewest() {
-        return chosen.equals(Iterables.getLast(candidates));
+        return chosen.equals(candidates.getLast());
     }
 
     /** Whether there were earlier attempts to choose from. */
@@ -226,7 +226,7 @@ public final class Choice {
 
     private Optional<Text> remarkIfWithoutCode(Attempt attempt) {
         String file = attempt.arrival().file();
-        boolean isLast = attempt.equals(Iterables.getLast(attempts()));
+        boolean isLast = attempt.equals(attempts().getLast());
         if (attempt.isUnreadable() && (isLast || !file.equals(chosen.arrival().file()))) {
             return Optional.of(Text.of(
                     "feedback.attempt-not-graded", file, attempt.rejection().translatableReason()));

@@ -2,8 +2,6 @@
 package io.multiraft.grader.classroom;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.download.Label;
@@ -125,7 +123,7 @@ public final class GradedAssignment {
         Set<Commit> known = stored.stream()
                 .map(attempt -> attempt.origin().commit())
                 .collect(Collectors.toCollection(HashSet::new));
-        for (Attempt attempt : Lists.reverse(stored)) {
+        for (Attempt attempt : stored.reversed()) {
             facts.imports().commits().getOrDefault(attempt.arrival().file(), List.of()).stream()
                     .filter(known::add)
                     .forEach(commit -> unread.add(attempt.unreadAt(commit.time(), commit)));
@@ -136,14 +134,13 @@ public final class GradedAssignment {
                 .filter(time -> stored.stream()
                         .map(attempt -> attempt.arrival().time())
                         .allMatch(own -> own != null && own.compareTo(time) < 0))
-                .ifPresent(time -> unread.add(Iterables.getLast(stored).unreadAt(time, /* commit= */ null)));
+                .ifPresent(time -> unread.add(stored.getLast().unreadAt(time, /* commit= */ null)));
         return unread;
     }
 
     /** The newest file of each submission, by its name. */
     public Map<String, String> files() {
-        return Maps.transformValues(
-                attempts, all -> Iterables.getLast(all).arrival().file());
+        return Maps.transformValues(attempts, all -> all.getLast().arrival().file());
     }
 
     /** All for whom {@code attempt} counts. */

@@ -179,7 +179,7 @@ final class OldLayout {
 
     /** A regrade kept the hash of the code that was handed in, but only the corrected files. */
     private Attempt attempt(String name, SubmissionResult result, Path sources) {
-        List<SubmissionResult> history = new ArrayList<>(Lists.reverse(result.earlier()));
+        List<SubmissionResult> history = new ArrayList<>(result.earlier().reversed());
         history.add(result);
         List<Revision> revisions = new ArrayList<>();
         for (SubmissionResult each : result.code() == null ? List.<SubmissionResult>of() : history) {

@@ -161,7 +161,7 @@ public final class Registration {
                 && (old.rejection() == null
                         || group.uploads().containsAll(old.origin().files().keySet())));
         Attempt next = null;
-        for (HandIn handIn : Lists.reverse(group.attempts())) {
+        for (HandIn handIn : group.attempts().reversed()) {
             Attempt seen = attemptOf(handIn);
             List<Attempt> known = attempts.stream()
                     .filter(old -> old.isSameAs(seen)

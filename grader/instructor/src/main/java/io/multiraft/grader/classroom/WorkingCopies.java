@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.submission.StudentCode;
 import java.nio.file.Files;
@@ -100,9 +99,7 @@ public record WorkingCopies(Path folder) {
     }
 
     private static String codeOf(Attempt attempt) {
-        return attempt.code() == null
-                ? ""
-                : Iterables.getLast(attempt.revisions()).code();
+        return attempt.code() == null ? "" : attempt.revisions().getLast().code();
     }
 
     private String copied(String submission) {

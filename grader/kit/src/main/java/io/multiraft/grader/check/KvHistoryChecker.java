@@ -236,14 +236,13 @@ public final class KvHistoryChecker {
     }
 
     private static KvModel.Output output(KvResult result) {
-        if (result instanceof KvResult.Found found) {
-            return new KvModel.Found(text(found.value()));
-        } else if (result instanceof KvResult.NoSuchKey) {
-            return new KvModel.NoSuchKey();
-        } else if (result instanceof KvResult.TooLarge tooLarge) {
-            return new KvModel.Refused(Text.english("history.longer-than", tooLarge.limitBytes()));
-        }
-        return new KvModel.Done();
+        return switch (result) {
+            case KvResult.Found found -> new KvModel.Found(text(found.value()));
+            case KvResult.NoSuchKey _ -> new KvModel.NoSuchKey();
+            case KvResult.TooLarge tooLarge ->
+                new KvModel.Refused(Text.english("history.longer-than", tooLarge.limitBytes()));
+            case null, default -> new KvModel.Done();
+        };
     }
 
     /** Converts arbitrary bytes to a string with one character per byte. */

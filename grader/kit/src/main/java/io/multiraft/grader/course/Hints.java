@@ -2,7 +2,6 @@
 package io.multiraft.grader.course;
 
 import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Finding;
@@ -37,7 +36,7 @@ public final class Hints {
     private static Stream<Hint> upTo(String lab) {
         return Streams.concat(
                 file(GENERAL).filter(hint -> !hint.isFallback()),
-                Lists.reverse(LabDescription.ALL).stream()
+                LabDescription.ALL.reversed().stream()
                         .map(LabDescription::name)
                         .dropWhile(name -> !name.equals(lab))
                         .flatMap(name -> file(GENERAL + "-" + name)),
@@ -45,7 +44,7 @@ public final class Hints {
     }
 
     static Stream<Hint> all() {
-        return upTo(LabDescription.ALL.get(LabDescription.ALL.size() - 1).name());
+        return upTo(LabDescription.ALL.getLast().name());
     }
 
     /** The rules of {@code step} for which each method is the main one of a hint, such as {@code RaftLog.append}. */

@@ -117,6 +117,6 @@ public record LabDescription(String name, String handout, List<Layer> layers, lo
     public static LabDescription named(String name) {
         return find(name)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        Text.format("course.no-such-lab", name, ALL.get(0).name, ALL.get(ALL.size() - 1).name)));
+                        Text.format("course.no-such-lab", name, ALL.get(0).name, ALL.getLast().name)));
     }
 }

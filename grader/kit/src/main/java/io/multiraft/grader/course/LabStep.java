@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.course;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
@@ -57,7 +56,7 @@ public record LabStep(
                         name,
                         REQUIRED.get(0).name,
                         REQUIRED.get(1).name,
-                        REQUIRED.get(REQUIRED.size() - 1).name)));
+                        REQUIRED.getLast().name)));
     }
 
     /** Whether there is an optional step with this name. */
@@ -95,7 +94,7 @@ public record LabStep(
     /** All steps that this one builds on, directly or not, in their usual order. */
     public List<LabStep> prerequisites() {
         Set<String> names = new HashSet<>(buildsOn);
-        for (LabStep earlier : Lists.reverse(ALL)) {
+        for (LabStep earlier : ALL.reversed()) {
             if (names.contains(earlier.name)) {
                 names.addAll(earlier.buildsOn);
             }

@@ -42,7 +42,7 @@ public record Publication(String name, List<LabStep> steps, List<String> labs) {
         stages.forEach((name, stage) -> {
             List<LabStep> steps =
                     stage.stream().filter(step -> labs.contains(step.lab())).toList();
-            List<LabStep> before = all.isEmpty() ? List.of() : Iterables.getLast(all).steps;
+            List<LabStep> before = all.isEmpty() ? List.of() : all.getLast().steps;
             List<String> changed = labs.stream()
                     .filter(lab -> steps.stream().anyMatch(step -> step.changes(lab) && !before.contains(step)))
                     .toList();

@@ -81,7 +81,7 @@ public record TomlValue(String file, String text, List<String> path, JsonNode no
     }
 
     public String key() {
-        return path.get(path.size() - 1);
+        return path.getLast();
     }
 
     /** The entries of this table; none if it is missing. */

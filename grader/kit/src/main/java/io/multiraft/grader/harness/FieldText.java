@@ -225,20 +225,19 @@ public final class FieldText {
     }
 
     private static String describeValue(Object value, Language language, int maxShown) {
-        if (value instanceof Message message) {
-            return "{" + of(message, language, maxShown) + "}";
-        } else if (value instanceof ByteString bytes) {
-            return describe(bytes, maxShown).in(language);
-        } else if (value instanceof String text) {
-            return describe(ByteString.copyFromUtf8(text), maxShown).in(language);
-        } else if (value instanceof List<?> list) {
-            return list.size() > maxShown
-                    ? Text.of("result.values", list.size()).in(language)
-                    : list.stream()
-                            .map(item -> describeValue(item, language, maxShown))
-                            .toList()
-                            .toString();
-        }
-        return String.valueOf(value);
+        return switch (value) {
+            case Message message -> "{" + of(message, language, maxShown) + "}";
+            case ByteString bytes -> describe(bytes, maxShown).in(language);
+            case String text ->
+                describe(ByteString.copyFromUtf8(text), maxShown).in(language);
+            case List<?> list ->
+                list.size() > maxShown
+                        ? Text.of("result.values", list.size()).in(language)
+                        : list.stream()
+                                .map(item -> describeValue(item, language, maxShown))
+                                .toList()
+                                .toString();
+            case null, default -> String.valueOf(value);
+        };
     }
 }

@@ -136,22 +136,21 @@ public final class ProtocolText implements Describer {
     }
 
     private String text(String sender, Message message) {
-        if (message instanceof RequestVoteRequest request) {
-            return "term=" + request.getTerm() + " last="
-                    + entry(request.getLastLogIndex(), request.getLastLogTerm())
-                    + nameUnlessSender(sender, "candidate", request.getCandidate());
-        } else if (message instanceof RequestVoteReply reply) {
-            return "term=" + reply.getTerm() + " granted=" + reply.getVoteGranted();
-        } else if (message instanceof AppendEntriesRequest request) {
-            return text(request) + nameUnlessSender(sender, "leader", request.getLeader());
-        } else if (message instanceof AppendEntriesReply reply) {
-            return text(reply);
-        } else if (message instanceof InstallSnapshotRequest request) {
-            return text(request) + nameUnlessSender(sender, "leader", request.getLeader());
-        } else if (message instanceof InstallSnapshotReply reply) {
-            return "term=" + reply.getTerm() + (reply.getDone() ? " done" : " next=" + reply.getNextOffset());
-        }
-        return FieldText.of(message, language);
+        return switch (message) {
+            case RequestVoteRequest request ->
+                "term=" + request.getTerm() + " last="
+                        + entry(request.getLastLogIndex(), request.getLastLogTerm())
+                        + nameUnlessSender(sender, "candidate", request.getCandidate());
+            case RequestVoteReply reply -> "term=" + reply.getTerm() + " granted=" + reply.getVoteGranted();
+            case AppendEntriesRequest request ->
+                text(request) + nameUnlessSender(sender, "leader", request.getLeader());
+            case AppendEntriesReply reply -> text(reply);
+            case InstallSnapshotRequest request ->
+                text(request) + nameUnlessSender(sender, "leader", request.getLeader());
+            case InstallSnapshotReply reply ->
+                "term=" + reply.getTerm() + (reply.getDone() ? " done" : " next=" + reply.getNextOffset());
+            default -> FieldText.of(message, language);
+        };
     }
 
     /** Shows the candidate or leader that a request names, unless it is the sender, which the trace shows anyway. */

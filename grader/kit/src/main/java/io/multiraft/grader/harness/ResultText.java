@@ -14,37 +14,29 @@ public final class ResultText {
 
     /** Describes {@code result} in a few words. */
     public static Text of(Object result) {
-        if (result instanceof KvResult.Found found) {
-            return Text.of("result.value", FieldText.describe(found.value()));
-        } else if (result instanceof KvResult.Done) {
-            return Text.of("result.done");
-        } else if (result instanceof KvResult.NoSuchKey) {
-            return Text.of("result.no-such-key");
-        } else if (result instanceof KvResult.TooLarge tooLarge) {
-            return Text.of("result.too-large", tooLarge.limitBytes());
-        } else if (result instanceof KvResult.GaveUp gaveUp) {
-            return Text.of("result.gave-up", gaveUp.reason());
-        } else if (result instanceof ConfigResult.Changed changed) {
-            return Text.of("result.version", changed.version());
-        } else if (result instanceof ConfigResult.Found found) {
-            return Text.of(
-                    "result.config", found.config().version(), found.config().buckets());
-        } else if (result instanceof ConfigResult.NoSuchVersion) {
-            return Text.of("result.no-such-version");
-        } else if (result instanceof ConfigResult.Refused refused) {
-            return Text.of("result.refused", refused.message());
-        } else if (result instanceof ConfigResult.GaveUp gaveUp) {
-            return Text.of("result.gave-up", gaveUp.reason());
-        } else if (result instanceof TxnResult ofTransaction) {
-            return TxnText.of(ofTransaction);
-        } else if (result instanceof ReadIndex.Ready ready) {
-            return Text.of("result.read-index", ready.index());
-        } else if (result instanceof ReadIndex.NotLeader notLeader) {
-            return notLeader
-                    .leaderHint()
-                    .map(leader -> Text.of("result.not-leader", leader))
-                    .orElse(Text.of("result.not-leader-without-hint"));
-        }
-        return Text.verbatim(result);
+        return switch (result) {
+            case KvResult.Found found -> Text.of("result.value", FieldText.describe(found.value()));
+            case KvResult.Done _ -> Text.of("result.done");
+            case KvResult.NoSuchKey _ -> Text.of("result.no-such-key");
+            case KvResult.TooLarge tooLarge -> Text.of("result.too-large", tooLarge.limitBytes());
+            case KvResult.GaveUp gaveUp -> Text.of("result.gave-up", gaveUp.reason());
+            case ConfigResult.Changed changed -> Text.of("result.version", changed.version());
+            case ConfigResult.Found found ->
+                Text.of(
+                        "result.config",
+                        found.config().version(),
+                        found.config().buckets());
+            case ConfigResult.NoSuchVersion _ -> Text.of("result.no-such-version");
+            case ConfigResult.Refused refused -> Text.of("result.refused", refused.message());
+            case ConfigResult.GaveUp gaveUp -> Text.of("result.gave-up", gaveUp.reason());
+            case TxnResult ofTransaction -> TxnText.of(ofTransaction);
+            case ReadIndex.Ready ready -> Text.of("result.read-index", ready.index());
+            case ReadIndex.NotLeader notLeader ->
+                notLeader
+                        .leaderHint()
+                        .map(leader -> Text.of("result.not-leader", leader))
+                        .orElse(Text.of("result.not-leader-without-hint"));
+            case null, default -> Text.verbatim(result);
+        };
     }
 }

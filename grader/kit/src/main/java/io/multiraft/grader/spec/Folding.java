@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.spec;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.text.Text;
@@ -72,7 +71,7 @@ public record Folding(
         for (List<Text> parts : withResults) {
             events.add(Text.sentences(withoutSeries(parts, essential)));
             if (parts.stream().anyMatch(essential::contains)) {
-                essential.add(events.get(events.size() - 1));
+                essential.add(events.getLast());
             }
         }
         List<Text> whole = introduced(events);
@@ -100,7 +99,7 @@ public record Folding(
     private static Set<Text> lastAboutEachSubject(List<Text> sentences, Text facts) {
         Set<Text> last = Sets.newIdentityHashSet();
         for (Predicate<Text> isAboutIt : new Finding(null, facts).subjects()) {
-            Lists.reverse(sentences).stream().filter(isAboutIt).findFirst().ifPresent(last::add);
+            sentences.reversed().stream().filter(isAboutIt).findFirst().ifPresent(last::add);
         }
         return last;
     }
@@ -117,9 +116,7 @@ public record Folding(
                         (previous, next) -> isOneOf(repetitive, next)
                                 && !essential.contains(previous)
                                 && subjectOf(previous).equals(subjectOf(next)))
-                .map(series -> series.size() == 1
-                        ? series.get(0)
-                        : Text.of("spec.after-similar", series.get(series.size() - 1)))
+                .map(series -> series.size() == 1 ? series.get(0) : Text.of("spec.after-similar", series.getLast()))
                 .toList();
     }
 
@@ -129,7 +126,7 @@ public record Folding(
             if (i == 0 || !belongTogether.test(texts.get(i - 1), texts.get(i))) {
                 groups.add(new ArrayList<>());
             }
-            groups.get(groups.size() - 1).add(texts.get(i));
+            groups.getLast().add(texts.get(i));
         }
         return groups.stream();
     }

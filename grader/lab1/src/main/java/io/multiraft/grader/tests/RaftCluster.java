@@ -163,7 +163,7 @@ public class RaftCluster extends ServerGroup {
             long proposeUntil = simulation.nowMicros() + 50_000;
             simulation.runUntil(proposeUntil, () -> !accepted.isEmpty());
             if (!accepted.isEmpty()) {
-                long index = accepted.get(accepted.size() - 1).index();
+                long index = accepted.getLast().index();
                 long waitUntil = Math.min(deadline, simulation.nowMicros() + 2_000_000);
                 boolean applied = simulation.runUntil(
                         waitUntil, () -> countApplied(index) >= serverCount && command.equals(commandAt(index)));

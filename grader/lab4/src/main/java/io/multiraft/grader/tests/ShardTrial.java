@@ -171,6 +171,6 @@ public final class ShardTrial extends Trial {
         List<RandomSteps<?>> runs =
                 new HandoverSearch(implementations(), seed(), fault, includesDeletion).runs(metrics::addFinished);
         executeAll(runs.subList(0, runs.size() - 1));
-        execute(runs.get(runs.size() - 1)); // a replay shows this one if all pass
+        execute(runs.getLast()); // a replay shows this one if all pass
     }
 }

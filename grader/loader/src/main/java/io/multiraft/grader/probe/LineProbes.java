@@ -143,7 +143,7 @@ final class LineProbes {
                 followsBranch = instruction instanceof JumpInsnNode;
             }
             if (!lines.isEmpty() && !beginsLine) {
-                Iterables.getLast(blocks).content().add(instruction);
+                blocks.getLast().content().add(instruction);
             }
         }
     }

@@ -73,9 +73,8 @@ final class LaterLines {
             Iterators.advance(input, 1);
             return;
         }
-        while (!output.isEmpty()
-                && COMMENT.matcher(output.get(output.size() - 1)).matches()) {
-            output.remove(output.size() - 1);
+        while (!output.isEmpty() && COMMENT.matcher(output.getLast()).matches()) {
+            output.removeLast();
         }
         if (skipWhile(
                 next -> next.isEmpty() || next.startsWith(indentation + " ") || next.startsWith(indentation + "}"))) {

@@ -5,7 +5,6 @@ import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.Patch;
 import com.github.difflib.unifieddiff.UnifiedDiffFile;
-import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,7 +62,7 @@ record FileChange(String name, boolean isNewFile, boolean deletesFile, List<Hunk
     SourceText applyTo(SourceText file) throws BadPatchException {
         if (isWrittenFor(file)) {
             SourceText result = file;
-            for (Hunk hunk : Lists.reverse(hunks)) {
+            for (Hunk hunk : hunks.reversed()) {
                 result = hunk.applyAtLine(result, hunk.line());
             }
             return result;

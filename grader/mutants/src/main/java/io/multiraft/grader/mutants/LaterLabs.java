@@ -2,7 +2,6 @@
 package io.multiraft.grader.mutants;
 
 import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.course.Warning;
@@ -78,7 +77,7 @@ public final class LaterLabs {
     private List<List<Design>> stacksOf(List<PatchRepository.Entry> variants) {
         List<List<Design>> stacks = new ArrayList<>();
         for (PatchRepository.Entry variant : variants) {
-            if (isBelow(variant, Iterables.getLast(LabDescription.ALL))) {
+            if (isBelow(variant, LabDescription.ALL.getLast())) {
                 compile(variant)
                         .ifPresent(design -> stackWithRoomFor(design, stacks).add(design));
             }
@@ -93,7 +92,7 @@ public final class LaterLabs {
             }
         }
         stacks.add(new ArrayList<>());
-        return Iterables.getLast(stacks);
+        return stacks.getLast();
     }
 
     private Optional<Design> compile(PatchRepository.Entry variant) {
@@ -141,8 +140,7 @@ public final class LaterLabs {
         boolean changesStore = !classes.layers()
                 .get(Layer.KV)
                 .equals(runner.original().layers().get(Layer.KV));
-        for (TestCase test :
-                runner.tests(lab.name(), Iterables.getLast(lab.steps()).name())) {
+        for (TestCase test : runner.tests(lab.name(), lab.steps().getLast().name())) {
             if (changesStore || !isSearch(test)) {
                 grade(stack, test, classes, result);
             }

@@ -55,7 +55,7 @@ public final class MutantEvaluation {
         CompiledLayers classes = runner.compile(entry, patch);
         for (EvaluationPlan.Slice slice : EvaluationPlan.of(runner.tests(entry, patch), patch.step())) {
             if (runUntilKilled(slice, classes)) {
-                return result(Status.KILLED, failures.get(failures.size() - 1).property(), "");
+                return result(Status.KILLED, failures.getLast().property(), "");
             }
         }
         return failures.isEmpty()

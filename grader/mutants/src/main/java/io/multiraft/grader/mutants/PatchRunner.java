@@ -78,7 +78,7 @@ public final class PatchRunner implements AutoCloseable {
         List<R> results = new ArrayList<>();
         for (Future<R> future : futures) {
             results.add(FutureResults.await(future));
-            onResult.accept(results.get(results.size() - 1));
+            onResult.accept(results.getLast());
         }
         return results;
     }

@@ -28,7 +28,7 @@ public final class Renames {
             if (owners.isEmpty()) {
                 return true;
             }
-            String owner = owners.get(owners.size() - 1);
+            String owner = owners.getLast();
             return Character.isUpperCase(owner.charAt(0))
                     && Pattern.compile("\\b" + owner + "\\b").matcher(source).find();
         }

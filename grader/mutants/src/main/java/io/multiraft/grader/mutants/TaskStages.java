@@ -9,7 +9,6 @@ import com.github.javaparser.ast.body.MethodDeclaration;
 import com.github.javaparser.ast.body.TypeDeclaration;
 import com.github.javaparser.ast.nodeTypes.NodeWithSimpleName;
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Multisets;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.LabTask;
@@ -251,7 +250,7 @@ public final class TaskStages {
         List<Member> members = source.equals(filesAfter.get(file))
                 ? membersAfter(file)
                 : membersOf(file, source).toList();
-        for (Member member : Lists.reverse(members)) {
+        for (Member member : members.reversed()) {
             if (later.contains(member.id())) {
                 List<String> place = placeOf(member.node(), lines);
                 place.clear();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.code;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.probe.MethodCall;
@@ -86,7 +85,7 @@ public record MainLine(RecordedCode code, MethodSources sources, int bucket) {
     private List<MethodCall> withCallers(MethodCall call) {
         List<MethodCall> chain = new ArrayList<>(List.of(call));
         for (int i = code.calls().indexOf(call) - 1; i >= 0; i--) {
-            if (code.calls().get(i).depth() < Iterables.getLast(chain).depth()) {
+            if (code.calls().get(i).depth() < chain.getLast().depth()) {
                 chain.add(code.calls().get(i));
             }
         }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.code;
 
 import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimap;
 import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.LambdaExpressionTree;
@@ -102,7 +101,7 @@ final class SourceOutline {
     Optional<Span> find(ProbedMethod method) {
         String name = method.isLambda() ? LAMBDA : method.name();
         int firstLine = method.lines().get(0);
-        int lastLine = Iterables.getLast(method.lines());
+        int lastLine = method.lines().getLast();
         return methods.stream()
                 .filter(declared -> declared.name().equals(name))
                 .map(Declaration::span)

@@ -96,29 +96,25 @@ public final class MessageLabels {
 
     /** Null for a request that has no better name than its method and its fields. */
     private Label ofRequest(Message message, MessageLite content) {
-        if (content instanceof RequestVoteRequest request) {
-            return Label.of(Topic.VOTE, message.methodName(), term(request.getTerm()));
-        } else if (content instanceof AppendEntriesRequest request) {
-            return ofEntries(request, message.from().text().startsWith("g"));
-        } else if (content instanceof InstallSnapshotRequest request) {
-            return Label.of(
-                    Topic.LOG,
-                    Text.format("describe.snapshot", request.getLastIncludedIndex()),
-                    term(request.getTerm()));
-        } else if (content instanceof KvRequest request) {
-            return ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
-        } else if (content instanceof ShardRequest request) {
-            return ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
-        } else if (content instanceof ConfigRequest request) {
-            return request.getCommand().hasQuery()
-                    ? Label.of(Topic.QUERY, names.command(request.getCommand()), "")
-                    : ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
-        } else if (content instanceof PullRequest request) {
-            return ofHandover("Pull", request.getBucket(), request.getVersion());
-        }
-        return content instanceof DeleteRequest request
-                ? ofHandover("Delete", request.getBucket(), request.getVersion())
-                : null;
+        return switch (content) {
+            case RequestVoteRequest request -> Label.of(Topic.VOTE, message.methodName(), term(request.getTerm()));
+            case AppendEntriesRequest request ->
+                ofEntries(request, message.from().text().startsWith("g"));
+            case InstallSnapshotRequest request ->
+                Label.of(
+                        Topic.LOG,
+                        Text.format("describe.snapshot", request.getLastIncludedIndex()),
+                        term(request.getTerm()));
+            case KvRequest request -> ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
+            case ShardRequest request -> ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
+            case ConfigRequest request ->
+                request.getCommand().hasQuery()
+                        ? Label.of(Topic.QUERY, names.command(request.getCommand()), "")
+                        : ofCommand(request.getCommand(), request.getClientId(), request.getSequence());
+            case PullRequest request -> ofHandover("Pull", request.getBucket(), request.getVersion());
+            case DeleteRequest request -> ofHandover("Delete", request.getBucket(), request.getVersion());
+            case null, default -> null;
+        };
     }
 
     private static String term(long term) {
@@ -186,25 +182,21 @@ public final class MessageLabels {
 
     /** Null for a reply that has no better name than its method and its fields. */
     private Label ofReply(com.google.protobuf.Message request, MessageLite content) {
-        if (content instanceof RequestVoteReply reply) {
-            boolean isOld = ((RequestVoteRequest) request).getTerm() < reply.getTerm();
-            String refusal = isOld ? "describe.old-term" : "describe.vote-denied";
-            String key = reply.getVoteGranted() ? "describe.vote-granted" : refusal;
-            return new Label(Topic.VOTE, Text.format(key), term(reply.getTerm()), !reply.getVoteGranted());
-        } else if (content instanceof AppendEntriesReply reply) {
-            return ofReply((AppendEntriesRequest) request, reply);
-        } else if (content instanceof KvReply reply) {
-            return ofStoreReply(request, reply);
-        } else if (content instanceof ConfigReply reply) {
-            return ofReply(((ConfigRequest) request).getCommand(), reply);
-        } else if (content instanceof PullReply reply) {
-            return ofCode(Topic.HANDOVER, reply.getError(), "");
-        } else if (content instanceof PushReply reply) {
-            return ofCode(Topic.HANDOVER, reply.getError(), reply.getLeaderHint());
-        }
-        return content instanceof DeleteReply reply
-                ? ofCode(Topic.HANDOVER, reply.getError(), reply.getLeaderHint())
-                : null;
+        return switch (content) {
+            case RequestVoteReply reply -> {
+                boolean isOld = ((RequestVoteRequest) request).getTerm() < reply.getTerm();
+                String refusal = isOld ? "describe.old-term" : "describe.vote-denied";
+                String key = reply.getVoteGranted() ? "describe.vote-granted" : refusal;
+                yield new Label(Topic.VOTE, Text.format(key), term(reply.getTerm()), !reply.getVoteGranted());
+            }
+            case AppendEntriesReply reply -> ofReply((AppendEntriesRequest) request, reply);
+            case KvReply reply -> ofStoreReply(request, reply);
+            case ConfigReply reply -> ofReply(((ConfigRequest) request).getCommand(), reply);
+            case PullReply reply -> ofCode(Topic.HANDOVER, reply.getError(), "");
+            case PushReply reply -> ofCode(Topic.HANDOVER, reply.getError(), reply.getLeaderHint());
+            case DeleteReply reply -> ofCode(Topic.HANDOVER, reply.getError(), reply.getLeaderHint());
+            case null, default -> null;
+        };
     }
 
     private Label ofStoreReply(com.google.protobuf.Message request, KvReply reply) {

@@ -12,10 +12,11 @@ import java.util.Optional;
  * The files of a page. A request can only choose one of them by its exact path, which consists of the last part of the
  * file's package and its name. So a relative import means the same to the browser as to the type checker.
  *
- * @param owner a class in the package that has {@code index.html} and the page's {@code own} files
- * @param words the entries of the catalogue with this prefix are the words of the script
+ * @param owner a class in the package that has {@code index.html} and the page's own files
+ * @param messagePrefix the scripts get the entries of the catalogue whose keys begin with it
+ * @param ownFiles names of the scripts and style sheets that only this page has
  */
-public record Assets(Class<?> owner, String words, List<String> own) {
+public record Assets(Class<?> owner, String messagePrefix, List<String> ownFiles) {
     private static final List<String> OF_SERVED_PAGES = List.of("clicks.js", "redraw.js", "request.js");
 
     private static final List<String> OF_FAILURE_PAGE = List.of(
@@ -42,7 +43,7 @@ public record Assets(Class<?> owner, String words, List<String> own) {
         if (path.equals("/")) {
             return Optional.of(new Asset("text/html", page()));
         }
-        return find(path, owner, own)
+        return find(path, owner, ownFiles)
                 .or(() -> find(path, Assets.class, OF_SERVED_PAGES))
                 .or(() -> find(path, TimelinePage.class, OF_FAILURE_PAGE));
     }
@@ -61,7 +62,7 @@ public record Assets(Class<?> owner, String words, List<String> own) {
 
     private String page() {
         Map<String, String> patterns = TimelinePage.patterns();
-        patterns.putAll(TimelinePage.patterns(words));
+        patterns.putAll(TimelinePage.patterns(messagePrefix));
         return FileAccess.resource(owner, "index.html")
                 .replace("{{language}}", Language.current().tag())
                 .replace("{{messages}}", TimelinePage.embeddable(patterns));

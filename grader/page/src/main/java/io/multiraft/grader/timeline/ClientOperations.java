@@ -2,7 +2,6 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.base.Equivalence;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -103,7 +102,7 @@ final class ClientOperations {
     /** Notes what the operation that has just begun does. */
     void noteCommand(Message content, boolean isDuplicate) {
         if (content instanceof KvCommand command && Subjects.isPlain(command)) {
-            Operation last = operations.remove(operations.size() - 1);
+            Operation last = operations.removeLast();
             boolean writes = command.getOperation() != io.multiraft.kv.rpc.Operation.GET;
             operations.add(last.on(subjects.nameOf(command.getKey()), writes));
             commands.put(last.from(), command);
@@ -192,7 +191,7 @@ final class ClientOperations {
                 each -> stringsIn(notationOf(each)).filter(named::contains).count();
         long maxMatches =
                 Math.max(1, operations.stream().mapToLong(matchCount).max().orElse(0));
-        return Lists.reverse(operations).stream()
+        return operations.reversed().stream()
                 .filter(each -> matchCount.applyAsLong(each) == maxMatches)
                 .limit(MAX_RELATED)
                 .flatMap(each -> each.callAndReturn().stream())
@@ -210,7 +209,7 @@ final class ClientOperations {
      */
     Stream<Operation> writesNamedIn(List<Argument> arguments) {
         Set<String> named = stringsIn(arguments);
-        Stream<Operation> quoted = Lists.reverse(operations).stream()
+        Stream<Operation> quoted = operations.reversed().stream()
                 .filter(each ->
                         stringsIn(notationOf(each)).filter(named::contains).count() > 1)
                 .limit(MAX_RELATED);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
@@ -59,7 +58,7 @@ final class DescribedEvents {
     }
 
     private Optional<Sentence> lastThat(Predicate<Text> condition) {
-        return Lists.reverse(sentences).stream()
+        return sentences.reversed().stream()
                 .filter(sentence -> condition.test(sentence.text))
                 .findFirst();
     }

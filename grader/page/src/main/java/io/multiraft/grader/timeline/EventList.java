@@ -54,7 +54,7 @@ final class EventList {
                         && event.variables.isEmpty()
                         && event.prints.isEmpty())
                 .isPresent()) {
-            events.remove(events.size() - 1);
+            events.removeLast();
         }
     }
 
@@ -111,7 +111,7 @@ final class EventList {
 
     /** The last event. */
     Optional<Event> last() {
-        return events.isEmpty() ? Optional.empty() : Optional.of(events.get(events.size() - 1));
+        return events.isEmpty() ? Optional.empty() : Optional.of(events.getLast());
     }
 
     List<Event> all() {

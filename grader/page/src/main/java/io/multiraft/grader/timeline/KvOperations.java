@@ -51,20 +51,22 @@ final class KvOperations {
     }
 
     private static Optional<KvModel.Output> outputOf(Object result, KvModel.Kind kind) {
-        if (result instanceof KvReply reply) {
-            return switch (reply.getError()) {
-                case OK ->
-                    Optional.of(
-                            kind == KvModel.Kind.GET ? new KvModel.Found(text(reply.getValue())) : new KvModel.Done());
-                case NO_SUCH_KEY -> Optional.of(new KvModel.NoSuchKey());
-                default -> Optional.empty();
-            };
-        } else if (result instanceof KvResult.Found found) {
-            return Optional.of(new KvModel.Found(text(found.value())));
-        } else if (result instanceof KvResult.NoSuchKey) {
-            return Optional.of(new KvModel.NoSuchKey());
-        }
-        return result instanceof KvResult.Done ? Optional.of(new KvModel.Done()) : Optional.empty();
+        return switch (result) {
+            case KvReply reply ->
+                switch (reply.getError()) {
+                    case OK ->
+                        Optional.of(
+                                kind == KvModel.Kind.GET
+                                        ? new KvModel.Found(text(reply.getValue()))
+                                        : new KvModel.Done());
+                    case NO_SUCH_KEY -> Optional.of(new KvModel.NoSuchKey());
+                    default -> Optional.empty();
+                };
+            case KvResult.Found found -> Optional.of(new KvModel.Found(text(found.value())));
+            case KvResult.NoSuchKey _ -> Optional.of(new KvModel.NoSuchKey());
+            case KvResult.Done _ -> Optional.of(new KvModel.Done());
+            case null, default -> Optional.empty();
+        };
     }
 
     /** Whether the command is known to have had a result, and not only an error. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.Collections;
@@ -72,13 +71,13 @@ final class LeadingEvents {
                 return index;
             }
         }
-        int found = Iterables.getLast(timeline.keyEvents());
+        int found = timeline.keyEvents().getLast();
         for (Timeline.Operation operation : timeline.operations()) {
             if (operation.problem() != null && operation.to() != null) {
                 found = operation.to();
             }
         }
-        Event last = Iterables.getLast(events);
+        Event last = events.getLast();
         return last.kind == EventKind.END && last.cause != null ? last.cause : found;
     }
 

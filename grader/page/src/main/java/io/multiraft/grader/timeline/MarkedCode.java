@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.code.CodeSummary;
 import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ final class MarkedCode {
         if (number != Long.MAX_VALUE || events.isEmpty()) {
             return withNumber(events, number);
         }
-        Event last = Iterables.getLast(events);
+        Event last = events.getLast();
 
         int focus = timeline.focus();
         Set<Integer> indexes = new TreeSet<>(
@@ -58,7 +57,7 @@ final class MarkedCode {
                 events.add(new CodeSummary.Event(event.number, node, event.code));
             }
         }
-        long lastEvent = timeline.events().isEmpty() ? 0 : Iterables.getLast(timeline.events()).number;
+        long lastEvent = timeline.events().isEmpty() ? 0 : timeline.events().getLast().number;
         return new CodeSummary(
                 events,
                 timeline.listing(),

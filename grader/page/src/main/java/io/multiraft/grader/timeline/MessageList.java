@@ -58,7 +58,7 @@ final class MessageList {
     /** Annotates each message that was never handled with the reason. */
     void explainLosses(boolean runHasFailed) {
         // an oracle that rejects a message ends the run before the network gets it
-        SentMessage last = messages.isEmpty() ? null : messages.get(messages.size() - 1);
+        SentMessage last = messages.isEmpty() ? null : messages.getLast();
         SentMessage violatingMessage =
                 runHasFailed && last != null && last.sent == simulation.nowMicros() ? last : null;
         numbers.forEach((message, number) -> {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.describe.MarkKind;
@@ -34,7 +33,7 @@ record NamedEvents(
                 .filter(operation -> operation.problem() != null)
                 .flatMap(wrong -> Stream.ofNullable(wrong.to()));
         return Streams.concat(
-                        Stream.ofNullable(Iterables.getLast(events).cause),
+                        Stream.ofNullable(events.getLast().cause),
                         wrongResults,
                         operations.comparedResults(),
                         numberedIn(finding).stream(),

@@ -155,7 +155,7 @@ final class NodeState {
             replicated.forgetFacts();
         }
         replicated.readFacts(event, /* hasWritten= */ false);
-        indexOfFacts = Iterables.getLast(applied).index();
+        indexOfFacts = applied.getLast().index();
     }
 
     /** Gives {@code event} the state after events that are left out. Its marks mean nothing. */
@@ -523,7 +523,7 @@ final class NodeState {
     private void describeAppliedEntries(Event event, List<NodeEffect.Applied> applied) {
         if (!applied.isEmpty()) {
             long first = applied.get(0).index();
-            long last = applied.get(applied.size() - 1).index();
+            long last = applied.getLast().index();
             String words = applied.size() <= MAX_NAMED_ENTRIES
                     ? applied.stream()
                             .map(entry -> Text.format("describe.entry", entry.index(), nameOf(entry.command())))

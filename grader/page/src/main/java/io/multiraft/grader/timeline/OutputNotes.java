@@ -52,37 +52,39 @@ final class OutputNotes {
     /** Empty for an effect that only the grader sees. */
     Optional<PendingNote> of(SimNode node, Recording.Output output) {
         NodeEffect effect = output.effect();
-        if (effect instanceof NodeEffect.Call call) {
-            String method = call.method().substring(call.method().lastIndexOf('/') + 1);
-            return note(
-                    output,
-                    Kind.MESSAGE,
-                    () -> Text.format(
-                            "code.sends",
-                            method,
-                            call.to(),
-                            content(call.method(), /* isReply= */ false, call.payload())));
-        } else if (effect instanceof NodeEffect.Reply reply) {
-            Message request = requests.get(new RequestKey(node.address(), reply.requestId()));
-            if (request == null) {
-                return Optional.empty();
+        return switch (effect) {
+            case NodeEffect.Call call -> {
+                String method = call.method().substring(call.method().lastIndexOf('/') + 1);
+                yield note(
+                        output,
+                        Kind.MESSAGE,
+                        () -> Text.format(
+                                "code.sends",
+                                method,
+                                call.to(),
+                                content(call.method(), /* isReply= */ false, call.payload())));
             }
-            return note(
-                    output,
-                    Kind.MESSAGE,
-                    () -> Text.format("code.replies", request.from(), contentOfReply(request, reply.payload())));
-        } else if (effect instanceof NodeEffect.Write write
-                && !write.batch().operations().isEmpty()) {
-            return note(output, Kind.WRITE, () -> describe(write));
-        } else if (effect instanceof NodeEffect.SetTimer timer) {
-            return note(
-                    output,
-                    Kind.TIMER,
-                    () -> Text.format("code.sets-timer", timer.name(), timer.delayMicros() / 1_000));
-        } else if (effect instanceof NodeEffect.CancelTimer timer) {
-            return note(output, Kind.TIMER, () -> Text.format("code.cancels-timer", timer.name()));
-        }
-        return Optional.empty();
+            case NodeEffect.Reply reply -> {
+                Message request = requests.get(new RequestKey(node.address(), reply.requestId()));
+                if (request == null) {
+                    yield Optional.empty();
+                }
+                yield note(
+                        output,
+                        Kind.MESSAGE,
+                        () -> Text.format("code.replies", request.from(), contentOfReply(request, reply.payload())));
+            }
+            case NodeEffect.Write write
+            when !write.batch().operations().isEmpty() -> note(output, Kind.WRITE, () -> describe(write));
+            case NodeEffect.SetTimer timer ->
+                note(
+                        output,
+                        Kind.TIMER,
+                        () -> Text.format("code.sets-timer", timer.name(), timer.delayMicros() / 1_000));
+            case NodeEffect.CancelTimer timer ->
+                note(output, Kind.TIMER, () -> Text.format("code.cancels-timer", timer.name()));
+            default -> Optional.empty();
+        };
     }
 
     /** The writes to the state of a service that do not reach the storage at once, as in a batch or a direct call. */

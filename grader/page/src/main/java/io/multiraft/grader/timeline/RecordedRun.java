@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import io.multiraft.grader.check.Diagnosis.Action;
 import io.multiraft.grader.check.Finding;
@@ -130,7 +129,7 @@ record RecordedRun(
 
     /** Sending the last message of an event, other than those of a lower layer's Raft. */
     Action lastSendingIn(int index) {
-        return Lists.reverse(timeline.messages()).stream()
+        return timeline.messages().reversed().stream()
                 .filter(message ->
                         Objects.equals(message.sendingEventIndex, index) && (message.label != null || lab == 1))
                 .findFirst()

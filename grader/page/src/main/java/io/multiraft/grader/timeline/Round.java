@@ -2,7 +2,6 @@
 package io.multiraft.grader.timeline;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.probe.MethodCall;
@@ -46,8 +45,7 @@ final class Round {
         }
         int last = series.values().stream().mapToInt(Iterables::getLast).max().orElse(progress);
         long middle = expected.isMissing() ? (run.event(progress).time + run.event(last).time) / 2 : 0;
-        series.values()
-                .removeIf(events -> events.size() < MIN_REPEATS || run.event(Iterables.getLast(events)).time < middle);
+        series.values().removeIf(events -> events.size() < MIN_REPEATS || run.event(events.getLast()).time < middle);
     }
 
     /** The node's own events take part, those that handle its messages, and the requests to its group. */
@@ -72,13 +70,13 @@ final class Round {
      */
     List<Integer> events(int limit, int bucket) {
         List<List<Integer>> relevant = series.values().stream()
-                .filter(events -> isRelevant(Iterables.getLast(events)))
+                .filter(events -> isRelevant(events.getLast()))
                 .toList();
         Set<Object> sorts = new HashSet<>();
         List<List<Integer>> frequent = relevant.stream()
                 .sorted(Comparator.comparing((List<Integer> events) -> !run.isInGroupOf(lane, events.get(0)))
                         .thenComparing(events -> -events.size()))
-                .filter(events -> sorts.add(sortOf(Iterables.getLast(events))))
+                .filter(events -> sorts.add(sortOf(events.getLast())))
                 .limit(limit)
                 .sorted(Comparator.comparing((List<Integer> events) -> !run.isInGroupOf(lane, events.get(0)))
                         .thenComparing(events -> expected.rpc().isEmpty()
@@ -90,7 +88,7 @@ final class Round {
         List<Integer> chosen = new ArrayList<>();
         for (List<Integer> events : frequent) {
             int end = chosen.isEmpty() ? run.size() : chosen.get(0);
-            Lists.reverse(events).stream()
+            events.reversed().stream()
                     .filter(index -> !run.codeOf(index).calls().isEmpty())
                     .min(Comparator.comparing((Integer index) -> index > end)
                             .thenComparing(index -> run.codeOf(index).firstBucket() != bucket))
@@ -109,8 +107,8 @@ final class Round {
     /** Whether an event is like those of the round, although its code may have taken other branches. */
     boolean resembles(int index) {
         return series.values().stream()
-                .anyMatch(events -> events.get(0) <= index
-                        && sortOf(Iterables.getLast(events)).equals(sortOf(index)));
+                .anyMatch(events ->
+                        events.get(0) <= index && sortOf(events.getLast()).equals(sortOf(index)));
     }
 
     /** Messages and entries are of the same sort if their handling begins in the same way. What follows varies a lot. */

@@ -371,7 +371,7 @@ final class SimulationRecorder implements RunRecorder {
         Event event = events.create(lane, EventKind.EARLIER, Text.format("page.not-recorded"));
         state.observeOmitted(event, applied, simulation.nowMicros());
         addSubjectsOfEntries(eventIndex, event, state, effects);
-        long lastIndex = applied.get(applied.size() - 1).index();
+        long lastIndex = applied.getLast().index();
         state.shardStatus().ifPresent(status -> bucketChanges.observe(eventIndex, event, lane, lastIndex, status));
         bucketChanges.takeDescriptions();
         if (event.hasMark(MarkKind.BUCKET) || !event.writtenKeys.isEmpty() || event.hasMark(MarkKind.IGNORED)) {

@@ -96,17 +96,15 @@ final class Subjects {
 
     /** {@code event} sends, receives or executes {@code content}, which may be any message above Raft. */
     void add(Event event, Message content) {
-        if (content instanceof KvCommand command) {
-            TxnRequestText.requestIn(command)
-                    .ifPresentOrElse(
-                            request -> addRequest(event, request, bucketOf(command.getKey())),
-                            () -> event.keys.add(nameOf(command.getKey())));
-        } else if (content instanceof TxnOperation operation) {
-            event.keys.add(nameOf(operation.getKey()));
-        } else if (content instanceof Chunk chunk) {
-            addChunk(event, chunk);
-        } else {
-            addFields(event, content);
+        switch (content) {
+            case KvCommand command ->
+                TxnRequestText.requestIn(command)
+                        .ifPresentOrElse(
+                                request -> addRequest(event, request, bucketOf(command.getKey())),
+                                () -> event.keys.add(nameOf(command.getKey())));
+            case TxnOperation operation -> event.keys.add(nameOf(operation.getKey()));
+            case Chunk chunk -> addChunk(event, chunk);
+            default -> addFields(event, content);
         }
     }
 

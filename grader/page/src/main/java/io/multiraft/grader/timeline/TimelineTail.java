@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.Timeline.Event;
 import java.util.ArrayList;
@@ -52,7 +51,7 @@ final class TimelineTail {
                 .map(this::indexOf)
                 .filter(Objects::nonNull)
                 .toList();
-        String omission = Text.format("page.only-some-events", events.get(0).number, Iterables.getLast(events).number);
+        String omission = Text.format("page.only-some-events", events.get(0).number, events.getLast().number);
         return new Timeline(
                 whole.lanes(),
                 events,

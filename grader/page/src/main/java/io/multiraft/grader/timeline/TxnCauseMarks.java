@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.timeline;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Finding;
 import io.multiraft.grader.check.txn.ExecutedRequest;
 import io.multiraft.grader.check.txn.TxnCause;
@@ -134,7 +133,7 @@ final class TxnCauseMarks {
     /** The events of the last requests of the {@code named} transactions before {@code cause}, newest first. */
     private List<Integer> eventsBefore(ExecutedRequest cause, Set<String> named) {
         List<Integer> earlier = new ArrayList<>();
-        for (ExecutedRequest request : Lists.reverse(requests)) {
+        for (ExecutedRequest request : requests.reversed()) {
             if (request.event() < cause.event()
                     && request.status() != Status.LOCKED
                     && names.isAttemptOf(request.attempt(), named)) {

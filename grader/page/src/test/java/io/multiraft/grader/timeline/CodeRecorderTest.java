@@ -4,7 +4,6 @@ package io.multiraft.grader.timeline;
 import static io.multiraft.grader.timeline.CounterRuns.lineOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.code.EventCode;
 import io.multiraft.grader.code.Listing;
 import java.nio.file.Path;
@@ -155,7 +154,7 @@ class CodeRecorderTest {
 
         assertThat(events.get(1).ranCode).isTrue();
         assertThat(events.get(1).code).isNull();
-        assertThat(Iterables.getLast(events).code).isNotNull();
+        assertThat(events.getLast().code).isNotNull();
     }
 
     @Test

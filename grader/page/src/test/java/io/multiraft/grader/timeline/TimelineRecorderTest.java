@@ -107,8 +107,8 @@ class TimelineRecorderTest {
         Timeline failed =
                 recorder.finish(Optional.of(new Violation(Property.VOTE_ONCE, Text.of("page.votes", voter, 1))));
         assertThat(failed.keyEvents()).contains(vote);
-        assertThat(failed.events().get(failed.events().size() - 1).kind).isEqualTo(EventKind.END);
-        assertThat(failed.events().get(failed.events().size() - 1).cause)
+        assertThat(failed.events().getLast().kind).isEqualTo(EventKind.END);
+        assertThat(failed.events().getLast().cause)
                 .as("no event has thrown the violation")
                 .isNull();
     }
@@ -125,8 +125,7 @@ class TimelineRecorderTest {
 
         Timeline timeline = recorder.finish(Optional.of(catchThrowable(this::runGroup)));
 
-        assertThat(timeline.events().get(timeline.events().size() - 1).cause)
-                .isEqualTo(indexOfMark(timeline, MarkKind.CANDIDATE));
+        assertThat(timeline.events().getLast().cause).isEqualTo(indexOfMark(timeline, MarkKind.CANDIDATE));
         assertThat(timeline.events()).anyMatch(event -> event.kind == EventKind.STEP && event.name.equals("a step"));
     }
 

@@ -65,7 +65,7 @@ public final class JavaCommand {
     /** Lets this process end with the one that has started it. A parent that is killed cannot end its children. */
     public static void endWithParent() {
         ProcessHandle.current().parent().ifPresent(parent -> {
-            CompletableFuture<?> unused = parent.onExit().thenRun(() -> System.exit(ExitCode.INTERNAL_ERROR));
+            CompletableFuture<?> _ = parent.onExit().thenRun(() -> System.exit(ExitCode.INTERNAL_ERROR));
         });
     }
 

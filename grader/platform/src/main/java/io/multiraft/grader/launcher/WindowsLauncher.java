@@ -81,7 +81,7 @@ public final class WindowsLauncher {
                         .completeOnTimeout(grader, SECONDS_TO_END, TimeUnit.SECONDS)
                         .join()));
         ProcessHandle.current().parent().ifPresent(script -> {
-            CompletableFuture<?> unused = script.onExit().thenRun(grader::destroy);
+            CompletableFuture<?> _ = script.onExit().thenRun(grader::destroy);
         });
         return grader.waitFor();
     }

@@ -58,6 +58,7 @@ final class CallProtocol {
      * @param withFrames whether to write the stack trace; the {@link OutputDigest} does not cover stack traces, so the
      *     server of a {@link RepeatedIncarnation} must not get one
      */
+    @SuppressWarnings("ReferenceEquality")
     static void writeThrow(MessageWriter out, Throwable thrown, Throwable received, boolean withFrames) {
         if (thrown == received) {
             out.writeNumber(RETHROW);

@@ -36,6 +36,7 @@ abstract class Endpoint {
     abstract Object call(int target, int method, Object[] arguments) throws Throwable;
 
     /** The number of {@code object} if the other side has passed it to this one; -1 if it belongs to this side. */
+    @SuppressWarnings("ReferenceEquality")
     final int numberAtOtherSide(Object object) {
         RemoteObject remote = RemoteObject.of(object);
         return remote != null && remote.endpoint() == this ? remote.number() : -1;

@@ -95,6 +95,7 @@ final class RemoteObject implements InvocationHandler {
     /**
      * Executes a method of {@link Object} locally; {@code equals} and {@code hashCode} use the identity of the proxy.
      */
+    @SuppressWarnings("ReferenceEquality")
     static Object invokeObjectMethod(Object proxy, Method method, Object[] arguments) {
         return switch (method.getName()) {
             case "equals" -> proxy == arguments[0];

@@ -67,22 +67,27 @@ abstract class ReplayingEndpoint extends Endpoint {
         while (in.hasNext()) {
             int start = in.position();
             int kind = in.readNumber(CallProtocol.CALL + BoundaryTypes.METHODS.size() - 1);
-            if (kind == CallProtocol.RETURN) {
-                Object result = read(BoundaryTypes.METHODS.get(method).result());
-                endCall(start);
-                return result;
-            } else if (kind == CallProtocol.RETHROW) {
-                endCall(start);
-                throw thrown == null ? new InvalidRecordException(Text.of("run.nothing-to-rethrow")) : thrown;
-            } else if (kind == CallProtocol.MODIFIED) {
-                endCall(start);
-                throw CallProtocol.modificationViolation(method);
-            } else if (kind == CallProtocol.THROW) {
-                received = Exceptions.read(in);
-                endCall(start);
-                throw received;
+            switch (kind) {
+                case CallProtocol.RETURN -> {
+                    Object result = read(BoundaryTypes.METHODS.get(method).result());
+                    endCall(start);
+                    return result;
+                }
+                case CallProtocol.RETHROW -> {
+                    endCall(start);
+                    throw thrown == null ? new InvalidRecordException(Text.of("run.nothing-to-rethrow")) : thrown;
+                }
+                case CallProtocol.MODIFIED -> {
+                    endCall(start);
+                    throw CallProtocol.modificationViolation(method);
+                }
+                case CallProtocol.THROW -> {
+                    received = Exceptions.read(in);
+                    endCall(start);
+                    throw received;
+                }
+                default -> executeCall(kind - CallProtocol.CALL, start);
             }
-            executeCall(kind - CallProtocol.CALL, start);
         }
         throw new RecordEndedException();
     }

@@ -69,31 +69,35 @@ final class Values {
      * @param declared the type of the parameter or result; decides which interface of an object the other side gets
      */
     static void write(MessageWriter out, Endpoint side, Object value, Class<?> declared) {
-        if (value == null) {
-            out.writeByte(NULL);
-        } else if (value instanceof Boolean flag) {
-            out.writeByte(flag ? TRUE : FALSE);
-        } else if (value instanceof Long number) {
-            out.writeByte(LONG);
-            out.writeSigned(number);
-        } else if (value instanceof Integer number) {
-            out.writeByte(INT);
-            out.writeSigned(number);
-        } else if (value instanceof ByteString bytes) {
-            out.writeByte(BYTES);
-            out.writeBytes(bytes);
-        } else if (value instanceof String text) {
-            out.writeByte(TEXT);
-            out.writeText(text);
-        } else if (value instanceof Duration duration) {
-            out.writeByte(DURATION);
-            out.writeSigned(duration.getSeconds());
-            out.writeSigned(duration.getNano());
-        } else if (value instanceof MethodDescriptor<?, ?> procedure) {
-            out.writeByte(PROCEDURE);
-            out.writeNumber(BoundaryTypes.numberOf(procedure));
-        } else {
-            writeComposite(out, side, value, declared);
+        switch (value) {
+            case Boolean flag -> out.writeByte(flag ? TRUE : FALSE);
+            case Long number -> {
+                out.writeByte(LONG);
+                out.writeSigned(number);
+            }
+            case Integer number -> {
+                out.writeByte(INT);
+                out.writeSigned(number);
+            }
+            case ByteString bytes -> {
+                out.writeByte(BYTES);
+                out.writeBytes(bytes);
+            }
+            case String text -> {
+                out.writeByte(TEXT);
+                out.writeText(text);
+            }
+            case Duration duration -> {
+                out.writeByte(DURATION);
+                out.writeSigned(duration.getSeconds());
+                out.writeSigned(duration.getNano());
+            }
+            case MethodDescriptor<?, ?> procedure -> {
+                out.writeByte(PROCEDURE);
+                out.writeNumber(BoundaryTypes.numberOf(procedure));
+            }
+            case null -> out.writeByte(NULL);
+            default -> writeComposite(out, side, value, declared);
         }
     }
 
@@ -244,14 +248,13 @@ final class Values {
     }
 
     private static Object copyOfCollection(Object value) {
-        if (value instanceof ArrayList<?> list) {
-            return new ArrayList<>(list); // a copy, so that modifications by the other side are noticed
-        } else if (value instanceof List<?> list) {
-            return Collections.unmodifiableList(new ArrayList<>(list));
-        } else if (value instanceof Set<?> set) {
-            return Collections.unmodifiableSet(new LinkedHashSet<>(inOrder(set)));
-        }
-        return Collections.unmodifiableSortedMap(new TreeMap<>((Map<?, ?>) value));
+        return switch (value) {
+            case ArrayList<?> list ->
+                new ArrayList<>(list); // a copy, so that modifications by the other side are noticed
+            case List<?> list -> Collections.unmodifiableList(new ArrayList<>(list));
+            case Set<?> set -> Collections.unmodifiableSet(new LinkedHashSet<>(inOrder(set)));
+            default -> Collections.unmodifiableSortedMap(new TreeMap<>((Map<?, ?>) value));
+        };
     }
 
     private static boolean isPlain(Object value) {

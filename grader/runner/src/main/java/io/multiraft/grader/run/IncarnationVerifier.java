@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.FutureResults;
@@ -111,7 +110,7 @@ final class IncarnationVerifier implements AutoCloseable {
                     tasks.stream().collect(Collectors.groupingBy(Task::test, Collectors.counting()));
             backward.verify(
                     kind,
-                    Lists.reverse(tasks).stream()
+                    tasks.reversed().stream()
                             .filter(task -> counts.get(task.test()) <= MAX_REVERSED_INCARNATIONS)
                             .toList());
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
@@ -147,7 +146,7 @@ record ReferenceFallback(
                 return layers.get(count - 1);
             }
         }
-        return Iterables.getLast(layers);
+        return layers.getLast();
     }
 
     /**

@@ -41,7 +41,7 @@ final class TaskChecks {
             for (TestCase test : catalogue.checkOf(task)) {
                 if (!progress.results().containsKey(test.name())) {
                     added.add(run.apply(test));
-                    if (!Iterables.getLast(added).lastOutcome().hasPassed()) {
+                    if (!added.getLast().lastOutcome().hasPassed()) {
                         return added;
                     }
                 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
@@ -99,17 +98,14 @@ final class TestRunner {
 
     /** Executes {@code request} and returns its outcome. */
     RunOutcome execute(RunRequest request) {
-        if (request instanceof RunRequest.Runs runs) {
-            return runTest(request, new GradingSession(implementations, 0).limitToSeeds(runs.seeds()));
-        } else if (request instanceof RunRequest.SingleRun run) {
-            return runTest(request, sessionFor(run.input()));
-        } else if (request instanceof RunRequest.AnalyzedRun run) {
-            return executeAnalyzed(run);
-        } else if (request instanceof RunRequest.TracedRun run) {
-            return executeTraced(run);
-        } else {
-            return shrink((RunRequest.Shrinking) request);
-        }
+        return switch (request) {
+            case RunRequest.Runs runs ->
+                runTest(request, new GradingSession(implementations, 0).limitToSeeds(runs.seeds()));
+            case RunRequest.SingleRun run -> runTest(request, sessionFor(run.input()));
+            case RunRequest.AnalyzedRun run -> executeAnalyzed(run);
+            case RunRequest.TracedRun run -> executeTraced(run);
+            case RunRequest.Shrinking shrinking -> shrink(shrinking);
+        };
     }
 
     private GradingSession sessionFor(RunInput input) {
@@ -356,7 +352,7 @@ final class TestRunner {
         List<StackTraceElement> belowTest = frames.stream()
                 .takeWhile(frame -> !frame.getClassName().startsWith("io.multiraft.grader."))
                 .toList();
-        return CodeUnderTest.innermostFrame(Lists.reverse(belowTest))
+        return CodeUnderTest.innermostFrame(belowTest.reversed())
                 .filter(entry -> entry.getMethodName().equals("status"))
                 .isPresent();
     }

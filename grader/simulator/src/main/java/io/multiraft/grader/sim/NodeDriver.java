@@ -207,20 +207,17 @@ final class NodeDriver {
     }
 
     private void processEffect(SimNode node, NodeEffect effect, Batch batch) {
-        if (effect instanceof NodeEffect.SetTimer timer) {
-            setTimer(node, timer);
-        } else if (effect instanceof NodeEffect.CancelTimer timer) {
-            node.timer(timer.name()).due = SimNode.TimerState.NEVER;
-        } else if (effect instanceof NodeEffect.Write write) {
-            batch.hasDurableWrites |= write.durability() == Durability.DURABLE;
-            batch.hasRelaxedWrites |= write.durability() == Durability.RELAXED;
-            trace.wrote(node, write);
-        } else if (effect instanceof NodeEffect.Call call && call.beforeFsync()) {
-            batch.callsBeforeFsync.add(call);
-        } else if (effect instanceof NodeEffect.Traced traced) {
-            trace.emitted(node, traced.event());
-        } else {
-            batch.heldEffects.add(effect);
+        switch (effect) {
+            case NodeEffect.SetTimer timer -> setTimer(node, timer);
+            case NodeEffect.CancelTimer timer -> node.timer(timer.name()).due = SimNode.TimerState.NEVER;
+            case NodeEffect.Write write -> {
+                batch.hasDurableWrites |= write.durability() == Durability.DURABLE;
+                batch.hasRelaxedWrites |= write.durability() == Durability.RELAXED;
+                trace.wrote(node, write);
+            }
+            case NodeEffect.Call call when call.beforeFsync() -> batch.callsBeforeFsync.add(call);
+            case NodeEffect.Traced traced -> trace.emitted(node, traced.event());
+            default -> batch.heldEffects.add(effect);
         }
     }
 

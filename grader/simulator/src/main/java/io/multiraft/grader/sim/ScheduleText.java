@@ -33,26 +33,26 @@ public final class ScheduleText {
     /** Describes an effect that lasts for {@code forMicros}, in the imperative. */
     static Text of(Effect effect, long forMicros) {
         Text time = formatTime(forMicros);
-        if (effect instanceof Effect.Cut cut) {
-            return Text.of(cut.bothWays() ? "sim.separate" : "sim.cut-links", names(cut.from()), names(cut.to()), time);
-        } else if (effect instanceof Effect.Crash crash) {
-            return Text.of("sim.crash", names(crash.nodes()), time);
-        } else if (effect instanceof Effect.Pause pause) {
-            return Text.of("sim.pause", names(pause.nodes()), time);
-        } else if (effect instanceof Effect.ClockRate clock) {
-            return Text.of("sim.clock-rate", names(clock.nodes()), percent(clock.permille()), time);
-        } else if (effect instanceof Effect.SlowDisk disk) {
-            return Text.of("sim.slow-disk", names(disk.nodes()), formatTime(disk.syncMicros()), time);
-        } else if (effect instanceof Effect.UnreliableNetwork noise) {
-            return Text.of(
-                    "sim.make-unreliable",
-                    time,
-                    percent(noise.lossPermille()),
-                    percent(noise.duplicatePermille()),
-                    percent(noise.slowPermille()),
-                    formatTime(noise.slowMaxMicros()));
-        }
-        return effect instanceof Effect.Delay delay ? of(delay) : of((Effect.When) effect, time);
+        return switch (effect) {
+            case Effect.Cut cut ->
+                Text.of(cut.bothWays() ? "sim.separate" : "sim.cut-links", names(cut.from()), names(cut.to()), time);
+            case Effect.Crash crash -> Text.of("sim.crash", names(crash.nodes()), time);
+            case Effect.Pause pause -> Text.of("sim.pause", names(pause.nodes()), time);
+            case Effect.ClockRate clock ->
+                Text.of("sim.clock-rate", names(clock.nodes()), percent(clock.permille()), time);
+            case Effect.SlowDisk disk ->
+                Text.of("sim.slow-disk", names(disk.nodes()), formatTime(disk.syncMicros()), time);
+            case Effect.UnreliableNetwork noise ->
+                Text.of(
+                        "sim.make-unreliable",
+                        time,
+                        percent(noise.lossPermille()),
+                        percent(noise.duplicatePermille()),
+                        percent(noise.slowPermille()),
+                        formatTime(noise.slowMaxMicros()));
+            case Effect.Delay delay -> of(delay);
+            case Effect.When when -> of(when, time);
+        };
     }
 
     private static Text of(Effect.Delay delay) {

@@ -119,7 +119,7 @@ final class SimNetwork {
 
     void end(Effect.UnreliableNetwork fault) {
         activeFaults.remove(fault);
-        current = activeFaults.isEmpty() ? base : base.withFault(activeFaults.get(activeFaults.size() - 1));
+        current = activeFaults.isEmpty() ? base : base.withFault(activeFaults.getLast());
     }
 
     /** Ends all faults of the network. From now on each message is delivered exactly once, after a short delay. */

@@ -153,7 +153,7 @@ public final class SimNode {
     }
 
     private Image relaxedImage() {
-        return relaxedImages.isEmpty() ? durableImage : relaxedImages.get(relaxedImages.size() - 1);
+        return relaxedImages.isEmpty() ? durableImage : relaxedImages.getLast();
     }
 
     private static List<String> differingKeyspaces(Image one, Image other) {
@@ -301,7 +301,7 @@ public final class SimNode {
     /** Relaxed writes reach the disk, unless a sync has already made them durable. */
     void flushRelaxed() {
         if (!relaxedImages.isEmpty()) {
-            durableImage = relaxedImages.get(relaxedImages.size() - 1);
+            durableImage = relaxedImages.getLast();
             relaxedImages.clear();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.lab2.spec.KvDimensions;
 import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.lab3.campaign.ConfigDimensions;
 import io.multiraft.grader.run.TestCase;

@@ -2,7 +2,6 @@
 package io.multiraft.grader.submission;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.sim.UntrustedText;
@@ -100,7 +99,7 @@ public record GitClone(
         if (!newestFirst.isEmpty() && Files.exists(repository.resolve("shallow"))) {
             newestFirst.add(Commit.CUT_OFF);
         }
-        return new ArrayList<>(Lists.reverse(newestFirst));
+        return new ArrayList<>(newestFirst.reversed());
     }
 
     /** The code of {@code scope} in one of the {@link #commits}. */

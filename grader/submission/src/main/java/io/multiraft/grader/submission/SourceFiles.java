@@ -95,7 +95,7 @@ final class SourceFiles {
         if (segments.isEmpty() || isGeneratedOrHidden(segments)) {
             return false;
         }
-        String name = segments.get(segments.size() - 1);
+        String name = segments.getLast();
         return name.endsWith(".java") || name.endsWith(".proto") || name.endsWith(RunFile.EXTENSION);
     }
 

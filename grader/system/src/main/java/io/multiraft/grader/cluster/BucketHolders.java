@@ -49,9 +49,8 @@ final class BucketHolders {
             long gid = next.buckets().get(bucket);
             if (gid != Config.UNASSIGNED) {
                 List<Holder> earlier = holders.computeIfAbsent(bucket, any -> new ArrayList<>());
-                boolean stays =
-                        !earlier.isEmpty() && earlier.get(earlier.size() - 1).gid() == gid;
-                long firstVersion = stays ? earlier.remove(earlier.size() - 1).firstVersion() : next.version();
+                boolean stays = !earlier.isEmpty() && earlier.getLast().gid() == gid;
+                long firstVersion = stays ? earlier.removeLast().firstVersion() : next.version();
                 earlier.add(new Holder(
                         bucket, gid, next.groups().getOrDefault(gid, List.of()), firstVersion, next.version()));
             }

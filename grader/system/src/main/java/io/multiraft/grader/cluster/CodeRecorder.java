@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.load.ForwardingApplication;
@@ -50,7 +49,7 @@ final class CodeRecorder {
                 factory -> (raft, members, application, options) ->
                         factory.create(raft, members, watch(application), options)));
         List<Layer> layers = ProcessLayers.storing(server.identity().kind());
-        topLayer = Iterables.getLast(layers);
+        topLayer = layers.getLast();
         return server.withCode(Maps.toMap(Lists.transform(layers, Layer::label), running::get))
                 .withNode((nodeContext, services) -> {
                     context = nodeContext;

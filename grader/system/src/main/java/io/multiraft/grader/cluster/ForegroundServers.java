@@ -179,7 +179,7 @@ public final class ForegroundServers {
             printError(failure);
         };
         return new NodeEventPrinter(name, printsTrace, this::printLine, onFailure) {
-            /** The advice is for a user who starts the other servers. */
+            // The advice is for a user who starts the other servers.
             @Override
             public void waits(Address node, String advice) {
                 printError(servers.size() == 1 ? name + ": " + advice : Text.format("cluster.waits-for-others", name));

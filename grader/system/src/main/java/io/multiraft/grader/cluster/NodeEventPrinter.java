@@ -87,18 +87,19 @@ class NodeEventPrinter implements HostListener {
     }
 
     private static Optional<String> describe(TraceEvent event) {
-        if (event instanceof RaftEvent.BecameLeader leader) {
-            return Optional.of(Text.format("cluster.leads", leader.term()));
-        } else if (event instanceof RaftEvent.BecameFollower follower) {
-            // the code of the lab gives its reason in English
-            String reason = Language.current() == Language.ENGLISH ? ": " + follower.reason() : "";
-            return Optional.of(Text.format("cluster.follows", follower.term(), reason));
-        } else if (event instanceof RaftEvent.BecameCandidate candidate) {
-            return Optional.of(Text.format("cluster.is-candidate", candidate.term()));
-        } else if (event instanceof RaftEvent.InstalledSnapshot snapshot) {
-            return Optional.of(Text.format("cluster.installed-snapshot", snapshot.lastIncludedIndex()));
-        }
-        return Optional.empty();
+        return switch (event) {
+            case RaftEvent.BecameLeader leader -> Optional.of(Text.format("cluster.leads", leader.term()));
+            case RaftEvent.BecameFollower follower -> {
+                // the code of the lab gives its reason in English
+                String reason = Language.current() == Language.ENGLISH ? ": " + follower.reason() : "";
+                yield Optional.of(Text.format("cluster.follows", follower.term(), reason));
+            }
+            case RaftEvent.BecameCandidate candidate ->
+                Optional.of(Text.format("cluster.is-candidate", candidate.term()));
+            case RaftEvent.InstalledSnapshot snapshot ->
+                Optional.of(Text.format("cluster.installed-snapshot", snapshot.lastIncludedIndex()));
+            default -> Optional.empty();
+        };
     }
 
     @Override

@@ -91,7 +91,7 @@ final class StateCollector implements MultiCollector {
         void add(String name, Text help, Labels labels, long value) {
             byName.computeIfAbsent(
                             name,
-                            unused -> GaugeSnapshot.builder()
+                            _ -> GaugeSnapshot.builder()
                                     .name("multiraft_" + name)
                                     .help(help.toString()))
                     .dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()

@@ -142,7 +142,7 @@ public final class LibraryBenchmark {
             permits.acquireUninterruptibly();
             calls++;
             long called = System.nanoTime();
-            CompletableFuture<?> unused = call.apply(Ints.toByteArray(nextKey++ % KEYS))
+            CompletableFuture<?> _ = call.apply(Ints.toByteArray(nextKey++ % KEYS))
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             failed.incrementAndGet();

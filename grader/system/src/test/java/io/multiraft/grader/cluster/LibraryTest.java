@@ -253,7 +253,7 @@ class LibraryTest {
 
     private static void blockCallback(CompletableFuture<?> future, CountDownLatch end) {
         Thread test = Thread.currentThread();
-        CompletableFuture<?> unused = future.whenComplete((value, failure) -> {
+        CompletableFuture<?> _ = future.whenComplete((value, failure) -> {
             if (!Thread.currentThread().equals(test)) {
                 Uninterruptibles.awaitUninterruptibly(end);
             }

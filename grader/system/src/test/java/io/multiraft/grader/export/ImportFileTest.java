@@ -10,6 +10,7 @@ import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.Operation;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -52,7 +53,7 @@ class ImportFileTest {
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void byteOrderMarksAllLineEndsAndEmptyLinesAreAccepted(String encoding) throws IOException {
         assertThat(check(("\uFEFF" + lineOf(1) + "\r\n\r\n \t\n\uFEFF" + lineOf(2) + "\r" + lineOf(3))
-                        .getBytes(encoding)))
+                        .getBytes(Charset.forName(encoding))))
                 .isEqualTo(3);
         assertThat(check(new byte[0])).isZero();
     }

@@ -69,7 +69,7 @@ public class Tab implements AutoCloseable {
                 requestedUrls.add(event.at("/request/url").asString());
             case "Page.javascriptDialogOpening" -> {
                 dialogs.add(event.path("type").asString());
-                var unused = devTools.send("Page.handleJavaScriptDialog", Map.of("accept", true));
+                var _ = devTools.send("Page.handleJavaScriptDialog", Map.of("accept", true));
             }
             default -> {
                 // other events do not matter
@@ -332,7 +332,7 @@ public class Tab implements AutoCloseable {
     @Override
     public void close() {
         try (devTools) {
-            var unused = devTools.send("Page.close", Map.of());
+            var _ = devTools.send("Page.close", Map.of());
         }
         requireNoScriptError();
     }

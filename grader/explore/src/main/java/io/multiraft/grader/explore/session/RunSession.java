@@ -267,7 +267,7 @@ public final class RunSession {
         Position position = played.view().position();
         if (position.steps().size() < actions) {
             boolean isAtFault =
-                    position.end().line() == Iterables.getLast(longer.actions()).number();
+                    position.end().line() == longer.actions().getLast().number();
             throw new InvalidRunException(0, isAtFault ? position.end().facts() : Text.of("explore.has-ended"));
         }
         return commit(next, played);

@@ -142,7 +142,7 @@ public final class BugSearch implements AutoCloseable {
         Future<Optional<CompiledLayers>> compilation = startCompiling(change);
         if (!candidates.isEmpty()) {
             // compiling takes as long as a trial, which leaves a processor idle most of the time
-            Future<?> unused = startCompiling(candidates.peek().change());
+            var _ = startCompiling(candidates.peek().change());
         }
         Optional<CompiledLayers> layers = FutureResults.await(compilation);
         if (layers.isEmpty()) {

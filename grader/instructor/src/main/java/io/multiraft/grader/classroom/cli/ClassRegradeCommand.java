@@ -172,7 +172,7 @@ final class ClassRegradeCommand extends Subcommand {
         }
         return corrected
                 .flatMap(member -> copies.correction(member.submission()))
-                .orElseGet(() -> record.store()
-                        .code(Iterables.getLast(attempt.revisions()).code()));
+                .orElseGet(
+                        () -> record.store().code(attempt.revisions().getLast().code()));
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.SubmissionResult;
@@ -134,7 +133,7 @@ final class DownloadReport {
     private static String files(DownloadContents.Group group, Choice choice) {
         UploadDetails arrival = isIn(group, choice)
                 ? choice.arrival()
-                : Iterables.getLast(group.attempts()).arrival();
+                : group.attempts().getLast().arrival();
         List<String> files = group.uploads();
         return String.join(", ", files.subList(0, Math.min(files.size(), MAX_FILES)))
                 + (files.size() > MAX_FILES ? " and " + (files.size() - MAX_FILES) + " more" : "")

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.cli;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.AssignmentFacts;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Semester;
@@ -148,7 +147,7 @@ final class RosterOptions {
         for (String column : columns) {
             int separator = column.indexOf('=');
             titles.add(column.substring(separator + 1).strip());
-            named.put(Iterables.getLast(titles), column.substring(0, Math.max(0, separator)));
+            named.put(titles.getLast(), column.substring(0, Math.max(0, separator)));
         }
         Roster roster = RosterReader.read(file, named, out);
         titles.removeAll(roster.header());

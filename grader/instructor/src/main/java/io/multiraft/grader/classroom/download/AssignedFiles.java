@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.sim.UntrustedText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,7 +50,7 @@ public final class AssignedFiles {
                     decided.add(decision);
                     all.add(decision);
                 });
-        List<AssignedFile> newestFirst = Lists.reverse(all).stream()
+        List<AssignedFile> newestFirst = all.reversed().stream()
                 .filter(each -> each.appliesTo(upload, reader))
                 .toList();
         // two students can mail equal files, but a platform gives no name twice

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.classroom.download.Origin.Ownership;
 import io.multiraft.grader.classroom.roster.Student;
@@ -54,7 +52,7 @@ final class Attempts {
     /** Uploads that were handed in together. */
     private record Batch(List<Upload> uploads, UploadReader.Content content) {
         Upload last() {
-            return uploads.get(uploads.size() - 1);
+            return uploads.getLast();
         }
 
         String name() {
@@ -94,12 +92,12 @@ final class Attempts {
         }
         List<List<Upload>> groups = new ArrayList<>();
         for (Upload upload : code.isEmpty()
-                ? List.of(uploads.stream().filter(Upload::isLink).findFirst().orElse(Iterables.getLast(uploads)))
+                ? List.of(uploads.stream().filter(Upload::isLink).findFirst().orElse(uploads.getLast()))
                 : code.stream().sorted(oldestFirst(code)).toList()) {
-            if (groups.isEmpty() || !areOneAttempt(Iterables.getLast(groups).get(0), upload)) {
+            if (groups.isEmpty() || !areOneAttempt(groups.getLast().get(0), upload)) {
                 groups.add(new ArrayList<>());
             }
-            Iterables.getLast(groups).add(upload);
+            groups.getLast().add(upload);
         }
         List<Batch> batches = groups.stream()
                 .map(group -> new Batch(group, reader.read(group)))
@@ -137,7 +135,7 @@ final class Attempts {
     }
 
     private HandIn lastOf(List<Batch> batches) {
-        Batch last = Iterables.getLast(batches);
+        Batch last = batches.getLast();
         Optional<String> namedFor = assignmentNames.of(last.last(), last.code());
         History history = historyOf(last);
         Set<Batch> used = new HashSet<>();
@@ -199,7 +197,7 @@ final class Attempts {
 
     /** Single files that are not a whole package replace their namesakes in the attempt before. */
     private void addPackage(String packageLab, List<Batch> batches, Map<String, byte[]> files, Set<Batch> used) {
-        for (Batch batch : Lists.reverse(batches)) {
+        for (Batch batch : batches.reversed()) {
             if (batch.has(packageLab)) {
                 int before = files.size();
                 batch.code().filesOf(packageLab).forEach(files::putIfAbsent);
@@ -248,7 +246,7 @@ final class Attempts {
     }
 
     private UploadDetails arrival(List<Batch> parts, List<Text> remarks) {
-        Upload last = Iterables.getLast(parts).last();
+        Upload last = parts.getLast().last();
         // without a roster, the exact name leads to the same submission next time
         String name =
                 index.isEmpty() ? last.name() : parts.stream().map(Batch::name).collect(Collectors.joining(" with "));
@@ -258,7 +256,7 @@ final class Attempts {
     private Origin origin(List<Batch> parts, History history) {
         Map<String, String> files = new LinkedHashMap<>();
         parts.forEach(part -> part.uploads().forEach(upload -> files.put(upload.name(), reader.fingerprint(upload))));
-        Upload last = Iterables.getLast(parts).last();
+        Upload last = parts.getLast().last();
         SortedSet<Uncertainty> uncertainties = new TreeSet<>();
         parts.forEach(part -> uncertainties.addAll(uncertaintiesOf(part.last())));
         List<Student> owners = last.match().students();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.download;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.SetMultimap;
 import io.multiraft.grader.classroom.roster.Match;
 import io.multiraft.grader.classroom.roster.Student;
@@ -171,7 +170,7 @@ public record DownloadContents(String download, List<Group> groups, List<Student
         if (history == null) {
             return Stream.of(checkout);
         }
-        HandIn last = history.isOnOtherBranch() ? checkout.at(Iterables.getLast(history.commits()), scope) : checkout;
+        HandIn last = history.isOnOtherBranch() ? checkout.at(history.commits().getLast(), scope) : checkout;
         Stream<HandIn> others = history.commits().stream()
                 .filter(commit -> wanted.contains(commit)
                         && !commit.equals(Commit.CUT_OFF)

@@ -102,8 +102,8 @@ public final class StudentIndex {
         for (String spelling : List.of(inSpokenOrder, withoutUmlauts, inSpokenOrder.replaceAll("[(（].*[)）]", ""))) {
             List<String> words = new ArrayList<>(Words.of(spelling).words());
             if (words.size() > 2) {
-                add(variants, Kind.NAME, words.get(0) + words.get(words.size() - 1), student);
-                add(variants, Kind.NAME, words.get(words.size() - 1) + words.get(0), student);
+                add(variants, Kind.NAME, words.get(0) + words.getLast(), student);
+                add(variants, Kind.NAME, words.getLast() + words.get(0), student);
             }
             for (int i = 0; i < words.size(); i++) {
                 Collections.rotate(words, 1);
@@ -232,9 +232,8 @@ public final class StudentIndex {
     }
 
     private Match withoutMiddleNames(List<String> words) {
-        Set<Student> found = words.size() == 3 || words.size() == 4
-                ? lookUp(Kind.NAME, words.get(0) + words.get(words.size() - 1))
-                : Set.of();
+        Set<Student> found =
+                words.size() == 3 || words.size() == 4 ? lookUp(Kind.NAME, words.get(0) + words.getLast()) : Set.of();
         return found.size() == 1 ? Match.of(found).uncertain() : Match.NOBODY;
     }
 

@@ -38,7 +38,7 @@ public record SimilarPair(
         List<SharedCode> combined = new ArrayList<>();
         for (int i = 0; i < first.size(); i++) {
             SharedCode next = new SharedCode(first.get(i), second.get(i));
-            SharedCode last = combined.isEmpty() ? null : combined.get(combined.size() - 1);
+            SharedCode last = combined.isEmpty() ? null : combined.getLast();
             if (last != null && continues(last.first(), next.first()) && continues(last.second(), next.second())) {
                 combined.set(
                         combined.size() - 1,

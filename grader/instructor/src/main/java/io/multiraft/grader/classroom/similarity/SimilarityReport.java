@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.similarity;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.GradedAssignment;
 import io.multiraft.grader.classroom.Revision;
@@ -76,7 +75,7 @@ public record SimilarityReport(List<SimilarPair> pairs, long comparedPairs, doub
                 return found;
             }
             SortedMap<String, byte[]> code =
-                    record.store().code(Iterables.getLast(revisions).code());
+                    record.store().code(revisions.getLast().code());
             for (String lab : labs) {
                 sources(code, StudentCode.folderOf(lab)).forEach((file, source) -> found.add(file, source, skeleton));
             }

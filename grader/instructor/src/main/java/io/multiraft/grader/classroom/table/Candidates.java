@@ -68,7 +68,7 @@ final class Candidates {
         lateness.candidates(key, attempts).forEach((each, delay) -> all.add(candidate(key, each, delay, open)));
         List<Candidate> viable =
                 all.stream().filter(each -> each.percentKept() > 0).toList();
-        Candidate last = Iterables.getLast(viable, Iterables.getLast(all));
+        Candidate last = Iterables.getLast(viable, all.getLast());
         contenders.addAll(countsBest && viable.size() > 1 ? contendersAmong(viable, lab) : List.of(last));
         counting = contenders.get(0);
         List<Choice> outscored = viable.stream()

@@ -2,7 +2,6 @@
 package io.multiraft.grader.classroom.table;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.CodeAndResults;
@@ -141,7 +140,7 @@ public final class Explanation {
     /** Adds the results of the same code that have counted before, the newest first. */
     private void addReplacedResults(Revision revision, CodeAndResults store, List<SubmissionResult> replaced) {
         Settings next = revision.settings();
-        for (SubmissionResult old : Lists.reverse(replaced)) {
+        for (SubmissionResult old : replaced.reversed()) {
             boolean isOfRevision = old.dependsOnSettings()
                     && revision.code().equals(old.code())
                     && Objects.equals(revision.why(), old.regradeReason());

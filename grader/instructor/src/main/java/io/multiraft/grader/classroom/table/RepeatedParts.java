@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.ResultFolder;
 import io.multiraft.grader.classroom.Semester;
 import io.multiraft.grader.classroom.SubmissionResult;
@@ -64,7 +63,7 @@ final class RepeatedParts {
     private String ownerOf(String part) {
         List<String> labs = labsByPart.get(part);
         String today = course.assignmentOf(part).map(Assignment::name).orElse("");
-        return labs.contains(today) ? today : Iterables.getLast(labs);
+        return labs.contains(today) ? today : labs.getLast();
     }
 
     /** One note for each two assignments that share parts. */

@@ -222,7 +222,7 @@ final class RulesFile {
             }
             List<LabDescription> labs = LabDescription.ALL;
             throw where.mistake("there is no lab " + lab + "; the labs are "
-                    + labs.get(0).name() + " to " + labs.get(labs.size() - 1).name());
+                    + labs.get(0).name() + " to " + labs.getLast().name());
         }
         return name;
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.classroom.table;
 
-import com.google.common.collect.Iterables;
 import io.multiraft.grader.classroom.Attempt;
 import io.multiraft.grader.classroom.Choice;
 import io.multiraft.grader.classroom.Revision;
@@ -57,7 +56,7 @@ public record Standing(
         Attempt old = returned.attempt();
         Attempt now = choice == null ? null : choice.attempt();
         if (computed.isSet()) {
-            return Iterables.getLast(computed.remarks());
+            return computed.remarks().getLast();
         } else if (old == null && now != null) {
             return nameOf(now) + " was handed in";
         } else if (old != null && now == null) {

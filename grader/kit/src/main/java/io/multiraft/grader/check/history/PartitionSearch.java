@@ -282,7 +282,7 @@ final class PartitionSearch<S, I, O> {
             if (linearized.isEmpty()) {
                 return false;
             }
-            last = linearized.remove(linearized.size() - 1);
+            last = linearized.removeLast();
             state = last.stateBefore();
             statesIfOmitted = last.statesIfOmittedBefore();
             unmark(last.call());

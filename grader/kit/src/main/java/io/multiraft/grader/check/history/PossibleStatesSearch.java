@@ -69,9 +69,7 @@ record PossibleStatesSearch<S, I, O>(
         if (states.isEmpty()) {
             states.add(stateAfterLongestLinearization());
         }
-        Text lastOperation = longestLinearization.isEmpty()
-                ? Text.EMPTY
-                : describe(longestLinearization.get(longestLinearization.size() - 1));
+        Text lastOperation = longestLinearization.isEmpty() ? Text.EMPTY : describe(longestLinearization.getLast());
         Text difference = offendingOperation
                 .output()
                 .map(output -> model.differenceText(states.iterator().next(), offendingOperation.input(), output))

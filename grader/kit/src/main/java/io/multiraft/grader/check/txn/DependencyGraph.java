@@ -2,7 +2,6 @@
 package io.multiraft.grader.check.txn;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -97,7 +96,7 @@ final class DependencyGraph {
             while (!byCall.isEmpty() && from.returnsBefore(byCall.getLast())) {
                 later.add(new Dependency(Dependency.Kind.REAL_TIME, from, byCall.removeLast(), from, Optional.empty()));
             }
-            for (Dependency edge : Iterables.concat(successors.get(from).values(), Lists.reverse(later))) {
+            for (Dependency edge : Iterables.concat(successors.get(from).values(), later.reversed())) {
                 if (reachedBy.putIfAbsent(edge.to(), edge) == null) {
                     queue.add(edge.to());
                 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.txn;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.txn.Footprint.Write;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ final class KeyWrites {
             for (Optional<Origin> each = Optional.of(this); each.isPresent(); each = each.get().previous) {
                 writers.add(each.get().writer);
             }
-            return Lists.reverse(writers);
+            return writers.reversed();
         }
     }
 

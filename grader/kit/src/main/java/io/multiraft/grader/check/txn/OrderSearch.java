@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.txn;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.history.LinearizabilityChecker;
@@ -107,13 +106,13 @@ final class OrderSearch {
     private Anomaly explain(List<Observation> impossible) {
         List<Observation> returned =
                 impossible.stream().filter(each -> !each.reader.isPending()).toList();
-        Observation last = Iterables.getLast(returned);
+        Observation last = returned.getLast();
         Set<ByteString> keys = impossible.stream().map(each -> each.read.key()).collect(Collectors.toSet());
-        List<RecordedTxn> involved = new ArrayList<>(Lists.reverse(returned).stream()
+        List<RecordedTxn> involved = new ArrayList<>(returned.reversed().stream()
                 .limit(MAX_SHOWN_READS)
                 .map(Observation::reader)
                 .toList());
-        involved.addAll(Lists.reverse(history).stream()
+        involved.addAll(history.reversed().stream()
                 .filter(txn -> !involved.contains(txn)
                         && !last.reader.returnsBefore(txn)
                         && !Collections.disjoint(keys, txn.footprint.writes().keySet()))

@@ -2,7 +2,6 @@
 package io.multiraft.grader.check.txn;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.txn.Footprint.Read;
 import io.multiraft.grader.check.txn.Footprint.Write;
@@ -100,7 +99,7 @@ final class ReadAnalysis {
         tracedReads.add(traced);
         Set<RecordedTxn> seen = new HashSet<>();
         RecordedTxn next = reader;
-        for (RecordedTxn writer : Lists.reverse(traced.writers)) {
+        for (RecordedTxn writer : traced.writers.reversed()) {
             if (!seen.add(writer)) {
                 return Optional.of(anomaly("duplicate-write", reader, read, Optional.of(writer)));
             }
@@ -165,7 +164,7 @@ final class ReadAnalysis {
             }
             ByteString sum = writer.footprint.writes().get(read.key()).bytes();
             if (sum.isEmpty() || !contains(read.externalBytes(), sum)) {
-                ByteString last = Iterables.getLast(single).bytes();
+                ByteString last = single.getLast().bytes();
                 return anomaly(
                         last.isEmpty() || !contains(read.externalBytes(), last) ? "intermediate-read" : "torn-write",
                         reader,

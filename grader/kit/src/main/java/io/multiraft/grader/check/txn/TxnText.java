@@ -38,22 +38,20 @@ public final class TxnText {
 
     /** For example {@code committed, read "1;", missing}. */
     public static Text of(TxnResult result) {
-        if (result instanceof TxnResult.Committed committed) {
-            return committed.values().isEmpty()
-                    ? Text.of("txn-history.committed")
-                    : Text.of(
-                            "txn-history.committed-with",
-                            list(Lists.transform(committed.values(), TxnText::value), MAX_ITEMS));
-        } else if (result instanceof TxnResult.ConditionFailed failed) {
-            return Text.of("txn-history.condition-failed", failed.position());
-        } else if (result instanceof TxnResult.TooLarge tooLarge) {
-            return Text.of("result.too-large", tooLarge.limitBytes());
-        } else if (result instanceof TxnResult.TooManyOperations tooMany) {
-            return Text.of("txn-history.too-many", tooMany.limit());
-        } else if (result instanceof TxnResult.Unsupported unsupported) {
-            return Text.of("result.refused", unsupported.reason());
-        }
-        return Text.of(result instanceof TxnResult.Aborted ? "txn-history.aborted" : "txn-history.unknown");
+        return switch (result) {
+            case TxnResult.Committed committed ->
+                committed.values().isEmpty()
+                        ? Text.of("txn-history.committed")
+                        : Text.of(
+                                "txn-history.committed-with",
+                                list(Lists.transform(committed.values(), TxnText::value), MAX_ITEMS));
+            case TxnResult.ConditionFailed failed -> Text.of("txn-history.condition-failed", failed.position());
+            case TxnResult.TooLarge tooLarge -> Text.of("result.too-large", tooLarge.limitBytes());
+            case TxnResult.TooManyOperations tooMany -> Text.of("txn-history.too-many", tooMany.limit());
+            case TxnResult.Unsupported unsupported -> Text.of("result.refused", unsupported.reason());
+            case TxnResult.Aborted _ -> Text.of("txn-history.aborted");
+            case null, default -> Text.of("txn-history.unknown");
+        };
     }
 
     static Text operation(TxnOperation operation) {

@@ -3,7 +3,6 @@ package io.multiraft.grader.check.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.storage.Keys;
@@ -96,7 +95,7 @@ class RandomTxnHistoriesTest {
 
         TxnResult serve(Call call) {
             Map<ByteString, ByteString> state =
-                    new HashMap<>(random.nextDouble() < faultRate ? recentState() : Iterables.getLast(states));
+                    new HashMap<>(random.nextDouble() < faultRate ? recentState() : states.getLast());
             TxnResult result = execute(call.transaction, state, -1);
             if (result instanceof TxnResult.Committed || random.nextDouble() < faultRate) {
                 states.add(state);

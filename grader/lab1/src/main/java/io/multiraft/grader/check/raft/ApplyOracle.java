@@ -179,7 +179,7 @@ final class ApplyOracle extends RaftOracle {
     private void extendHashes() {
         while (commands.containsKey(hashes.size() + 1L)) {
             long index = hashes.size() + 1L;
-            long hash = hashes.isEmpty() ? StateHash.INITIAL : hashes.get(hashes.size() - 1);
+            long hash = hashes.isEmpty() ? StateHash.INITIAL : hashes.getLast();
             hashes.add(StateHash.next(hash, index, commands.get(index).command()));
             unverifiedStates.removeAll(index).forEach(state -> verify(index, state));
         }

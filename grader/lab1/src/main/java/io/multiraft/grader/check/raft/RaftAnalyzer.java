@@ -2,9 +2,7 @@
 package io.multiraft.grader.check.raft;
 
 import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Diagnosis;
 import io.multiraft.grader.check.Diagnosis.WrongAction;
 import io.multiraft.grader.check.Finding;
@@ -59,7 +57,7 @@ public final class RaftAnalyzer implements RunAnalyzer {
         if (event.input() instanceof NodeEvent.Start || ofServer.isEmpty()) {
             ofServer.add(new Incarnation());
         }
-        Promise.in(event, simulation.nowMicros()).ifPresent(promise -> add(promise, Iterables.getLast(ofServer)));
+        Promise.in(event, simulation.nowMicros()).ifPresent(promise -> add(promise, ofServer.getLast()));
     }
 
     private static void add(Promise promise, Incarnation server) {
@@ -104,7 +102,7 @@ public final class RaftAnalyzer implements RunAnalyzer {
 
     /** The promise since which the storage has been wrong without interruption. */
     private static Optional<WrongAction> firstUnsaved(Incarnation server, boolean isAboutVotes) {
-        return Lists.reverse(server.promises).stream()
+        return server.promises.reversed().stream()
                 .filter(promise -> promise.isVote() == isAboutVotes)
                 .limit(MAX_COPIES)
                 .map(Promise::checkStorage)

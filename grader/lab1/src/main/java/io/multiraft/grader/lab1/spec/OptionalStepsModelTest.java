@@ -122,49 +122,44 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
 
     private void execute(ScriptStep next) {
         announce(next, n1);
-        if (next instanceof ScriptStep.Wait wait) {
-            long micros = wait.heartbeats() * n1.heartbeat;
-            checkProgress(micros, () -> recordWait(micros / 1_000, () -> run(micros)));
-        } else if (next instanceof ScriptStep.Repeat repeat) {
-            repeat(repeat.traffic(), repeat.heartbeats() * n1.heartbeat);
-        } else if (next instanceof ScriptStep.StaleHeartbeat) {
-            requests.staleHeartbeat();
-        } else if (next instanceof ScriptStep.StaleReplies) {
-            replies.replyToEarlierTerm();
-        } else if (next instanceof ScriptStep.RepliesToFormerLeader) {
-            replies.replyToFormerLeader();
-        } else if (next instanceof ScriptStep.LateTimeoutNowReply late) {
-            replies.replyToTimeoutNow(RaftHarness.address(late.peer()));
-        } else if (next instanceof Peer.LeaderRequest lead) {
-            requests.lead(Optional.empty(), lead);
-        } else if (next instanceof ScriptStep.LeadAfterMissedChange lead) {
-            requests.lead(Optional.of(lead.missed()), lead.request());
-        } else if (next instanceof Peer.CandidateRequest ask) {
-            requests.ask(ask);
-        } else if (next instanceof ScriptStep.AwaitPreVote) {
-            record(Text.of("raft-optional.awaits-pre-vote"));
-            replies.awaitCampaign();
-        } else if (next instanceof ScriptStep.Answer answer) {
-            Address peer = RaftHarness.address(answer.peer());
-            peers.takeVoteRequest(peer, answer.oldest()).ifPresent(request -> replies.answer(request, answer.reply()));
-        } else if (next instanceof ScriptStep.Elect) {
-            replies.elect();
-        } else if (next instanceof ScriptStep.Connect connect) {
-            replies.connect(connect);
-        } else if (next instanceof ScriptStep.LateReply late) {
-            if (n1.isLeader() && peers.replyLate(RaftHarness.address(late.peer()))) {
-                record(Text.of("raft-optional.replies-late", RaftHarness.address(late.peer())));
+        switch (next) {
+            case ScriptStep.Wait wait -> {
+                long micros = wait.heartbeats() * n1.heartbeat;
+                checkProgress(micros, () -> recordWait(micros / 1_000, () -> run(micros)));
             }
-        } else if (next instanceof ScriptStep.TimeoutNow timeoutNow) {
-            requests.timeoutNow(timeoutNow.stale());
-        } else if (next instanceof ScriptStep.Restart) {
-            record(Text.of("raft-optional.restarts"));
-            simulation.powerOff(simulation.node(SELF), 0);
-            roleEvents.onCrash();
-            simulation.powerOn(simulation.node(SELF));
-            attach();
-        } else {
-            serve(next);
+            case ScriptStep.Repeat repeat -> repeat(repeat.traffic(), repeat.heartbeats() * n1.heartbeat);
+            case ScriptStep.StaleHeartbeat _ -> requests.staleHeartbeat();
+            case ScriptStep.StaleReplies _ -> replies.replyToEarlierTerm();
+            case ScriptStep.RepliesToFormerLeader _ -> replies.replyToFormerLeader();
+            case ScriptStep.LateTimeoutNowReply late -> replies.replyToTimeoutNow(RaftHarness.address(late.peer()));
+            case Peer.LeaderRequest lead -> requests.lead(Optional.empty(), lead);
+            case ScriptStep.LeadAfterMissedChange lead -> requests.lead(Optional.of(lead.missed()), lead.request());
+            case Peer.CandidateRequest ask -> requests.ask(ask);
+            case ScriptStep.AwaitPreVote _ -> {
+                record(Text.of("raft-optional.awaits-pre-vote"));
+                replies.awaitCampaign();
+            }
+            case ScriptStep.Answer answer -> {
+                Address peer = RaftHarness.address(answer.peer());
+                peers.takeVoteRequest(peer, answer.oldest())
+                        .ifPresent(request -> replies.answer(request, answer.reply()));
+            }
+            case ScriptStep.Elect _ -> replies.elect();
+            case ScriptStep.Connect connect -> replies.connect(connect);
+            case ScriptStep.LateReply late -> {
+                if (n1.isLeader() && peers.replyLate(RaftHarness.address(late.peer()))) {
+                    record(Text.of("raft-optional.replies-late", RaftHarness.address(late.peer())));
+                }
+            }
+            case ScriptStep.TimeoutNow timeoutNow -> requests.timeoutNow(timeoutNow.stale());
+            case ScriptStep.Restart _ -> {
+                record(Text.of("raft-optional.restarts"));
+                simulation.powerOff(simulation.node(SELF), 0);
+                roleEvents.onCrash();
+                simulation.powerOn(simulation.node(SELF));
+                attach();
+            }
+            default -> serve(next);
         }
     }
 
@@ -282,21 +277,23 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     // ---- the service ------------------------------------------------------------------------------------------------
 
     private void serve(ScriptStep next) {
-        if (next instanceof ScriptStep.Transfer request) {
-            Address target = RaftHarness.address(request.target());
-            callServer(OptionalStepsHarness.nameOfTransfer(target), raft -> transfer.transfer(raft, target));
-        } else if (next instanceof ScriptStep.Change request) {
-            MemberChange change = request.change();
-            callServer(
-                    OptionalStepsHarness.nameOf(change),
-                    raft -> membership.change(change, transfer, () -> change(raft, change)));
-        } else if (next instanceof ScriptStep.Propose) {
-            callServer("propose(…)", raft -> transfer.propose(raft, newCommand()));
-        } else {
-            callServer("readIndex(…)", raft -> {
-                reads.read(raft);
-                return () -> {};
-            });
+        switch (next) {
+            case ScriptStep.Transfer request -> {
+                Address target = RaftHarness.address(request.target());
+                callServer(OptionalStepsHarness.nameOfTransfer(target), raft -> transfer.transfer(raft, target));
+            }
+            case ScriptStep.Change request -> {
+                MemberChange change = request.change();
+                callServer(
+                        OptionalStepsHarness.nameOf(change),
+                        raft -> membership.change(change, transfer, () -> change(raft, change)));
+            }
+            case ScriptStep.Propose _ -> callServer("propose(…)", raft -> transfer.propose(raft, newCommand()));
+            default ->
+                callServer("readIndex(…)", raft -> {
+                    reads.read(raft);
+                    return () -> {};
+                });
         }
     }
 

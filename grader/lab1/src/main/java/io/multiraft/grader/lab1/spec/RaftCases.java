@@ -80,16 +80,16 @@ public final class RaftCases {
     private static List<Case> of(RaftTestProfile profile) {
         List<Case> cases = new ArrayList<>();
         inUsualSituation(profile).forEach(steps -> cases.add(new Case(steps, Situation.EMPTY)));
-        if (profile == RaftTestProfile.ELECTION) {
-            cases.addAll(aVoteArrivesAfterTheDefeat());
-        } else if (profile == RaftTestProfile.REPLICATION) {
-            cases.addAll(aConflictHintArrivesLate());
-        } else if (profile == RaftTestProfile.COMPACTION) {
-            cases.addAll(aReplyToAChunkArrivesInEachRole());
-            cases.addAll(chunksAreLostForALongTime());
-            cases.addAll(aReplyToAnOlderSnapshotArrives());
-        } else if (profile == RaftTestProfile.READS) {
-            cases.addAll(aCallbackBeginsTheNextRead());
+        switch (profile) {
+            case ELECTION -> cases.addAll(aVoteArrivesAfterTheDefeat());
+            case REPLICATION -> cases.addAll(aConflictHintArrivesLate());
+            case COMPACTION -> {
+                cases.addAll(aReplyToAChunkArrivesInEachRole());
+                cases.addAll(chunksAreLostForALongTime());
+                cases.addAll(aReplyToAnOlderSnapshotArrives());
+            }
+            case READS -> cases.addAll(aCallbackBeginsTheNextRead());
+            default -> {}
         }
         return cases;
     }

@@ -229,7 +229,7 @@ final class RaftElectionRules {
                     () -> Text.of("raft-spec.listener-never-called", name(status.role()), status.term()));
             return;
         }
-        RoleCall last = calls.get(calls.size() - 1);
+        RoleCall last = calls.getLast();
         Supplier<Text> listenerOutdated = () -> Text.of(
                 "raft-spec.listener-outdated", name(status.role()), status.term(), name(last.role()), last.term());
         require(last.term() == status.term() && last.role() == status.role(), listenerOutdated);

@@ -148,7 +148,7 @@ record RaftFinalChecks(
         List<ScriptedRaftPeer> followers = peers.stream()
                 .sorted(Comparator.comparing(peer -> -peer.log().lastIndex()))
                 .toList();
-        ScriptedRaftPeer slowest = followers.get(followers.size() - 1);
+        ScriptedRaftPeer slowest = followers.getLast();
         long snapshotDeadline = n1.nowMicros() + SNAPSHOT_START_TIMEOUT;
         while (isLeader()
                 && slowest.log().lastIndex() < n1.compactedIndex()

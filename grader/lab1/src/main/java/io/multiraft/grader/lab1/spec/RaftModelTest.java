@@ -300,36 +300,24 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     private void letPeersAct(RaftStep step) {
-        if (step instanceof RaftStep.RequestVote request) {
-            leaders.requestVote(request);
-        } else if (step instanceof RaftStep.RequestVoteAndLose request) {
-            leaders.requestVoteAndLose(request);
-        } else if (step instanceof RaftStep.AppendEntries request) {
-            leaders.appendEntries(request);
-        } else if (step instanceof RaftStep.RaiseTerms raise) {
-            leaders.raiseTerms(raise.term());
-        } else if (step instanceof RaftStep.FillLog fill) {
-            leaders.fillLog(fill);
-        } else if (step instanceof RaftStep.InstallSnapshot request) {
-            leaders.installSnapshot(request);
-        } else if (step instanceof RaftStep.RepeatRequest request) {
-            leaders.repeatRequest(request);
-        } else if (step instanceof RaftStep.Reply reply) {
-            followers.reply(reply);
-        } else if (step instanceof RaftStep.ReplyInHigherTerm higher) {
-            followers.replyInHigherTerm(higher.reply());
-        } else if (step instanceof RaftStep.AllReply replies) {
-            followers.replyFromAll(replies);
-        } else if (step instanceof RaftStep.AcceptHeartbeats) {
-            followers.acceptHeartbeats();
-        } else if (step instanceof RaftStep.LeaveBehind lag) {
-            lagging(lag.peer()).leaveBehind();
-        } else if (step instanceof RaftStep.DelayChunkReply delay) {
-            lagging(delay.peer()).delayReply(delay.answeredChunks());
-        } else if (step instanceof RaftStep.ReplaceChunkReply replacement) {
-            lagging(replacement.peer()).replaceReply(replacement.reply());
-        } else {
-            followers.deliverLateReply(((RaftStep.DeliverLateReply) step).reply());
+        switch (step) {
+            case RaftStep.RequestVote request -> leaders.requestVote(request);
+            case RaftStep.RequestVoteAndLose request -> leaders.requestVoteAndLose(request);
+            case RaftStep.AppendEntries request -> leaders.appendEntries(request);
+            case RaftStep.RaiseTerms raise -> leaders.raiseTerms(raise.term());
+            case RaftStep.FillLog fill -> leaders.fillLog(fill);
+            case RaftStep.InstallSnapshot request -> leaders.installSnapshot(request);
+            case RaftStep.RepeatRequest request -> leaders.repeatRequest(request);
+            case RaftStep.Reply reply -> followers.reply(reply);
+            case RaftStep.ReplyInHigherTerm higher -> followers.replyInHigherTerm(higher.reply());
+            case RaftStep.AllReply replies -> followers.replyFromAll(replies);
+            case RaftStep.AcceptHeartbeats _ -> followers.acceptHeartbeats();
+            case RaftStep.LeaveBehind lag -> lagging(lag.peer()).leaveBehind();
+            case RaftStep.DelayChunkReply delay -> lagging(delay.peer()).delayReply(delay.answeredChunks());
+            case RaftStep.ReplaceChunkReply replacement ->
+                lagging(replacement.peer()).replaceReply(replacement.reply());
+            case RaftStep.DeliverLateReply late -> followers.deliverLateReply(late.reply());
+            default -> throw new IllegalArgumentException("no step of the peers: " + step);
         }
     }
 

@@ -198,7 +198,7 @@ final class ScriptedRaftFollowers implements Observer {
 
     /** The chunks to which a reply of {@code peer} is still on its way, the latest first. */
     List<Message> chunksWithLateReply(ScriptedRaftPeer peer) {
-        return Lists.reverse(lateReplies).stream()
+        return lateReplies.reversed().stream()
                 .filter(late -> late.peer() == peer)
                 .map(LateReply::request)
                 .filter(request -> request.methodName().equals("InstallSnapshot"))

@@ -98,7 +98,7 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
         isLeader = false;
         // n1 may have lost entries of its own that it had not confirmed to anybody
         while (log.size() > booted.status().lastIndex() && termAt(log.size()) == ledTerm) {
-            log.remove(log.size() - 1);
+            log.removeLast();
         }
     }
 

@@ -386,7 +386,7 @@ final class Lab1ScenarioReplicationTests {
     }
 
     private static void expectAllApplied(RaftCluster cluster, List<ProposedEntry> accepted, int servers) {
-        long last = accepted.get(accepted.size() - 1).index();
+        long last = accepted.getLast().index();
         cluster.await(TIMEOUT, () -> cluster.countApplied(last) == servers);
         int applied = cluster.countApplied(last);
         Text facts =

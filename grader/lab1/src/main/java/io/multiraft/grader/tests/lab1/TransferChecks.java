@@ -90,8 +90,7 @@ final class TransferChecks {
         List<SnapshotRecord> records = n3.records();
         long index = n3.lastIncludedIndex();
         n1.require(
-                !records.isEmpty()
-                        && Keys.toLong(records.get(records.size() - 1).getValue(), 0) == index,
+                !records.isEmpty() && Keys.toLong(records.getLast().getValue(), 0) == index,
                 Property.STATE_MACHINE_SAFETY,
                 Text.of("raft-tests.must-send-state"),
                 Text.of("raft-tests.wrong-snapshot-records", index, records.size()));

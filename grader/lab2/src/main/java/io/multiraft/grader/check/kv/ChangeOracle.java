@@ -122,7 +122,7 @@ public final class ChangeOracle implements Observer {
             if (next == null) {
                 return Optional.empty();
             }
-            images.add(replay(images.get(images.size() - 1), next).image());
+            images.add(replay(images.getLast(), next).image());
         }
         return Optional.of(images.get((int) index));
     }

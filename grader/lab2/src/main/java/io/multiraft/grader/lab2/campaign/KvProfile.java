@@ -3,6 +3,7 @@ package io.multiraft.grader.lab2.campaign;
 
 import io.multiraft.grader.campaign.Dimensions;
 import io.multiraft.grader.check.raft.RaftTriggerEvents;
+import io.multiraft.grader.lab2.spec.KvDimensions;
 import java.util.ArrayList;
 import java.util.List;
 

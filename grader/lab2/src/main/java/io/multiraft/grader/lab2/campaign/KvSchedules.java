@@ -7,6 +7,7 @@ import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab1.campaign.FaultGenerator;
 import io.multiraft.grader.lab1.campaign.LastingFaults;
 import io.multiraft.grader.lab1.campaign.RaftRun;
+import io.multiraft.grader.lab2.spec.KvDimensions;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.Fault;
 import io.multiraft.grader.sim.NetworkModel;

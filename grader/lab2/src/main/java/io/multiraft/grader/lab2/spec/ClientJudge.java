@@ -7,7 +7,6 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
@@ -214,7 +213,7 @@ final class ClientJudge implements Observer {
         return equal.stream()
                 .filter(each -> each.result().isEmpty() || highestSequence(Stream.of(each)) == request.getSequence())
                 .findFirst()
-                .or(() -> Lists.reverse(equal).stream().findFirst());
+                .or(() -> equal.reversed().stream().findFirst());
     }
 
     /** How many configurations the client has received since the start of the run. */

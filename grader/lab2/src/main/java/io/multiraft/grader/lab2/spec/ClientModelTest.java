@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab1.spec.GroupSize;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ScriptedCluster.SingleGroup;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
@@ -226,7 +223,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     }
 
     private Text commandNameOf(Message request) {
-        return nameOf(Lists.reverse(commands).stream()
+        return nameOf(commands.reversed().stream()
                 .filter(command -> command.attempts().stream().anyMatch(attempt -> attempt.request() == request))
                 .findFirst());
     }
@@ -265,7 +262,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         List<Operation> operations = List.of(Operation.APPEND, Operation.GET, Operation.DELETE);
         int number = commands.size() + 1;
         KvCommand command = repeatsCommand
-                ? Iterables.getLast(commands).command()
+                ? commands.getLast().command()
                 : KvCommand.newBuilder()
                         .setOperation(new Pick(commands.size()).from(operations))
                         .setKey(ByteString.copyFromUtf8("k" + number))
@@ -284,25 +281,22 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     // ==== Steps ======================================================================================================
 
     private void execute(ClientStep step) {
-        if (step instanceof ClientStep.Execute command) {
-            submit(command.followUps());
-        } else if (step instanceof ClientStep.ExecuteAgain) {
-            repeatsCommand = !commands.isEmpty();
-            submit(0);
-        } else if (step instanceof ClientStep.Reply reply) {
-            reply(reply);
-        } else if (step instanceof ClientStep.ManyCommands many) {
-            submitMany(many.count());
-        } else if (step instanceof ClientStep.Traffic steady) {
-            repeatUntilResult(steady.traffic());
-        } else if (step instanceof ClientStep.AwaitAttempts attempts) {
-            judge.pendingCommand().ifPresent(command -> awaitAttempts(command, attempts.count()));
-        } else if (step instanceof ClientStep.Restart) {
-            restart();
-        } else if (step instanceof ClientStep.Wait wait) {
-            advanceAndCheck(wait.millis() * MILLI);
-        } else {
-            cluster.change((ClientStep.ClusterChange) step).ifPresent(this::record);
+        switch (step) {
+            case ClientStep.Execute command -> submit(command.followUps());
+            case ClientStep.ExecuteAgain _ -> {
+                repeatsCommand = !commands.isEmpty();
+                submit(0);
+            }
+            case ClientStep.Reply reply -> reply(reply);
+            case ClientStep.ManyCommands many -> submitMany(many.count());
+            case ClientStep.Traffic steady -> repeatUntilResult(steady.traffic());
+            case ClientStep.AwaitAttempts attempts ->
+                judge.pendingCommand().ifPresent(command -> awaitAttempts(command, attempts.count()));
+            case ClientStep.Restart _ -> restart();
+            case ClientStep.Wait wait -> advanceAndCheck(wait.millis() * MILLI);
+            case ClientStep.ClusterChange change -> cluster.change(change).ifPresent(this::record);
+            case ClientStep.UnhandledError _, ClientStep.RepeatedError _ ->
+                throw new IllegalArgumentException("only the last step: " + step);
         }
     }
 
@@ -391,9 +385,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             return;
         }
         try {
-            reply(
-                    Iterables.getLast(requests),
-                    KvReply.newBuilder().setError(error).build());
+            reply(requests.getLast(), KvReply.newBuilder().setError(error).build());
         } catch (NodeFailure | Violation e) {
             completed.stream()
                     .filter(command -> !(command.result().orElseThrow() instanceof KvResult.GaveUp))
@@ -418,7 +410,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     private void redirectBackAndForth(Message rejected, long since) {
         Message previous = rejected;
         for (int i = 0; i < 3 && !requests.isEmpty(); i++) {
-            Message latest = requests.get(requests.size() - 1);
+            Message latest = requests.getLast();
             if (latest.sentMicros() < since || !commandNameOf(latest).equals(commandNameOf(rejected))) {
                 return;
             }
@@ -510,7 +502,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
         replyUntilDone();
         submit(0);
         replyUntilDone();
-        ClientCommand last = commands.get(commands.size() - 1);
+        ClientCommand last = commands.getLast();
         if (last.result().orElseThrow() instanceof KvResult.GaveUp gaveUp) {
             Text facts = Text.of("kv-spec.client-gives-up-without-faults", last.name(), gaveUp.reason())
                     .breaking("2B.15", cluster.groupFor(last.command()).isEmpty() ? "4A.12" : "4A.shard-client");
@@ -532,7 +524,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     private KvReply correctReply(Message request) {
         List<String> servers = cluster.groupOf(request.to().text()).servers();
-        String leader = servers.get(servers.size() - 1);
+        String leader = servers.getLast();
         if (stage.handles(ErrorCode.NOT_LEADER) && !request.to().text().equals(leader)) {
             return notLeader(leader);
         }

@@ -46,18 +46,16 @@ public enum ClientStage {
     }
 
     boolean permits(ClientStep step) {
-        if (step instanceof ClientStep.ClusterChange) {
-            return this != ROUTING_QUEUE;
-        } else if (step instanceof ClientStep.Traffic steady) {
-            return handlesDeadline() && steady.traffic().stream().allMatch(this::permits);
-        } else if (step instanceof ClientStep.UnhandledError) {
-            return this == RESULTS;
-        } else if (step instanceof ClientStep.AwaitAttempts attempts) {
-            return attempts.count() == 1 || handlesTimeouts();
-        } else if (step instanceof ClientStep.Wait wait) {
-            return handlesDeadline() || wait.millis() <= SHORT_WAIT_MILLIS;
-        }
-        return !(step instanceof ClientStep.Reply reply) || handles(reply.error());
+        return switch (step) {
+            case ClientStep.ClusterChange _ -> this != ROUTING_QUEUE;
+            case ClientStep.Traffic steady ->
+                handlesDeadline() && steady.traffic().stream().allMatch(this::permits);
+            case ClientStep.UnhandledError _ -> this == RESULTS;
+            case ClientStep.AwaitAttempts attempts -> attempts.count() == 1 || handlesTimeouts();
+            case ClientStep.Wait wait -> handlesDeadline() || wait.millis() <= SHORT_WAIT_MILLIS;
+            case ClientStep.Reply reply -> handles(reply.error());
+            default -> true;
+        };
     }
 
     /** The {@code usual} options, changed so that no timer fires that the client cannot handle. */

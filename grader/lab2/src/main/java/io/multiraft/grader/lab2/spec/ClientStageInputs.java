@@ -6,7 +6,6 @@ import static io.multiraft.grader.lab2.spec.ClientCases.EXECUTE;
 import static io.multiraft.grader.lab2.spec.ClientCases.FIRST_ATTEMPT;
 import static io.multiraft.grader.lab2.spec.ClientCases.UNASSIGN;
 
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ClientStep.Execute;
 import io.multiraft.grader.lab2.spec.ClientStep.Traffic;
 import io.multiraft.grader.lab2.spec.ClientStep.Wait;

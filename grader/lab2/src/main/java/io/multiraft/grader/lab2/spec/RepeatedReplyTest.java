@@ -173,7 +173,7 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
 
     /** A test for each of the {@code answers}, which both {@link #FAILING} servers give. */
     public static List<RandomSteps<?>> of(TestedClient tested, ClientFactory factory, Set<Answer> answers, long seed) {
-        Address newLeader = SERVERS.get(SERVERS.size() - 1);
+        Address newLeader = SERVERS.getLast();
         return answers.stream()
                 .map(answer -> new Outage(SERVERS, FAILING, answer, answer, newLeader, /* isNewLeaderKnown= */ true))
                 .<RandomSteps<?>>map(outage -> test(tested, factory, test -> test.overcome(outage), seed))

@@ -3,7 +3,6 @@ package io.multiraft.grader.lab2.spec;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.FieldText;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ServiceRequest.Method;
 import io.multiraft.grader.lab2.spec.ServiceSpecification.LoggedCommand;
 import io.multiraft.grader.lab2.spec.ServiceStep.Value;

@@ -4,7 +4,6 @@ package io.multiraft.grader.lab2.spec;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.campaign.Situation;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ScopedStore.Change;
 import io.multiraft.grader.lab2.spec.ServiceStep.Apply;
 import io.multiraft.grader.lab2.spec.ServiceStep.Command;

@@ -226,36 +226,37 @@ final class ServiceJudge {
 
     private void judge(ServiceRequest request, Completion completion) {
         Outcome outcome = completion.outcome();
-        if (outcome instanceof Outcome.NotLeader notLeader) {
-            judgeNotLeader(request, notLeader, completion.byLeader());
-        } else if (outcome instanceof Outcome.TimedOut) {
-            long waited = completion.micros() - request.arrival().micros();
-            require(
-                    waited >= requestTimeout() - MILLI
-                            || request.hasLostLeadership(), // like NotLeader, it promises nothing
-                    LIVENESS,
-                    () -> Text.of(
-                            "kv-spec.early-timeout",
-                            request.text(),
-                            waited / MILLI,
-                            requestTimeout() / MILLI,
-                            request.member().address()));
-        } else if (outcome instanceof Outcome.TooLarge tooLarge) {
-            int limit = options.raft().maxCommandBytes();
-            int size = request.command().command().getSerializedSize();
-            require(
-                    size > limit && tooLarge.limitBytes() == limit,
-                    PROTOCOL,
-                    SIZE_BUDGET,
-                    () -> Text.of(
-                            "kv-spec.wrong-too-large",
-                            request.text(),
-                            describe(request, outcome),
-                            size,
-                            limit,
-                            request.member().address()));
-        } else {
-            judgeResult(request, completion);
+        switch (outcome) {
+            case Outcome.NotLeader notLeader -> judgeNotLeader(request, notLeader, completion.byLeader());
+            case Outcome.TimedOut _ -> {
+                long waited = completion.micros() - request.arrival().micros();
+                require(
+                        waited >= requestTimeout() - MILLI
+                                || request.hasLostLeadership(), // like NotLeader, it promises nothing
+                        LIVENESS,
+                        () -> Text.of(
+                                "kv-spec.early-timeout",
+                                request.text(),
+                                waited / MILLI,
+                                requestTimeout() / MILLI,
+                                request.member().address()));
+            }
+            case Outcome.TooLarge tooLarge -> {
+                int limit = options.raft().maxCommandBytes();
+                int size = request.command().command().getSerializedSize();
+                require(
+                        size > limit && tooLarge.limitBytes() == limit,
+                        PROTOCOL,
+                        SIZE_BUDGET,
+                        () -> Text.of(
+                                "kv-spec.wrong-too-large",
+                                request.text(),
+                                describe(request, outcome),
+                                size,
+                                limit,
+                                request.member().address()));
+            }
+            case null, default -> judgeResult(request, completion);
         }
     }
 

@@ -14,7 +14,6 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalyzer;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.spec.GroupSize;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.harness.KvHarness;
 import io.multiraft.grader.lab2.spec.GroupMember.TransferredSnapshot;
 import io.multiraft.grader.lab2.spec.ScopedStore.Change;
@@ -197,43 +196,37 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     // ==== Steps ======================================================================================================
 
     private void execute(ServiceStep step) {
-        if (step instanceof ServiceStep.Command command) {
-            send(
-                    receiver(command.receiver()),
-                    clients.write(command.client(), command.increment(), command.write(), command.followUps()));
-        } else if (step instanceof ServiceStep.ManyCommands many) {
-            sendMany(many.count(), many.areCommitted());
-        } else if (step instanceof ServiceStep.Repeat copy) {
-            repeat(receiver(copy.receiver()), copy.client(), copy.back());
-        } else if (step instanceof ServiceStep.InternalCommand command) {
-            send(receiver(command.receiver()), ScriptedClients.internal(clients.commandOf(command.write())));
-        } else if (step instanceof ServiceStep.ChangeScope change) {
-            changeScope(receiver(change.receiver()), change.change(), change.scope(), change.target());
-        } else if (step instanceof ServiceStep.Read read) {
-            send(receiver(read.receiver()), clients.read(read.client(), read.key()));
-        } else if (step instanceof ServiceStep.Commit commit) {
-            commit(commit.entriesToCommit(), commit.entriesToApply());
-        } else if (step instanceof ServiceStep.Apply apply) {
-            apply(apply.member().from(members), apply.entries());
-        } else if (step instanceof ServiceStep.Elect election) {
-            if (members.size() > 1) {
-                election.member().ifPresentOrElse(pick -> elect(pick.from(members)), this::electOtherMember);
+        switch (step) {
+            case ServiceStep.Command command ->
+                send(
+                        receiver(command.receiver()),
+                        clients.write(command.client(), command.increment(), command.write(), command.followUps()));
+            case ServiceStep.ManyCommands many -> sendMany(many.count(), many.areCommitted());
+            case ServiceStep.Repeat copy -> repeat(receiver(copy.receiver()), copy.client(), copy.back());
+            case ServiceStep.InternalCommand command ->
+                send(receiver(command.receiver()), ScriptedClients.internal(clients.commandOf(command.write())));
+            case ServiceStep.ChangeScope change ->
+                changeScope(receiver(change.receiver()), change.change(), change.scope(), change.target());
+            case ServiceStep.Read read -> send(receiver(read.receiver()), clients.read(read.client(), read.key()));
+            case ServiceStep.Commit commit -> commit(commit.entriesToCommit(), commit.entriesToApply());
+            case ServiceStep.Apply apply -> apply(apply.member().from(members), apply.entries());
+            case ServiceStep.Elect election -> {
+                if (members.size() > 1) {
+                    election.member().ifPresentOrElse(pick -> elect(pick.from(members)), this::electOtherMember);
+                }
             }
-        } else if (step instanceof ServiceStep.Depose depose) {
-            depose(depose.member().from(members));
-        } else if (step instanceof ServiceStep.Traffic steady) {
-            repeatUntilTimeouts(steady.traffic());
-        } else if (step instanceof ServiceStep.ConfirmReads) {
-            confirmReads();
-        } else if (step instanceof ServiceStep.Restart restart) {
-            restart(restart.member().from(members), restart.isFlushed(), restart.survivalPermille());
-        } else if (step instanceof ServiceStep.InstallSnapshot install) {
-            installSnapshot(install.member().from(members), install.reusesEarlierSnapshot(), /* appliesMore= */ false);
-        } else if (step instanceof ServiceStep.InstallAndApply install) {
-            installSnapshot(
-                    install.member().from(members), /* reusesEarlierSnapshot= */ false, /* appliesMore= */ true);
-        } else {
-            waitFor(((ServiceStep.Wait) step).millis());
+            case ServiceStep.Depose depose -> depose(depose.member().from(members));
+            case ServiceStep.Traffic steady -> repeatUntilTimeouts(steady.traffic());
+            case ServiceStep.ConfirmReads _ -> confirmReads();
+            case ServiceStep.Restart restart ->
+                restart(restart.member().from(members), restart.isFlushed(), restart.survivalPermille());
+            case ServiceStep.InstallSnapshot install ->
+                installSnapshot(
+                        install.member().from(members), install.reusesEarlierSnapshot(), /* appliesMore= */ false);
+            case ServiceStep.InstallAndApply install ->
+                installSnapshot(
+                        install.member().from(members), /* reusesEarlierSnapshot= */ false, /* appliesMore= */ true);
+            case ServiceStep.Wait wait -> waitFor(wait.millis());
         }
     }
 

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.Dimension;
 import io.multiraft.grader.campaign.ScheduledRun;
 import io.multiraft.grader.campaign.Situation;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.raft.RaftOptions;

@@ -2,7 +2,6 @@
 package io.multiraft.grader.lab2.spec;
 
 import io.multiraft.grader.campaign.Situation;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 
 /** What the service can handle after a task of lab 2. A {@link ServiceModelTest} lets nothing else happen. */
 public enum ServiceStage {

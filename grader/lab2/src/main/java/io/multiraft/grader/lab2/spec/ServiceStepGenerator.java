@@ -2,7 +2,6 @@
 package io.multiraft.grader.lab2.spec;
 
 import io.multiraft.grader.campaign.Situation;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ScopedStore.Change;
 import io.multiraft.grader.lab2.spec.ServiceStep.Apply;
 import io.multiraft.grader.lab2.spec.ServiceStep.ChangeScope;

@@ -17,7 +17,6 @@ import static io.multiraft.grader.lab2.spec.ServiceStepGenerator.Kind.RESTART;
 import static io.multiraft.grader.lab2.spec.ServiceStepGenerator.Kind.WAIT;
 
 import io.multiraft.grader.campaign.Dimensions;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ServiceStepGenerator.Kind;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
 import io.multiraft.grader.lab2.spec.ServiceStep.Write;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Draw;
@@ -87,7 +85,7 @@ public final class StoreInputs {
                     new StoreStep.ExecuteElsewhere(commands.get(second), firstContinues),
                     new StoreStep.Execute(commands.get(second - 1)),
                     new StoreStep.ExecuteInvalid(),
-                    new StoreStep.Execute(Iterables.getLast(commands)));
+                    new StoreStep.Execute(commands.getLast()));
             return ofCase(factory, Cases.concat(executed(commands.subList(0, second)), ending));
         });
     }

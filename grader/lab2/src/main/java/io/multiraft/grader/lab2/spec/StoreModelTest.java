@@ -75,19 +75,18 @@ final class StoreModelTest extends ModelBasedTest<StoreStep> {
     }
 
     private void execute(StoreStep step) {
-        if (step instanceof StoreStep.Execute fixed) {
-            record(execute(fixed.command()));
-        } else if (step instanceof StoreStep.ExecuteDrawn drawn) {
-            record(execute(clients.commandOf(drawn.command())));
-        } else if (step instanceof StoreStep.Read read) {
-            record(check(read.get(), store.read(store.decode(read.get().toByteString()), state), /* isRead= */ true));
-        } else if (step instanceof StoreStep.ExecuteElsewhere elsewhere) {
-            executeElsewhere(elsewhere);
-        } else if (step instanceof StoreStep.ExecuteInvalid) {
-            record(Text.of("kv-spec.store-gets-invalid"));
-            INVALID_COMMANDS.forEach(this::executeInvalid);
-        } else {
-            clients.inspections().forEach(this::execute);
+        switch (step) {
+            case StoreStep.Execute fixed -> record(execute(fixed.command()));
+            case StoreStep.ExecuteDrawn drawn -> record(execute(clients.commandOf(drawn.command())));
+            case StoreStep.Read read ->
+                record(check(
+                        read.get(), store.read(store.decode(read.get().toByteString()), state), /* isRead= */ true));
+            case StoreStep.ExecuteElsewhere elsewhere -> executeElsewhere(elsewhere);
+            case StoreStep.ExecuteInvalid _ -> {
+                record(Text.of("kv-spec.store-gets-invalid"));
+                INVALID_COMMANDS.forEach(this::executeInvalid);
+            }
+            case StoreStep.Inspect _ -> clients.inspections().forEach(this::execute);
         }
     }
 

@@ -4,7 +4,6 @@ package io.multiraft.grader.check.config;
 import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.check.config.ConfigHistoryChecker.describe;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.multiraft.config.Config;
 import io.multiraft.config.rpc.ConfigCommand;
@@ -24,7 +23,7 @@ public final class TransitionChecker {
      * version number.
      */
     public static void check(List<Config> earlier, ConfigCommand command, Config after) {
-        Config before = Iterables.getLast(earlier);
+        Config before = earlier.getLast();
         Text creation = Text.of("config.creation", CommandRules.describe(command), after.version());
         Optional<Text> whyInvalid = CommandRules.whyInvalid(before, command);
         require(
@@ -65,7 +64,7 @@ public final class TransitionChecker {
 
     /** The rules that a wrong result {@code after} breaks. It may be the right result for an outdated version. */
     private static String[] brokenRules(List<Config> earlier, ConfigCommand command, Config after) {
-        Map<Long, List<Address>> groups = CommandRules.groupsAfter(Iterables.getLast(earlier), command);
+        Map<Long, List<Address>> groups = CommandRules.groupsAfter(earlier.getLast(), command);
         if (command.hasJoin() && groups.keySet().equals(after.groups().keySet()) && !groups.equals(after.groups())) {
             Map<Long, List<Address>> wrong = Maps.filterEntries(
                     after.groups(), group -> !group.getValue().equals(groups.get(group.getKey())));

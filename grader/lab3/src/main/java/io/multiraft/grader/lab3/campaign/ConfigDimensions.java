@@ -3,8 +3,8 @@ package io.multiraft.grader.lab3.campaign;
 
 import io.multiraft.grader.campaign.Dimension;
 import io.multiraft.grader.campaign.Dimensions;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
-import io.multiraft.grader.lab2.campaign.KvDimensions.LogSize;
+import io.multiraft.grader.lab2.spec.KvDimensions;
+import io.multiraft.grader.lab2.spec.KvDimensions.LogSize;
 
 /**
  * The dimensions of lab 3. All its randomized and model-based tests draw from this list, and fix the dimensions that

@@ -227,7 +227,7 @@ public final class ConfigRun extends ReplicatedRun {
 
     private ConfigResult executeAndWait(ConfigCommand command) {
         List<ConfigResult> results = new ArrayList<>();
-        ((CommandClient) clients().get(clients().size() - 1)).execute(command, results::add);
+        ((CommandClient) clients().getLast()).execute(command, results::add);
         simulation.runUntil(simulation.nowMicros() + PROGRESS_TIMEOUT_MICROS + 1_000_000, () -> !results.isEmpty());
         if (results.isEmpty() || results.get(0) instanceof ConfigResult.GaveUp) {
             Text problem =

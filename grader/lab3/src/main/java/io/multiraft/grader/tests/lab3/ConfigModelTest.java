@@ -3,7 +3,6 @@ package io.multiraft.grader.tests.lab3;
 
 import static io.multiraft.grader.check.Violation.require;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.multiraft.config.Config;
@@ -173,59 +172,63 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         }
         long latest = versions.size() - 1L;
         Config config = versions.get((int) latest);
-        if (step instanceof ConfigStep.Change change) {
-            ConfigCommand command = generator.randomChange(change.random().get());
-            // whether an empty command can fix the number of buckets does not matter
-            boolean isEmpty = command.getCommandCase() == ConfigCommand.CommandCase.COMMAND_NOT_SET;
-            change(command, change.hasOtherBucketCount() && !isEmpty ? otherBucketCount() : nBuckets);
-        } else if (step instanceof ConfigStep.JoinOrLeave change) {
-            Config earlier = versions.get((int) Math.max(0, latest - change.back()));
-            change(generator.joinOrLeave(config, earlier, change.random().get()), nBuckets);
-        } else if (step instanceof ConfigStep.Moves moves) {
-            for (int i = 0; i < moves.buckets() && !config.groups().isEmpty(); i++) {
-                int bucket = moves.first().plus(i).below(nBuckets);
-                change(ConfigCommands.move(bucket, moves.owner().from(latestGids())), nBuckets);
+        switch (step) {
+            case ConfigStep.Change change -> {
+                ConfigCommand command = generator.randomChange(change.random().get());
+                // whether an empty command can fix the number of buckets does not matter
+                boolean isEmpty = command.getCommandCase() == ConfigCommand.CommandCase.COMMAND_NOT_SET;
+                change(command, change.hasOtherBucketCount() && !isEmpty ? otherBucketCount() : nBuckets);
             }
-        } else if (step instanceof ConfigStep.JoinAll) {
-            change(generator.joinOfAllOthers(config, trial.random()), nBuckets);
-        } else if (step instanceof ConfigStep.LeaveMost leave) {
-            change(
-                    ConfigCommands.leave(
-                            latestGids().stream().skip(leave.remaining()).toList()),
-                    nBuckets);
-        } else if (step instanceof ConfigStep.MoveUntil moves) {
-            moveUntil(moves.version());
-        } else if (step instanceof ConfigStep.Repeat repeat) {
-            if (!log.isEmpty()) {
-                change(repeat.command().from(Lists.reverse(log)).command(), nBuckets);
+            case ConfigStep.JoinOrLeave change -> {
+                Config earlier = versions.get((int) Math.max(0, latest - change.back()));
+                change(generator.joinOrLeave(config, earlier, change.random().get()), nBuckets);
             }
-        } else if (step instanceof ConfigStep.QueryExisting query) {
-            query(n1, queriesAllVersions ? query.version().below(versions.size()) : latest);
-        } else if (step instanceof ConfigStep.QueryAfterLatest query) {
-            query(n1, latest + query.distance());
-        } else if (step instanceof ConfigStep.QueryNumber query) {
-            query(n1, query.version());
-        } else if (step instanceof ConfigStep.QueryWithOtherBucketCount) {
-            record(Text.of("config.executes-query", n1.name, nBuckets + 1));
-            ConfigCommand query = withBucketCount(ConfigCommands.query(ConfigCommands.LATEST), nBuckets + 1);
-            ConfigReply reply = parse(n1.execute(query).reply());
-            require(reply.hasConfig(), Property.CONFIG_HISTORY, () -> Text.of("config.query-refused", describe(reply)));
-        } else if (step instanceof ConfigStep.CatchUp catchUp) {
-            catchUp(catchUp.commands());
-        } else if (step instanceof ConfigStep.Restart restart) {
-            Server server = restart.server().from(List.of(n1, n2));
-            announce("restart", config);
-            record(Text.of("config.restarts", server.name));
-            server.restart(server.state.snapshot());
-            expectLatest(server, Text.of("config.wrong-after-restart", server.name));
-        } else if (step instanceof ConfigStep.InstallSnapshot) {
-            announce("snapshot", config);
-            record(Text.of("config.installs-snapshot"));
-            n2.install(n1.state.snapshot());
-            n2.executedCount = n1.executedCount;
-            expectLatest(n2, Text.of("config.wrong-after-snapshot", n2.name));
-        } else {
-            throw new IllegalStateException("unknown step: " + step);
+            case ConfigStep.Moves moves -> {
+                for (int i = 0; i < moves.buckets() && !config.groups().isEmpty(); i++) {
+                    int bucket = moves.first().plus(i).below(nBuckets);
+                    change(ConfigCommands.move(bucket, moves.owner().from(latestGids())), nBuckets);
+                }
+            }
+            case ConfigStep.JoinAll _ -> change(generator.joinOfAllOthers(config, trial.random()), nBuckets);
+            case ConfigStep.LeaveMost leave ->
+                change(
+                        ConfigCommands.leave(
+                                latestGids().stream().skip(leave.remaining()).toList()),
+                        nBuckets);
+            case ConfigStep.MoveUntil moves -> moveUntil(moves.version());
+            case ConfigStep.Repeat repeat -> {
+                if (!log.isEmpty()) {
+                    change(repeat.command().from(log.reversed()).command(), nBuckets);
+                }
+            }
+            case ConfigStep.QueryExisting query ->
+                query(n1, queriesAllVersions ? query.version().below(versions.size()) : latest);
+            case ConfigStep.QueryAfterLatest query -> query(n1, latest + query.distance());
+            case ConfigStep.QueryNumber query -> query(n1, query.version());
+            case ConfigStep.QueryWithOtherBucketCount _ -> {
+                record(Text.of("config.executes-query", n1.name, nBuckets + 1));
+                ConfigCommand query = withBucketCount(ConfigCommands.query(ConfigCommands.LATEST), nBuckets + 1);
+                ConfigReply reply = parse(n1.execute(query).reply());
+                require(
+                        reply.hasConfig(),
+                        Property.CONFIG_HISTORY,
+                        () -> Text.of("config.query-refused", describe(reply)));
+            }
+            case ConfigStep.CatchUp catchUp -> catchUp(catchUp.commands());
+            case ConfigStep.Restart restart -> {
+                Server server = restart.server().from(List.of(n1, n2));
+                announce("restart", config);
+                record(Text.of("config.restarts", server.name));
+                server.restart(server.state.snapshot());
+                expectLatest(server, Text.of("config.wrong-after-restart", server.name));
+            }
+            case ConfigStep.InstallSnapshot _ -> {
+                announce("snapshot", config);
+                record(Text.of("config.installs-snapshot"));
+                n2.install(n1.state.snapshot());
+                n2.executedCount = n1.executedCount;
+                expectLatest(n2, Text.of("config.wrong-after-snapshot", n2.name));
+            }
         }
     }
 
@@ -237,10 +240,10 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     }
 
     private void change(ConfigCommand command, int bucketsOfReceiver) {
-        if (!stage.handles(command, versions.get(versions.size() - 1))) {
+        if (!stage.handles(command, versions.getLast())) {
             return;
         }
-        announce(command, versions.get(versions.size() - 1));
+        announce(command, versions.getLast());
         ConfigCommand logged = withBucketCount(command, bucketsOfReceiver);
         Text description = bucketsOfReceiver == nBuckets
                 ? CommandRules.describe(command)
@@ -266,7 +269,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
                 Property.EXACTLY_ONCE,
                 () -> Text.of("config.reply-not-recorded", description)
                         .breaking(reply.getError() == ErrorCode.OK ? "3B.2" : "3B.12"));
-        Config before = versions.get(versions.size() - 1);
+        Config before = versions.getLast();
         Optional<Text> whyInvalid = isCommand && bucketsOfReceiver != nBuckets
                 ? Optional.of(Text.of("config.count-is-fixed", nBuckets))
                 : CommandRules.whyInvalid(before, command);
@@ -284,7 +287,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
     }
 
     private List<Long> latestGids() {
-        return List.copyOf(versions.get(versions.size() - 1).groups().keySet());
+        return List.copyOf(versions.getLast().groups().keySet());
     }
 
     /** The transcript leaves out the Moves that have succeeded. */
@@ -297,7 +300,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         while (versions.size() <= version) {
             Pick next = new Pick(versions.size());
             change(ConfigCommands.move(next.below(nBuckets), next.from(gids)), nBuckets);
-            sentences().remove(sentences().size() - 1);
+            sentences().removeLast();
         }
         summary.accept(Text.of("config.executed-moves", n1.name, version));
     }
@@ -397,7 +400,7 @@ final class ConfigModelTest extends ModelBasedTest<ConfigStep> {
         if (server.executedCount < n1.executedCount) {
             return;
         }
-        Config latest = versions.get(versions.size() - 1);
+        Config latest = versions.getLast();
         ConfigReply reply = server.query(ConfigCommands.LATEST);
         require(
                 reply.hasConfig() && ConfigReplies.configIn(reply).equals(latest),

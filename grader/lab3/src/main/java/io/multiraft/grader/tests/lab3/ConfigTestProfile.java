@@ -14,7 +14,7 @@ import static io.multiraft.grader.tests.lab3.ConfigTestProfile.Kind.RESTART;
 
 import io.multiraft.config.ConfigCommands;
 import io.multiraft.grader.campaign.Situation;
-import io.multiraft.grader.lab2.campaign.KvDimensions;
+import io.multiraft.grader.lab2.spec.KvDimensions;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.spec.Draw;
 import io.multiraft.grader.spec.Pick;

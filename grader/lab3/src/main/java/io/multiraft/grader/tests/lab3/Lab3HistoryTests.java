@@ -280,7 +280,7 @@ final class Lab3HistoryTests {
                             ConfigJson.write(found)));
         }
         Config latest = server.latest();
-        long expected = created.get(created.size() - 1).version();
+        long expected = created.getLast().version();
         require(
                 latest.version() == expected,
                 Property.CONFIG_HISTORY,

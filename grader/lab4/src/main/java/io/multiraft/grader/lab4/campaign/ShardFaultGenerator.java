@@ -51,7 +51,7 @@ final class ShardFaultGenerator {
      */
     List<Fault> randomFaults(List<Long> gids, int nodesPerGroup, SimRandom random) {
         List<RandomGenerator<List<Fault>>> allGenerators = generatorsByDeployment.computeIfAbsent(
-                new Deployment(gids, nodesPerGroup), unused -> FaultGenerator.generators(kinds(gids, nodesPerGroup)));
+                new Deployment(gids, nodesPerGroup), _ -> FaultGenerator.generators(kinds(gids, nodesPerGroup)));
         List<RandomGenerator<List<Fault>>> chosenGenerators = new ArrayList<>();
         for (int i = random.nextInt(5); i >= 0; i--) {
             chosenGenerators.add(allGenerators.get(random.nextInt(allGenerators.size())));

@@ -57,7 +57,7 @@ record ScriptedAdministrator(
     }
 
     Config latest() {
-        return history.get(history.size() - 1);
+        return history.getLast();
     }
 
     /** The owners of the buckets that clients use, in the latest configuration. */

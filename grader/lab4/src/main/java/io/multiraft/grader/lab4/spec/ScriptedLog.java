@@ -97,7 +97,7 @@ final class ScriptedLog {
         term++;
         leader = Optional.of(newLeader);
         while (lastIndex() > commitIndex + kept) {
-            entries.remove(entries.size() - 1);
+            entries.removeLast();
         }
     }
 }

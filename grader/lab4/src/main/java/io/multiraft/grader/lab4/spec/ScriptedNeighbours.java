@@ -5,7 +5,6 @@ import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
 
 import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -309,7 +308,7 @@ final class ScriptedNeighbours implements Observer {
     }
 
     void repeatEarlierRequest(int back, Server server) {
-        Lists.reverse(sentRequests).stream().distinct().skip(back).findFirst().ifPresent(sent -> repeat(sent, server));
+        sentRequests.reversed().stream().distinct().skip(back).findFirst().ifPresent(sent -> repeat(sent, server));
     }
 
     /** The first request of this type that a neighbour has sent. */

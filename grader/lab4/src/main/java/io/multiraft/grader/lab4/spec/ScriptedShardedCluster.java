@@ -116,7 +116,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     }
 
     private Config latest() {
-        return history.get(history.size() - 1);
+        return history.getLast();
     }
 
     private void assignAllBuckets() {
@@ -143,7 +143,7 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     private Optional<Config> latestReceived() {
         return received.isEmpty()
                 ? Optional.empty()
-                : Optional.of(received.get(received.size() - 1).config());
+                : Optional.of(received.getLast().config());
     }
 
     private Optional<Group> owner(Config config, KvCommand command) {

@@ -9,7 +9,6 @@ import static io.multiraft.grader.lab4.spec.SimpleShardStep.LOSE_REQUESTS;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.SETTLE;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.TOGGLE_COMMITS;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab4.campaign.ShardDimensions;
@@ -273,7 +272,7 @@ final class ShardCases {
                 cases.add(Cases.concat(
                         steps,
                         List.of(catchUp, REPEAT_LATEST_REQUEST, ELECT_SERVER),
-                        Lists.reverse(requests),
+                        requests.reversed(),
                         finish(profile)));
             }
         }

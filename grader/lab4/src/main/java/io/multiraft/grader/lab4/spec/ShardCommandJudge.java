@@ -455,7 +455,7 @@ final class ShardCommandJudge {
     }
 
     private GroupModel lastServing(int bucket) {
-        return Iterables.find(Lists.reverse(states), state -> ShardSpecification.serves(state, bucket));
+        return Iterables.find(states.reversed(), state -> ShardSpecification.serves(state, bucket));
     }
 
     void recordArrival(Server server, Message request) {
@@ -463,6 +463,6 @@ final class ShardCommandJudge {
     }
 
     private GroupModel state() {
-        return states.get(states.size() - 1);
+        return states.getLast();
     }
 }

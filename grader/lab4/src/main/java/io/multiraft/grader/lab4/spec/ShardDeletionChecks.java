@@ -8,7 +8,6 @@ import static io.multiraft.grader.check.shard.ShardLimits.EMPTY_GROUP_BYTES;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
 import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
 
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
@@ -149,7 +148,7 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                 test.simulation().orElseThrow().addScriptedPeer(new Address("g" + request.getGid() + "-5"));
         sender.onReply(reply -> {
             replies.add(reply.parse(DeleteReply.parser()).getError());
-            test.record(Text.of("shard-spec.replies", reply.from(), Iterables.getLast(replies)));
+            test.record(Text.of("shard-spec.replies", reply.from(), replies.getLast()));
             test.removeRepetition(2);
         });
         Address leader = group.leader().address();

@@ -106,7 +106,7 @@ final class ShardJudge implements Observer {
 
     /** The state after the last entry that a server has applied. */
     GroupModel state() {
-        return states.get(states.size() - 1);
+        return states.getLast();
     }
 
     ShardCommandJudge commands() {
@@ -299,7 +299,7 @@ final class ShardJudge implements Observer {
         for (int bucket : next.awaitedHandovers().keySet()) {
             require(
                     !before.awaitedHandovers().containsKey(bucket)
-                            || !statuses.get(statuses.size() - 1).lastChanges().containsKey(bucket)
+                            || !statuses.getLast().lastChanges().containsKey(bucket)
                             || status.lastChanges().containsKey(bucket),
                     LIVENESS,
                     () -> Text.of("shard-spec.pulling-forgotten", server, bucket, entry.index())

@@ -3,7 +3,6 @@ package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.shard.ShardLimits.TIME_PER_RECORD;
 
-import com.google.common.collect.Lists;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.Plain;
 import io.multiraft.grader.spec.QueuePosition;
@@ -237,7 +236,7 @@ interface ShardStep {
             test.administrator.rejoin(
                     gid,
                     gid == GroupUnderTest.GID
-                            ? Lists.reverse(test.group.addresses()).subList(0, servers)
+                            ? test.group.addresses().reversed().subList(0, servers)
                             : test.neighbours.changeAddresses(ShardCases.neighbour((int) gid), servers));
         }
     }

@@ -96,7 +96,7 @@ final class ShardTransferJudge {
 
     /** The rule that the group breaks if it no longer asks for the deletion of {@code handover}. */
     String ruleOfMissingDelete(Handover handover) {
-        boolean hasLaterDeletion = states.get(states.size() - 1).pendingDeletions().stream()
+        boolean hasLaterDeletion = states.getLast().pendingDeletions().stream()
                 .anyMatch(other -> other.bucket() == handover.bucket() && other.version() > handover.version());
         return hasLaterDeletion || loadedDeletions.containsEntry(group.leader(), handover) ? "4D.2" : "4D.8";
     }
@@ -190,7 +190,7 @@ final class ShardTransferJudge {
 
     /** The rule that a group breaks if it serves the bucket of an incomplete {@code handover} in {@code state}. */
     private String ruleOfWaiting(GroupModel state, Handover handover) {
-        if (!states.get(states.size() - 1).awaitedHandovers().containsValue(handover)) {
+        if (!states.getLast().awaitedHandovers().containsValue(handover)) {
             return ShardSpecification.status(state, history, handover.bucket()).rule(); // it has not waited at all
         }
         Set<Chunk> chunks = arrivedChunks.of(handover);
@@ -398,7 +398,7 @@ final class ShardTransferJudge {
 
     private void recordChunk(Chunk chunk) {
         Handover handover = handoverOf(chunk);
-        if (!states.get(states.size() - 1).awaitedHandovers().containsValue(handover)
+        if (!states.getLast().awaitedHandovers().containsValue(handover)
                 || arrivedChunks.of(handover).stream()
                         .anyMatch(other -> other.getCursor().equals(chunk.getCursor()))) {
             bucketsWithSurplusChunk.add(chunk.getBucket());

@@ -48,63 +48,66 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
     }
 
     private void perform(TxnStep step) {
-        if (step instanceof TxnStep.AddOperation add) {
-            ByteString key = Keys.ofText(add.key().from(profile.keys()));
-            draft = draft.with(
-                    add.kind(),
-                    key,
-                    switch (add.kind()) {
-                        case PUT, APPEND -> Optional.of(newValue());
-                        case EXPECT -> buckets.valueOf(key);
-                        default -> Optional.empty();
-                    });
-        } else if (step instanceof TxnStep.Begin begin) {
-            begin(draft.operations().isEmpty() ? begin.transaction() : draft, begin.mishap(), 0);
-            draft = Transaction.EMPTY;
-        } else if (step instanceof TxnStep.Exceed exceed) {
-            for (Transaction setup : exceed.setup()) {
-                begin(setup, Mishap.NONE, 0);
-                settle();
+        switch (step) {
+            case TxnStep.AddOperation add -> {
+                ByteString key = Keys.ofText(add.key().from(profile.keys()));
+                draft = draft.with(
+                        add.kind(),
+                        key,
+                        switch (add.kind()) {
+                            case PUT, APPEND -> Optional.of(newValue());
+                            case EXPECT -> buckets.valueOf(key);
+                            default -> Optional.empty();
+                        });
             }
-            begin(exceed.transaction(), Mishap.NONE, exceed.limitBytes());
-        } else if (step instanceof TxnStep.Command plain) {
-            boolean hasValue = plain.operation() == Operation.PUT || plain.operation() == Operation.APPEND;
-            begin(KvCommands.command(
-                    plain.operation(), Keys.ofText(plain.key()), hasValue ? newValue() : ByteString.EMPTY));
-        } else {
-            disturb(step);
+            case TxnStep.Begin begin -> {
+                begin(draft.operations().isEmpty() ? begin.transaction() : draft, begin.mishap(), 0);
+                draft = Transaction.EMPTY;
+            }
+            case TxnStep.Exceed exceed -> {
+                for (Transaction setup : exceed.setup()) {
+                    begin(setup, Mishap.NONE, 0);
+                    settle();
+                }
+                begin(exceed.transaction(), Mishap.NONE, exceed.limitBytes());
+            }
+            case TxnStep.Command plain -> {
+                boolean hasValue = plain.operation() == Operation.PUT || plain.operation() == Operation.APPEND;
+                begin(KvCommands.command(
+                        plain.operation(), Keys.ofText(plain.key()), hasValue ? newValue() : ByteString.EMPTY));
+            }
+            default -> disturb(step);
         }
     }
 
     private void disturb(TxnStep step) {
-        if (step instanceof TxnStep.Resume resume) {
-            List<TxnSender> held = senders().filter(TxnSender::isHeld).toList();
-            if (!held.isEmpty()) {
-                resume(resume.sender().from(held), resume.requests());
+        switch (step) {
+            case TxnStep.Resume resume -> {
+                List<TxnSender> held = senders().filter(TxnSender::isHeld).toList();
+                if (!held.isEmpty()) {
+                    resume(resume.sender().from(held), resume.requests());
+                }
             }
-        } else if (step instanceof TxnStep.Restart restart) {
-            restart(restart.bucket().from(buckets.leaders()));
-        } else if (step instanceof TxnStep.Outage outage) {
-            toggleOutage(outage.bucket().below(buckets.count));
-        } else if (step instanceof TxnStep.Recover recover) {
-            int bucket = recover.bucket().below(buckets.count);
-            if (recover(bucket, buckets.records(bucket), /* isNew= */ true, recover.mishap())) {
-                pass(STEP_MICROS);
+            case TxnStep.Restart restart -> restart(restart.bucket().from(buckets.leaders()));
+            case TxnStep.Outage outage -> toggleOutage(outage.bucket().below(buckets.count));
+            case TxnStep.Recover recover -> {
+                int bucket = recover.bucket().below(buckets.count);
+                if (recover(bucket, buckets.records(bucket), /* isNew= */ true, recover.mishap())) {
+                    pass(STEP_MICROS);
+                }
             }
-        } else if (step instanceof TxnStep.PassMinutes time) {
-            passMinutes(time.minutes());
-        } else if (step instanceof TxnStep.PassSeconds time) {
-            recordWait(time.seconds() * 1_000L, () -> pass(time.seconds() * SECOND));
-        } else if (step instanceof TxnStep.OneLeader) {
-            buckets.useOneLeader();
-        } else {
-            long seconds = TxnSender.OPTIONS
-                    .deadline()
-                    .plus(duration(DEADLINE_TOLERANCE))
-                    .toSeconds();
-            record(Text.of("txn.deadline-passes", seconds));
-            pass(seconds * SECOND);
-            calls.requirePatientEnd(seconds);
+            case TxnStep.PassMinutes time -> passMinutes(time.minutes());
+            case TxnStep.PassSeconds time -> recordWait(time.seconds() * 1_000L, () -> pass(time.seconds() * SECOND));
+            case TxnStep.OneLeader _ -> buckets.useOneLeader();
+            default -> {
+                long seconds = TxnSender.OPTIONS
+                        .deadline()
+                        .plus(duration(DEADLINE_TOLERANCE))
+                        .toSeconds();
+                record(Text.of("txn.deadline-passes", seconds));
+                pass(seconds * SECOND);
+                calls.requirePatientEnd(seconds);
+            }
         }
     }
 

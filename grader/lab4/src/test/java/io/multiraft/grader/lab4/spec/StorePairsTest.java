@@ -151,9 +151,7 @@ class StorePairsTest {
 
     private static boolean hasGroupWithNewAddresses(List<Config> history) {
         return history.size() > 1
-                && !Maps.difference(
-                                history.get(1).groups(),
-                                history.get(history.size() - 1).groups())
+                && !Maps.difference(history.get(1).groups(), history.getLast().groups())
                         .entriesDiffering()
                         .isEmpty();
     }

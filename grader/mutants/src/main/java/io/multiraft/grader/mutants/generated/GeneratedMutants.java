@@ -84,8 +84,7 @@ public final class GeneratedMutants {
             try (MutationEvaluation evaluation = new MutationEvaluation(runner, home)) {
                 runner.evaluateAll(
                         mutations,
-                        (unused, each) ->
-                                results.find(each.id()).orElseGet(() -> results.add(evaluation.evaluate(each))),
+                        (_, each) -> results.find(each.id()).orElseGet(() -> results.add(evaluation.evaluate(each))),
                         result -> {
                             Mutation mutation = mutations.get(ofLab.size());
                             Status status = classes.get(lab).statusOf(result);
@@ -113,7 +112,7 @@ public final class GeneratedMutants {
         TaskEvaluation evaluation = new TaskEvaluation(home, runner);
         return runner.evaluateAll(
                 selected.values().stream().flatMap(List::stream).toList(),
-                (unused, each) -> evaluation.evaluate(
+                (_, each) -> evaluation.evaluate(
                         each.id(),
                         each.lab(),
                         each.step(),

@@ -54,7 +54,7 @@ final class MutationEvaluation implements AutoCloseable {
 
     private MutationResult test(Mutation mutation, CompiledLayers classes) {
         Set<EvaluationPlan.Slice> likely =
-                killers.computeIfAbsent(mutation.member(), unused -> ConcurrentHashMap.newKeySet());
+                killers.computeIfAbsent(mutation.member(), _ -> ConcurrentHashMap.newKeySet());
         Set<EvaluationPlan.Slice> first = Set.copyOf(likely);
         List<EvaluationPlan.Slice> plan =
                 new ArrayList<>(EvaluationPlan.of(runner.tests(mutation.lab(), mutation.step()), mutation.step()));

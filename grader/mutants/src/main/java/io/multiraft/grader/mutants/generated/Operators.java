@@ -36,27 +36,24 @@ public final class Operators {
 
     /** The source texts that can take the place of {@code node}, each in a mutant of its own. */
     static List<String> replacements(Node node) {
-        if (node instanceof BinaryExpr binary) {
-            return ofBinary(binary);
-        } else if (node instanceof IntegerLiteralExpr literal) {
-            long value = literal.asNumber().longValue();
-            return List.of(Long.toString(value == 1 ? 0 : value + 1));
-        } else if (node instanceof BooleanLiteralExpr literal) {
-            return List.of(Boolean.toString(!literal.getValue()));
-        } else if (node instanceof MethodCallExpr call && isMinOrMax(call)) {
-            return call.getArguments().stream()
-                    .map(argument -> "(" + text(argument) + ")")
-                    .toList();
-        } else if (node instanceof ExpressionStmt statement && isRemovable(statement)) {
-            return List.of("{}");
-        } else if (node instanceof ReturnStmt statement) {
-            return ofReturn(statement);
-        } else if (node instanceof ContinueStmt) {
-            return List.of("break;");
-        } else if (node instanceof BreakStmt) {
-            return List.of("continue;");
-        }
-        return List.of();
+        return switch (node) {
+            case BinaryExpr binary -> ofBinary(binary);
+            case IntegerLiteralExpr literal -> {
+                long value = literal.asNumber().longValue();
+                yield List.of(Long.toString(value == 1 ? 0 : value + 1));
+            }
+            case BooleanLiteralExpr literal -> List.of(Boolean.toString(!literal.getValue()));
+            case MethodCallExpr call
+            when isMinOrMax(call) ->
+                call.getArguments().stream()
+                        .map(argument -> "(" + text(argument) + ")")
+                        .toList();
+            case ExpressionStmt statement when isRemovable(statement) -> List.of("{}");
+            case ReturnStmt statement -> ofReturn(statement);
+            case ContinueStmt _ -> List.of("break;");
+            case BreakStmt _ -> List.of("continue;");
+            default -> List.of();
+        };
     }
 
     /** The same for {@code node} in its role as a condition: it is negated, or always has the same value. */

@@ -39,7 +39,7 @@ final class SequenceDiagram {
     void add(Row row) {
         boolean hidden = row instanceof Arrow arrow && !columns.containsAll(List.of(arrow.from(), arrow.to()));
         if (!phases.isEmpty() && !hidden) {
-            phases.get(phases.size() - 1).rows().add(row);
+            phases.getLast().rows().add(row);
         }
     }
 

@@ -49,7 +49,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -91,7 +90,7 @@ class ExportAndImportTest {
                 HostListener.SILENT,
                 notice -> {});
         servers.put(definition.address().text(), server);
-        Future<?> unused = server.start();
+        var _ = server.start();
     }
 
     private static String kv(int exitCode, Object... arguments) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.lab2.campaign;
+package io.multiraft.grader.lab2.spec;
 
 import io.multiraft.grader.campaign.Dimension;
 import io.multiraft.grader.campaign.Dimensions;
