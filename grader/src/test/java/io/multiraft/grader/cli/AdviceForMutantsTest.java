@@ -52,7 +52,10 @@ class AdviceForMutantsTest {
                 "cs-02-round-robin-reassign");
 
         assertThat(command.out())
-                .contains("killed 2/2; hints: right 2,", "pages: events 1, values 1,", "with English 0");
+                .contains(
+                        "killed 2/2; first rule: right 2; hints: right 2,",
+                        "pages: events 1, values 1,",
+                        "with English 0");
         assertThat(command.exitCode()).isZero();
         assertThat(pages.resolve("lab1/re-01-vote-ignores-votedfor.html"))
                 .content(StandardCharsets.UTF_8)

@@ -106,7 +106,7 @@ class FailureCausesTest {
                 studentsCode(Layer.SHARD, Map.of("return group.serves(bucket)", "return true")));
 
         assertThat(timeline.path("events").toString())
-                .containsSubsequence("serves buckets", "arrive at g1-1", "freezes buckets", "stores k = ");
+                .containsSubsequence("arrive at g1-1", "serves bucket 0", "freezes bucket 0", "stores k0 = ");
         assertThat(timeline.path("lanes").findValuesAsString("name")).contains("cfg1");
     }
 

@@ -52,7 +52,7 @@ class LabMessagesTest {
                 "$1");
 
         assertThat(bug.analyse(ReportBudget.PRIMARY).report().replaceAll("\\s+", " "))
-                .contains("again, although it has reported its result", "(safety rule)")
+                .contains("again, although it has reported its result", "2B.14 (safety)")
                 .doesNotContain("wasted work");
     }
 

@@ -38,7 +38,7 @@ class PointersTest {
         assertThat(bug.report().replaceAll("\\s+", " "))
                 .containsPattern(
                         "mistake g1-\\d sends a Delete request for bucket \\d+ and version \\d+ to g\\d-\\d\\.")
-                .contains("4D.8: ")
+                .contains("4D.8 (cost): ")
                 .doesNotContain("instead of a server of group");
     }
 

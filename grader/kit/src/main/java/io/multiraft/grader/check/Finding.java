@@ -40,7 +40,7 @@ public record Finding(Property property, Text facts) {
 
     /**
      * The rules that a report names. A symptom such as a stall or a stale read has too many causes for {@link #rules},
-     * so it names a general rule instead. So does a crash.
+     * so it names a general rule instead. So does a crash, unless it has left a {@link Demand} unmet.
      */
     public List<String> reportedRules() {
         return firstWithRules()

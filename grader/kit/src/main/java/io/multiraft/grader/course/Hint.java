@@ -71,11 +71,18 @@ public record Hint(String id, JsonNode table) {
         return !table.has("begins")
                 && property().map(finding.property()::equals).orElse(true)
                 && (kinds().isEmpty() || kinds().stream().anyMatch(finding.facts()::has))
-                && (rules().isEmpty() || (!finding.rules().isEmpty() && rules().containsAll(finding.rules())))
+                && (rules().isEmpty() || hasRulesOf(finding))
                 && table.path("arguments").properties().stream()
                         .allMatch(argument -> hasArgument(
                                 finding, argument.getKey(), argument.getValue().asString()))
                 && (where().isEmpty() || where().stream().anyMatch(List.of(test, step.name(), step.lab())::contains));
+    }
+
+    /** A question about a wrong result does not help with an exception, even if both break the same rule. */
+    private boolean hasRulesOf(Finding finding) {
+        return !finding.rules().isEmpty()
+                && rules().containsAll(finding.rules())
+                && !finding.kind().matches("run\\.(node|code)-threw");
     }
 
     private static boolean hasArgument(Finding finding, String name, String value) {

@@ -7,6 +7,7 @@ import io.multiraft.grader.text.Text;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -64,7 +65,8 @@ public final class Cases {
 
     /**
      * Repeats {@code traffic} as long as {@code continues} accepts the number of rounds so far. The transcript keeps the
-     * first and the last complete round as one event each, and the round in which the traffic itself fails.
+     * first and the last complete round as one event each, and the round in which the traffic itself fails. Of the
+     * events between them, it keeps the last one that is of a new kind, such as a change of role.
      *
      * @param pause lets {@code millis} ms pass
      */
@@ -79,14 +81,21 @@ public final class Cases {
         firstRound.clear();
         sentences.add(event);
         int end = sentences.size();
+        int endOfRound = end;
+        Optional<Text> news = Optional.empty();
         pause.run();
         for (int rounds = 1; continues.test(rounds); rounds++) {
             int startOfRound = sentences.size();
             traffic.run();
             Text round = Text.sentences(sentences.subList(startOfRound, sentences.size()));
             if (!round.isEmpty()) { // otherwise, the code acts on its own, and each of its actions may matter
+                for (Text sentence : sentences.subList(endOfRound, sentences.size())) {
+                    news = event.has(sentence.key()) ? news : Optional.of(sentence);
+                }
                 sentences.subList(end, sentences.size()).clear();
+                news.filter(sentence -> !round.has(sentence.key())).ifPresent(sentences::add);
                 sentences.add(Text.of("spec.after-similar", round));
+                endOfRound = sentences.size();
             }
             pause.run();
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.check.Violation;
@@ -303,14 +304,18 @@ final class TestRunner {
         } else if (thrown instanceof NodeFailure failure) {
             Text facts = Text.of(
                     "run.node-threw", failure.node(), CodeUnderTest.description(failure.thrown()), activityOf(failure));
-            return crash(session, totals, thrown, facts);
+            return crash(session, totals, thrown, facts.withRules(Demand.rulesBrokenBy(thrown)));
         }
         List<StackTraceElement> frames = List.of(thrown.getStackTrace());
         if (thrown instanceof VirtualMachineError) {
             return crash(session, totals, thrown, Text.of("run.node-error", thrown, CodeUnderTest.place(frames)));
         } else if (CodeUnderTest.hasThrown(frames)) {
             Text exception = CodeUnderTest.description(ThrowableSummary.of(thrown));
-            return crash(session, totals, thrown, Text.of("run.code-threw", exception));
+            return crash(
+                    session,
+                    totals,
+                    thrown,
+                    Text.of("run.code-threw", exception).withRules(Demand.rulesBrokenBy(thrown)));
         }
         Optional<StackTraceElement> scenario = frames.stream()
                 .filter(frame -> frame.getClassName().startsWith(Scenarios.PACKAGE + "."))

@@ -156,7 +156,7 @@ class BadRequestsTest {
                     assertThat(client.call(name, new Metadata(), ByteString.EMPTY, ByteString.EMPTY)
                                     .code())
                             .as(name)
-                            .isIn(Code.INTERNAL, Code.INVALID_ARGUMENT);
+                            .isIn(Code.CANCELLED, Code.INVALID_ARGUMENT); // gRPC resets the stream at a second message
                 }
             });
         }

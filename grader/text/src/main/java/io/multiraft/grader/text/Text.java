@@ -33,6 +33,8 @@ public final class Text {
     /** No words at all. Joined texts leave it out. */
     public static final Text EMPTY = concat();
 
+    private static final Pattern RULE = Pattern.compile("\\w{1,20}\\.[\\w-]{1,40}");
+
     private final String key;
     private final List<Object> values;
 
@@ -208,7 +210,12 @@ public final class Text {
         if (!Catalogue.entry(key).rules().containsAll(List.of(rules))) {
             throw new IllegalArgumentException("the catalogue does not list " + List.of(rules) + " for " + key);
         }
-        return new Text(key, values.toArray(), List.of(rules));
+        return withRules(List.of(rules));
+    }
+
+    /** Like {@link #breaking}, for a message that all labs share, so that the catalogue cannot list its rules. */
+    public Text withRules(List<String> rules) {
+        return new Text(key, values.toArray(), rules);
     }
 
     private Text withValues(Stream<?> others) {
@@ -281,7 +288,11 @@ public final class Text {
         if (!Catalogue.accepts(key, values.length)) {
             throw new IllegalArgumentException("the catalogue has no such message");
         }
-        return of(key, values).breaking(Arrays.copyOfRange(head, 1, head.length));
+        List<String> rules = List.of(head).subList(1, head.length);
+        if (!rules.stream().allMatch(RULE.asMatchPredicate())) {
+            throw new IllegalArgumentException("this is not the id of a rule");
+        }
+        return of(key, values).withRules(rules);
     }
 
     @Override

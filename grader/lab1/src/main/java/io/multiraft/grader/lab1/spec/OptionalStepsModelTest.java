@@ -5,12 +5,14 @@ import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
+import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
@@ -112,12 +114,22 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     }
 
     private void executeAndCheck(ScriptStep next) {
-        execute(next);
-        run(MOMENT);
+        try {
+            execute(next);
+            run(MOMENT);
+        } catch (NodeFailure e) {
+            throw e.handledMessage().filter(this::isReplyOfRemovedServer).isPresent()
+                    ? Demand.by("1G.5").unmetBy(e)
+                    : e;
+        }
         preVote.checkTerm(transfer::hasRequested);
         if (hasChanges()) {
             membership.checkMembers(next instanceof ScriptStep.Restart, requests.hasLastSentSnapshot());
         }
+    }
+
+    private boolean isReplyOfRemovedServer(Message message) {
+        return hasChanges() && message.isReply() && !n1.members().all().contains(message.from());
     }
 
     private void execute(ScriptStep next) {

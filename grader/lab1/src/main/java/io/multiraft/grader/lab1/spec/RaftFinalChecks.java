@@ -44,6 +44,9 @@ record RaftFinalChecks(
 
     private static final int CONSTANT_READS = 60;
 
+    /** They last for several heartbeat intervals. */
+    private static final int MAX_CONSTANT_READS = 1_000;
+
     /** The checks that only some runs make, because they take long or rule out others. */
     record Extras(boolean electionTimer, boolean secondVote, boolean constantReads, boolean silence) {}
 
@@ -174,12 +177,15 @@ record RaftFinalChecks(
         }
     }
 
-    /** 2D 5: the leader must complete its reads even if new ones arrive all the time. */
+    /** 2D.3: the leader must complete its reads even if new ones arrive all the time. */
     private void examineConstantReads() {
         test.record(Text.of("raft-spec.constant-reads", READ_INTERVAL));
         ReadJudge.Read first = readJudge.recordArrival();
         n1.server().addRead(first, Optional.empty());
-        for (int i = 0; i < CONSTANT_READS && isLeader(); i++) {
+        // a leader that waits for its next heartbeat is only slow, which another test checks
+        for (int reads = 0;
+                isLeader() && reads < (readJudge.isPending(first) ? MAX_CONSTANT_READS : CONSTANT_READS);
+                reads++) {
             test.submit(InspectedServer.READ, ByteString.EMPTY);
             scriptedFollowers.replyToPendingRequests(peers, Set.of());
             test.run(READ_INTERVAL);
@@ -187,7 +193,7 @@ record RaftFinalChecks(
         }
         test.submit(InspectedServer.READ, ByteString.EMPTY);
         test.run(MILLI);
-        Supplier<Text> facts = () -> Text.of("raft-spec.read-starved", CONSTANT_READS * READ_INTERVAL / MILLI);
+        Supplier<Text> facts = () -> Text.of("raft-spec.read-starved", MAX_CONSTANT_READS * READ_INTERVAL / MILLI);
         require(!isLeader() || !readJudge.isPending(first), Property.LIVENESS, facts);
     }
 

@@ -11,6 +11,7 @@ import static io.multiraft.grader.tests.lab1.LeaderChecks.commit;
 import static io.multiraft.grader.tests.lab1.LeaderChecks.expectCommitted;
 import static io.multiraft.grader.tests.lab1.LeaderChecks.propose;
 
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.harness.RaftHarness.ProposedEntry;
 import io.multiraft.grader.lab1.spec.Peer;
@@ -55,7 +56,7 @@ final class Lab1PaperPersistenceTests {
                             .inTerm(term));
             for (int restarts = 1; restarts <= 2; restarts++) {
                 for (int i = 0; i < restarts; i++) {
-                    n1.restart();
+                    restart(n1);
                 }
                 expectVoteDenied(
                         n1,
@@ -63,7 +64,7 @@ final class Lab1PaperPersistenceTests {
                                 .inTerm(term));
             }
             if (n1.random().nextBoolean()) {
-                n1.restart(); // so the first request after a restart is not always one to deny
+                restart(n1); // so the first request after a restart is not always one to deny
             }
             term += n1.random().nextInt(1, 4);
         }
@@ -74,7 +75,7 @@ final class Lab1PaperPersistenceTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         long term = randomTerm(n1);
         n1.receive(peer(N2).inTerm(term).heartbeat());
-        n1.restart();
+        restart(n1);
         expectVoteDenied(n1, peer(N3).inTerm(term - 1), /* currentTerm= */ term);
         AppendEntriesReply reply = n1.receive(peer(N3).inTerm(term - 1).heartbeat());
         Text facts =
@@ -84,7 +85,7 @@ final class Lab1PaperPersistenceTests {
         long newerTerm = term + n1.random().nextInt(10, 30);
         n1.receiveDenialInTerm(newerTerm, n1.awaitElection());
         n1.run(Duration.ofMillis(5));
-        n1.restart();
+        restart(n1);
         expectVoteDenied(n1, peer(N2).inTerm(newerTerm - 1), /* currentTerm= */ newerTerm);
     }
 
@@ -93,7 +94,7 @@ final class Lab1PaperPersistenceTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         for (int round = 0; round < 3; round++) {
             long term = n1.awaitElection().request().getTerm();
-            n1.restart();
+            restart(n1);
             expectVoteDenied(n1, peer(N2).inTerm(term));
             if (term > 1) { // no candidate has the term 0
                 expectVoteDenied(n1, peer(N3).inTerm(term - 1), /* currentTerm= */ term);
@@ -110,17 +111,17 @@ final class Lab1PaperPersistenceTests {
     void acknowledgedEntriesSurviveARestart(RaftTrial trial) {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(3);
         n1.fillLog(N2, logWithTerms(1, 1, 2));
-        n1.restart();
+        restart(n1);
         expectEntryKept(n1, peer(N2).inTerm(2).heartbeat().after("3@2"));
         long term = expectLogKept(n1, "3@2");
         LogEntry second = entry(term + 1, "second");
         expectEntryKept(n1, peer(N3).inTerm(term + 1).entries(second).after("1@1"));
-        n1.restart();
-        n1.restart();
+        restart(n1);
+        restart(n1);
         expectLogKept(n1, "2@" + (term + 1));
         LogEntry third = entry(term + 5, "third");
         expectEntryKept(n1, peer(N3).inTerm(term + 5).entries(third).after("2@" + (term + 1)));
-        n1.restart();
+        restart(n1);
         n1.run(SHORT_TIME);
         Text facts = Text.of("raft-tests.applied-after-restart", n1.lastApplied());
         n1.require(
@@ -141,7 +142,7 @@ final class Lab1PaperPersistenceTests {
         expectCommitted(n1, first, "first", n2);
         expectCommitted(n1, second, "second", n2);
         n1.run(Duration.ofSeconds(1));
-        n1.restart();
+        restart(n1);
         n1.discardRequests();
         n1.run(SHORT_TIME);
         n1.require(
@@ -168,7 +169,7 @@ final class Lab1PaperPersistenceTests {
         RaftNodeUnderTest n1 = trial.nodeWithScriptedPeers(5);
         Lab1PaperLeaderTests.Figure8 figure = Lab1PaperLeaderTests.playFigure8(n1, n1::restart);
         ProposedEntry newEntry = Lab1PaperLeaderTests.playFigure8e(n1, figure);
-        n1.restart();
+        restart(n1);
         expectLogKept(n1, newEntry.index() + "@" + figure.term());
     }
 
@@ -251,5 +252,10 @@ final class Lab1PaperPersistenceTests {
             Text facts = Text.of("raft-tests.wrong-command-after-restart", firstIndex + i, commands[i], applied);
             n1.require(applied.equals(commands[i]), Property.STATE_MACHINE_SAFETY, LOG, facts);
         }
+    }
+
+    /** A server must start from whatever it has stored. */
+    private static void restart(RaftNodeUnderTest n1) {
+        Demand.by("1C.3", "1C.2").run(n1::restart);
     }
 }

@@ -373,7 +373,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             } else if (requests.isEmpty()) {
                 advanceAndCheck(MILLI);
             } else {
-                reply(error);
+                cluster.client().handlingOfErrors().run(() -> reply(error));
             }
         }
         advanceAndCheck(cluster.maxPauseMicros() + MILLI);

@@ -4,6 +4,7 @@ package io.multiraft.grader.lab2.spec;
 import static io.multiraft.grader.check.Limit.Unit.MILLIS;
 import static io.multiraft.grader.check.Limit.Unit.SECONDS;
 
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.text.Text;
 
@@ -36,6 +37,11 @@ public enum TestedClient {
         return facts.breaking(facts.rules().stream()
                 .filter(rule -> rule.startsWith(rulePrefix))
                 .toArray(String[]::new));
+    }
+
+    /** The rule that says what the client does after each error. */
+    Demand handlingOfErrors() {
+        return Demand.by(this == OF_LAB_2 ? "2B.client" : "4A.shard-client");
     }
 
     /** How long the client may take to follow a leader hint. */

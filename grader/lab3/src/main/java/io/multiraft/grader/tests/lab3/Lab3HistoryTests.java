@@ -12,6 +12,7 @@ import io.multiraft.config.ConfigJson;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ErrorCode;
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -300,8 +301,11 @@ final class Lab3HistoryTests {
 
     private static void checkFirstCommand(ConfigTrial trial, ConfigCommand first, int count, int other) {
         ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, count);
-        server.execute(ByteString.copyFromUtf8("no-command")); // it has no number of buckets, so it must fix none
-        long version = server.execute(first).getError() == ErrorCode.OK ? 1 : 0;
+        ConfigReply firstReply = Demand.by("3C.4").get(() -> {
+            server.execute(ByteString.copyFromUtf8("no-command")); // it has no number of buckets, so it must fix none
+            return server.execute(first);
+        });
+        long version = firstReply.getError() == ErrorCode.OK ? 1 : 0;
         // the test has tried a valid command first, so only the storing can be wrong for an invalid one
         String[] rules = version == 0 ? new String[] {"3C.4"} : new String[] {"3C.5", "3C.4"};
         expectStops(count, other, rules, Text.of("config.loads-state"), () -> server.restartedWith(other));

@@ -6,6 +6,7 @@ import static io.multiraft.grader.check.Violation.require;
 import io.multiraft.config.Config;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.grader.campaign.Situation;
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.config.BalanceChecker;
@@ -67,10 +68,20 @@ final class Lab3RebalanceTests {
                         order));
     }
 
+    private static List<Long> rebalance(Rebalancer rebalancer, List<Long> before, Set<Long> gids) {
+        try {
+            return rebalancer.rebalance(before, gids);
+        } catch (UnsupportedOperationException e) {
+            throw e; // the list that refuses a change may be an argument, or one of the rebalancer's own
+        } catch (RuntimeException e) {
+            throw Demand.by(gids.isEmpty() ? "3A.3" : "3A.1").unmetBy(e);
+        }
+    }
+
     private static List<Long> check(Rebalancer rebalancer, List<Long> before, Set<Long> gids, Text action) {
         List<Long> beforeCopy = List.copyOf(before);
         Set<Long> gidsCopy = Set.copyOf(gids);
-        List<Long> after = rebalancer.rebalance(before, gids);
+        List<Long> after = rebalance(rebalancer, before, gids);
         UnaryOperator<Text> inContext = problem -> Text.of("config.wrong-rebalancing", action, problem);
         require(
                 beforeCopy.equals(before) && gidsCopy.equals(gids),

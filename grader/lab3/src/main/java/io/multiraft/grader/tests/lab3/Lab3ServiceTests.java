@@ -15,6 +15,7 @@ import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
 import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.config.rpc.Group;
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.FieldText;
@@ -38,6 +39,7 @@ import java.util.stream.LongStream;
 
 /** Tests the commands Join, Leave, Move and Query of the config server. */
 final class Lab3ServiceTests {
+    private static final Demand NO_EXCEPTION = Demand.by("3B.11");
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
 
     /** The gid of a group with many servers. */
@@ -124,7 +126,8 @@ final class Lab3ServiceTests {
     @Graded(step = "3B", points = 5, rules = "3B.10 3B.11", runs = 3)
     void invalidCommandsAreRefusedWithAReasonAndChangeNothing(ConfigTrial trial) {
         // before there is a cluster, so that the page of an exception shows no unrelated events
-        ApplicationUnderTest.withEmptyState(trial, 10).execute(ByteString.copyFromUtf8("no-command"));
+        ApplicationUnderTest server = ApplicationUnderTest.withEmptyState(trial, 10);
+        NO_EXCEPTION.run(() -> server.execute(ByteString.copyFromUtf8("no-command")));
         ConfigCluster cluster = trial.cluster(3, 10);
         ConfigCluster.Client client = cluster.client();
         client.change(ConfigCommands.join(groups(1, 2)));
@@ -184,7 +187,7 @@ final class Lab3ServiceTests {
         long version = client.latest().version();
         invalidCommands.forEach((name, command) -> {
             Text flaw = Text.of("config.flaw." + name);
-            ConfigResult result = client.execute(command);
+            ConfigResult result = NO_EXCEPTION.get(() -> client.execute(command));
             cluster.require(
                     result instanceof ConfigResult.Refused refused
                             && !refused.message().isBlank(),

@@ -331,7 +331,11 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
 
     /** If the bucket was unassigned, its requests may be missing because the group has the wrong previous owner. */
     private String[] rulesOfMissingBucket(int bucket) {
-        if (judge.transfers().hasArrived(judge.state().awaitedHandovers().get(bucket))) {
+        Handover handover = judge.state().awaitedHandovers().get(bucket);
+        // a group that pulls has refused the chunks that were pushed to it
+        boolean isAccepted = judge.transfers().wasPulled(handover)
+                || neighbours.pushes().lastReply().isPresent();
+        if (isAccepted && judge.transfers().hasArrived(handover)) {
             return new String[] {"4B.12"};
         }
         String ofGain =

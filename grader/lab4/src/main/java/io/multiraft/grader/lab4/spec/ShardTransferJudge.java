@@ -54,6 +54,8 @@ final class ShardTransferJudge {
     /** The chunks that the group has received. */
     private final ChunkLog arrivedChunks = new ChunkLog();
 
+    private final Set<Handover> pulledHandovers = new HashSet<>();
+
     /** The buckets for which a chunk has arrived twice, or has arrived although the group did not wait for it. */
     private final Set<Integer> bucketsWithSurplusChunk = new HashSet<>();
 
@@ -197,6 +199,11 @@ final class ShardTransferJudge {
         boolean hasUnexpectedChunk =
                 chunks.isEmpty() ? hasReceivedChunk : chunks.stream().anyMatch(Chunk::getDone);
         return hasUnexpectedChunk ? "4B.10" : "4B.12";
+    }
+
+    /** Whether a reply to a Pull of the group has brought it a chunk. */
+    boolean wasPulled(Handover handover) {
+        return pulledHandovers.contains(handover);
     }
 
     /** Whether all chunks of a bucket have arrived at some server of the group. */
@@ -381,7 +388,12 @@ final class ShardTransferJudge {
 
     /** Records a chunk, or the permission to delete a copy, that has arrived at a server with this {@code state}. */
     void recordArrival(Message message, GroupModel state) {
-        validChunkIn(message).ifPresent(this::recordChunk);
+        validChunkIn(message).ifPresent(chunk -> {
+            recordChunk(chunk);
+            if (message.isReply() && message.methodName().equals("Pull")) {
+                pulledHandovers.add(handoverOf(chunk));
+            }
+        });
         long commitIndex = group.log().commitIndex();
         if (isRequest(message, "Push")) {
             pushedChunks.putIfAbsent(message.parse(PushRequest.parser()).getChunk(), commitIndex);

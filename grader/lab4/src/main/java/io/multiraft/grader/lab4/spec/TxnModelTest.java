@@ -5,6 +5,7 @@ import static io.multiraft.grader.check.shard.ShardLimits.DEADLINE_TOLERANCE;
 import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.lab4.spec.TxnStep.Mishap;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.DiskModel;
@@ -69,7 +70,7 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
                     begin(setup, Mishap.NONE, 0);
                     settle();
                 }
-                begin(exceed.transaction(), Mishap.NONE, exceed.limitBytes());
+                Demand.by("4E.4").run(() -> begin(exceed.transaction(), Mishap.NONE, exceed.limitBytes()));
             }
             case TxnStep.Command plain -> {
                 boolean hasValue = plain.operation() == Operation.PUT || plain.operation() == Operation.APPEND;
