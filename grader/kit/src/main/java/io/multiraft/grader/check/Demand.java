@@ -20,7 +20,7 @@ public record Demand(List<String> rules) {
         private final transient List<String> rules;
 
         Unmet(List<String> rules) {
-            super("demanded by " + rules, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+            super(rules.toString(), null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
             this.rules = rules;
         }
     }
