@@ -34,6 +34,7 @@ public final class JavaOptions {
             "-XX:LoopOptsCount=5",
             "-XX:LoopUnrollLimit=0",
             "-XX:-UseLoopPredicate",
+            "-XX:-UseProfiledLoopPredicate",
             "-Xmn128m",
             "-XX:MaxTenuringThreshold=1",
             "-XX:MetaspaceSize=128m");
