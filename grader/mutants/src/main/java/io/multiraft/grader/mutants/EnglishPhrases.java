@@ -12,9 +12,9 @@ public final class EnglishPhrases {
     private static final Pattern PHRASE =
             Pattern.compile("(?<![\\w./=-])[A-Za-z][a-z]*(?:[,;]? [a-z]+){2,}(?![\\w=(/-]|\\.\\w)");
 
-    /** Values in quotation marks, which may be wrapped or shortened, and commands with their arguments. */
+    /** Values in quotation marks, which may be wrapped or shortened, the reason that rule 4A.16 demands, and commands. */
     private static final Pattern CODE =
-            Pattern.compile("\"…?[\\s!#-~]*\"|`[^`]*`|(\\./lab|\\bgit|\\bmvn)( [\\w./-]+)+");
+            Pattern.compile("\"[\\s!#-~…]*\"|bucket N has no group|`[^`]*`|(\\./lab|\\bgit|\\bmvn)( [\\w./-]+)+");
 
     /** A command such as {@code put k v} is never translated. Its value is one letter, which may be repeated. */
     private static final Pattern WRITE = Pattern.compile("(put|append) \\w+ (\\w)\\2*");
