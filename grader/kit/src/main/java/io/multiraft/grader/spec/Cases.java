@@ -82,7 +82,7 @@ public final class Cases {
         sentences.add(event);
         int end = sentences.size();
         int endOfRound = end;
-        Optional<Text> news = Optional.empty();
+        Optional<Text> lastOfNewKind = Optional.empty();
         pause.run();
         for (int rounds = 1; continues.test(rounds); rounds++) {
             int startOfRound = sentences.size();
@@ -90,10 +90,12 @@ public final class Cases {
             Text round = Text.sentences(sentences.subList(startOfRound, sentences.size()));
             if (!round.isEmpty()) { // otherwise, the code acts on its own, and each of its actions may matter
                 for (Text sentence : sentences.subList(endOfRound, sentences.size())) {
-                    news = event.has(sentence.key()) ? news : Optional.of(sentence);
+                    if (!event.has(sentence.key())) {
+                        lastOfNewKind = Optional.of(sentence);
+                    }
                 }
                 sentences.subList(end, sentences.size()).clear();
-                news.filter(sentence -> !round.has(sentence.key())).ifPresent(sentences::add);
+                lastOfNewKind.filter(sentence -> !round.has(sentence.key())).ifPresent(sentences::add);
                 sentences.add(Text.of("spec.after-similar", round));
                 endOfRound = sentences.size();
             }

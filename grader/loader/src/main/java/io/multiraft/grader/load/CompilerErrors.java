@@ -103,7 +103,7 @@ final class CompilerErrors {
                 .findFirst();
     }
 
-    /** Whether the code may be right with a library. */
+    /** Whether the code names a package that does not exist, which may belong to a library. */
     private static boolean mayNeedLibrary(Diagnostic<?> error) {
         return String.valueOf(error.getCode()).contains("doesnt.exist");
     }

@@ -16,8 +16,8 @@ public final class Json {
     private Json() {}
 
     /**
-     * The settings of each mapper in the grader. Stored files and printed reports rely on these defaults of Jackson 2: keys
-     * are written in the order of their declaration, enums by their names, and an unknown key is an error.
+     * A mapper for stored files, reports and pages. They rely on the defaults of Jackson 2: keys are
+     * written in the order of their declaration, enums by their names, and an unknown key is an error.
      */
     public static JsonMapper.Builder builder(JsonFactory factory) {
         return JsonMapper.builder(factory).configureForJackson2();

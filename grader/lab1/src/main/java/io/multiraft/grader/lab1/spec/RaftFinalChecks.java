@@ -44,7 +44,7 @@ record RaftFinalChecks(
 
     private static final int CONSTANT_READS = 60;
 
-    /** They last for several heartbeat intervals. */
+    /** So many reads take several heartbeat intervals to arrive. */
     private static final int MAX_CONSTANT_READS = 1_000;
 
     /** The checks that only some runs make, because they take long or rule out others. */
