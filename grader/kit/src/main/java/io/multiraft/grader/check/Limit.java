@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check;
 
+import java.time.Duration;
 import java.util.Locale;
 
 /**
@@ -37,6 +38,11 @@ public record Limit(String rule, long amount, Unit unit) {
     /** The limit as a count, in bytes or in microseconds. */
     public long value() {
         return amount * unit.factor;
+    }
+
+    /** A limit of time as a duration. */
+    public Duration duration() {
+        return Duration.ofNanos(value() * 1_000);
     }
 
     /** The limit as the English handout writes it, such as {@code 4,000} or {@code 20 ms}. */

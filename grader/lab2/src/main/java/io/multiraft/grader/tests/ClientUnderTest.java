@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  */
 public final class ClientUnderTest extends SystemUnderTest {
     /** The longest time that a client may wait after an attempt has failed. */
-    public static final Duration MAX_PAUSE = Duration.ofNanos(TestedClient.MAX_PAUSE.value() * 1_000);
+    public static final Duration MAX_PAUSE = TestedClient.MAX_PAUSE.duration();
 
     private final KvClientOptions options;
     private final Supplier<KvClient> newClient;

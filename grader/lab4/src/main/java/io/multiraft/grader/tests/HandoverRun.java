@@ -4,7 +4,6 @@ package io.multiraft.grader.tests;
 import static io.multiraft.grader.check.shard.ShardLimits.CONFIRMATION_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.DELETION_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -14,7 +13,7 @@ import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Effect;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.spec.ModelBasedTest;
+import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.tests.HandoverFault.Party;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -36,7 +35,7 @@ import java.util.stream.Stream;
  *
  * <p>Runs with the same seed and the same fault are identical up to their moment.
  */
-final class HandoverRun extends ModelBasedTest<Void> {
+final class HandoverRun extends SimulatedTest<Void> {
     static final long PREVIOUS_GID = 1;
     static final long NEW_GID = 2;
     static final int BUCKET = 0;
@@ -53,7 +52,6 @@ final class HandoverRun extends ModelBasedTest<Void> {
     private final HandoverFault fault;
     private final OptionalInt moment;
     private final boolean includesDeletion;
-    private final Simulation simulation;
     private ShardCluster cluster;
     private SimulatedShardSystem system;
     private HandoverFaultInjector injector;
@@ -65,16 +63,11 @@ final class HandoverRun extends ModelBasedTest<Void> {
 
     /** Without a {@code moment}, the run has no fault, and counts the moments. */
     HandoverRun(Implementations code, long seed, HandoverFault fault, OptionalInt moment, boolean includesDeletion) {
+        super(new Simulation(seed, NetworkModel.RELIABLE, DiskModel.FAST));
         this.code = code;
         this.fault = fault;
         this.moment = moment;
         this.includesDeletion = includesDeletion;
-        this.simulation = new Simulation(seed, NetworkModel.RELIABLE, DiskModel.FAST);
-    }
-
-    @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
     }
 
     /** After a run without a fault: the number of its moments. */
@@ -143,13 +136,13 @@ final class HandoverRun extends ModelBasedTest<Void> {
     }
 
     private void countMoments() {
-        cluster.await(duration(DELETION_TIME), moments::hasLastReplyArrived);
+        cluster.await(DELETION_TIME.duration(), moments::hasLastReplyArrived);
         cluster.run(COMMIT_TIME);
         momentCount = moments.count();
     }
 
     private void injectFaultAt(int chosen) {
-        if (!cluster.await(duration(DELETION_TIME).plus(COMMIT_TIME), () -> moments.count() > chosen)) {
+        if (!cluster.await(DELETION_TIME.duration().plus(COMMIT_TIME), () -> moments.count() > chosen)) {
             return; // other code than that whose moments were counted may have fewer
         }
         Text event = moments.describe(chosen);
@@ -201,7 +194,7 @@ final class HandoverRun extends ModelBasedTest<Void> {
             return isServing(gid);
         };
         Supplier<Text> problem = cluster.notSettledFromNow(why);
-        if (!holdsWithin(duration(SETTLE_TIME), system.loops().guard(serves, problem))) {
+        if (!holdsWithin(SETTLE_TIME.duration(), system.loops().guard(serves, problem))) {
             throw system.stalls().violationFor(problem.get());
         }
     }
@@ -209,7 +202,7 @@ final class HandoverRun extends ModelBasedTest<Void> {
     private void awaitDeletion() {
         awaitCopyGone();
         cluster.require(
-                holdsWithin(duration(CONFIRMATION_TIME), this::haveDeleteRequestsEnded),
+                holdsWithin(CONFIRMATION_TIME.duration(), this::haveDeleteRequestsEnded),
                 Property.RPC_BUDGET,
                 Text.of("shard-tests.deletes-never-end", CONFIRMATION_TIME.amount(), why));
     }
@@ -224,7 +217,7 @@ final class HandoverRun extends ModelBasedTest<Void> {
     }
 
     private void awaitCopyGone() {
-        holdsWithin(duration(DELETION_TIME), () -> findGarbage().isEmpty());
+        holdsWithin(DELETION_TIME.duration(), () -> findGarbage().isEmpty());
         findGarbage().ifPresent(garbage -> {
             throw new Violation(
                     Property.SIZE_BUDGET,

@@ -11,7 +11,6 @@ import static io.multiraft.grader.check.shard.ShardLimits.DELETION_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.EMPTY_GROUP_BYTES;
 import static io.multiraft.grader.check.shard.ShardLimits.METADATA_BYTES;
 import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.config.Config;
@@ -389,7 +388,7 @@ public final class ShardCluster extends SystemUnderTest {
     /** Waits until all groups serve what they own in the latest configuration; {@code why} completes "because …". */
     public void awaitSettled(Text why) {
         Supplier<Text> problem = notSettledFromNow(why);
-        if (!awaitStatus(duration(SETTLE_TIME), system.loops().guard(system::isMigrationComplete, problem))) {
+        if (!awaitStatus(SETTLE_TIME.duration(), system.loops().guard(system::isMigrationComplete, problem))) {
             throw system.stalls().violationFor(problem.get());
         }
     }
@@ -426,7 +425,7 @@ public final class ShardCluster extends SystemUnderTest {
     /** Fails the run unless the group adopts the latest version, which the rest of the test takes for granted. */
     public void prepareWithLatestVersion(long gid) {
         long version = latestConfig().version();
-        if (!awaitVersion(gid, version, duration(SETTLE_TIME))) {
+        if (!awaitVersion(gid, version, SETTLE_TIME.duration())) {
             throw system.stalls().violationFor(Text.of("shard-tests.not-prepared", gid, version, SETTLE_TIME.amount()));
         }
     }

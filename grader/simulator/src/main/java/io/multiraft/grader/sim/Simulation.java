@@ -262,7 +262,8 @@ public final class Simulation {
         return request;
     }
 
-    void sendScriptedReply(Message request, ByteString payload) {
+    /** Replies to a {@code request} whose receiver is a scripted peer. */
+    public void sendScriptedReply(Message request, ByteString payload) {
         sendScripted(new Message(++lastMessageId, request, 1, payload, now));
     }
 

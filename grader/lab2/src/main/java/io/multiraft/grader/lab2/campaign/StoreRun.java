@@ -240,7 +240,7 @@ public abstract class StoreRun extends ReplicatedRun {
     @Override
     protected void checkResultWithoutMajority() {
         long start = simulation.nowMicros();
-        Duration tolerance = Duration.ofNanos(testedClient().deadlineTolerance().value() * 1_000);
+        Duration tolerance = testedClient().deadlineTolerance().duration();
         shortDeadlineClient.execute(shortDeadlineClient.newAppend(keys.get(0)), () -> {});
         simulation.runUntil(
                 start + SHORT_DEADLINE.plus(tolerance).toNanos() / 1_000,

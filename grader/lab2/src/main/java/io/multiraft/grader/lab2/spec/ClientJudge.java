@@ -6,6 +6,7 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Limit;
@@ -46,8 +47,6 @@ import java.util.stream.Stream;
  * exact times. A finding names only the rules of the {@link TestedClient}.
  */
 final class ClientJudge implements Observer {
-    /** One millisecond. All times are in microseconds. */
-    private static final long MILLI = 1_000;
 
     private static final Limit REQUESTS_PER_BACKOFF = new Limit("2B.17", 2);
 

@@ -13,15 +13,14 @@ import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Folding;
-import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
@@ -38,9 +37,7 @@ import io.multiraft.node.NodeContext;
 import io.multiraft.node.Services;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -51,9 +48,7 @@ import java.util.stream.Stream;
  * servers. A server may reply late or never. Its leader hint may point to any server. After the last step, each group
  * has a leader, and all servers reply.
  */
-public final class ClientModelTest extends ModelBasedTest<ClientStep> {
-    /** One millisecond. All times are in microseconds. */
-    private static final long MILLI = 1_000;
+public final class ClientModelTest extends SimulatedTest<ClientStep> {
 
     private static final Address CLIENT = new Address("c1");
     private static final String EXECUTE = "execute";
@@ -80,10 +75,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     private final boolean endsWithSilence;
     private final KvClientOptions options;
-    private final Simulation simulation;
     private final ScriptedCluster cluster;
     private final ClientJudge judge;
-    private final Map<Address, ScriptedPeer> peers = new HashMap<>();
     private final List<Message> requests = new ArrayList<>();
     private final List<ClientCommand> commands = new ArrayList<>();
 
@@ -99,9 +92,9 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
 
     private ClientModelTest(
             boolean endsWithSilence, KvClientOptions options, Simulation simulation, ScriptedCluster cluster) {
+        super(simulation);
         this.endsWithSilence = endsWithSilence;
         this.options = options;
-        this.simulation = simulation;
         this.cluster = cluster;
         this.judge = new ClientJudge(simulation, cluster, options);
     }
@@ -174,15 +167,10 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     }
 
     @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
-    }
-
-    @Override
     public void execute(List<ClientStep> steps) {
         simulation.addObserver(new RequestCollector()); // first, so that it also tells a request that the judge rejects
         simulation.addObserver(judge);
-        cluster.servers().forEach(server -> peers.put(server, simulation.addScriptedPeer(server)));
+        cluster.servers().forEach(simulation::addScriptedPeer);
         simulation.addNode(CLIENT, ignored -> new ClientNode());
         if (cluster instanceof SingleGroup) {
             GroupSize.recordIfUnusual(this, cluster.servers().size());
@@ -347,12 +335,12 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
     }
 
     private void advanceAndCheck(long micros) {
-        simulation.runUntil(simulation.nowMicros() + micros);
+        run(micros);
         judge.checkProgress();
         completed.forEach(judge::judgeResult);
         completed.clear();
         if (stage == ClientStage.ROUTING_QUEUE || stage == ClientStage.ROUTING_REQUESTS) {
-            long since = simulation.nowMicros() - MAX_TIME_WITHOUT_QUERY.value();
+            long since = nowMicros() - MAX_TIME_WITHOUT_QUERY.value();
             Violation.require(
                     judge.pendingCommand()
                                     .filter(command -> command.startMicros() < since
@@ -398,7 +386,7 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
             Message request =
                     step.request().orElse(new Pick(requests.size() - 1)).removeFrom(requests);
             KvReply reply = newReply(request, step);
-            long now = simulation.nowMicros();
+            long now = nowMicros();
             reply(request, reply);
             if (!reply.getLeaderHint().isEmpty() && step.redirectsBack()) {
                 redirectBackAndForth(request, now);
@@ -426,8 +414,8 @@ public final class ClientModelTest extends ModelBasedTest<ClientStep> {
                 request.to(),
                 describe(reply),
                 commandNameOf(request),
-                (simulation.nowMicros() - request.sentMicros()) / MILLI));
-        peers.get(request.to()).reply(new ScriptedPeer.Incoming<>(request, null), reply);
+                (nowMicros() - request.sentMicros()) / MILLI));
+        simulation.sendScriptedReply(request, reply.toByteString());
         advanceAndCheck(2 * MILLI);
     }
 

@@ -5,12 +5,9 @@ import com.google.common.collect.Lists;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab2.harness.ClientNode;
-import io.multiraft.grader.sim.DiskModel;
-import io.multiraft.grader.sim.NetworkModel;
-import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
-import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
@@ -36,7 +33,7 @@ import java.util.function.Function;
  * Scripted servers keep giving the same replies, and a client must still get its result. Unlike a {@link
  * ClientModelTest}, this test judges only the result, because some of its failures are only warnings.
  */
-public final class RepeatedReplyTest extends ModelBasedTest<Void> {
+public final class RepeatedReplyTest extends SimulatedTest<Void> {
     /** Enough for a client that chooses servers at random, almost certainly. */
     private static final int ATTEMPTS_PER_SERVER = 30;
 
@@ -102,7 +99,6 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
     private final TestedClient tested;
     private final ClientFactory factory;
     private final Consumer<RepeatedReplyTest> script;
-    private final Simulation simulation;
     private final List<Address> asked = new ArrayList<>();
     private ClientNode<KvCommand, KvResult> client;
     private Function<Address, Optional<KvReply>> replies;
@@ -110,10 +106,10 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
 
     private RepeatedReplyTest(
             TestedClient tested, ClientFactory factory, Consumer<RepeatedReplyTest> script, long seed) {
+        super(seed);
         this.tested = tested;
         this.factory = factory;
         this.script = script;
-        this.simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
     }
 
     private static RandomSteps<?> test(
@@ -190,11 +186,6 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
     }
 
     @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
-    }
-
-    @Override
     public void execute(List<Void> none) {
         script.accept(this);
     }
@@ -246,9 +237,7 @@ public final class RepeatedReplyTest extends ModelBasedTest<Void> {
         asked.clear();
         List<KvResult> results = new ArrayList<>();
         client.execute(KvCommands.command(Operation.PUT, "k", "v"), results::add);
-        simulation.runUntil(
-                simulation.nowMicros() + OPTIONS.deadline().toNanos() / 1_000,
-                () -> !results.isEmpty() || asked.size() >= maxAttempts);
+        await(OPTIONS.deadline().toNanos() / 1_000, () -> !results.isEmpty() || asked.size() >= maxAttempts);
         return results.stream().findFirst();
     }
 

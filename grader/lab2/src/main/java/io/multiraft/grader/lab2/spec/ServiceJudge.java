@@ -13,6 +13,7 @@ import static io.multiraft.grader.lab2.spec.ServiceLimits.COMPACTIONS_PER_START;
 import static io.multiraft.grader.lab2.spec.ServiceLimits.LOG_RATIO;
 import static io.multiraft.grader.lab2.spec.ServiceLimits.REPLY_DELAY;
 import static io.multiraft.grader.lab2.spec.ServiceLimits.TIMEOUT_DELAY;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -51,8 +52,6 @@ import java.util.function.Consumer;
  * requests immediately, or wait until it knows what was committed in their place.
  */
 final class ServiceJudge {
-    /** One millisecond. All times are in microseconds. */
-    private static final long MILLI = 1_000;
 
     /** A server may compact its log this much later than it should, for example when a timer fires. */
     static final long COMPACTION_DELAY = 1_000 * MILLI;

@@ -28,8 +28,8 @@ import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Folding;
-import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.Pick;
+import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.rpc.KvCommand;
 import io.multiraft.kv.rpc.Operation;
@@ -54,9 +54,7 @@ import java.util.stream.IntStream;
  * member. After the last step, everything is committed, and from step 2B on the clients send their last commands
  * again. {@link ServiceInputs} chooses the steps, and creates this test for them.
  */
-public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
-    /** One millisecond. All times are in microseconds. */
-    private static final long MILLI = 1_000;
+public final class ServiceModelTest extends SimulatedTest<ServiceStep> {
 
     /** After this time, relaxed writes are on disk. */
     private static final long FLUSH_TIME = 15 * MILLI;
@@ -86,7 +84,6 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private final ServiceSituation situation;
     private final Checks checks;
     private final Implementations implementations;
-    private final Simulation simulation;
     private final ServiceOptions options;
     private final ServiceSpecification specification;
     private final ScriptedRaftGroup group;
@@ -105,12 +102,12 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
             Checks checks,
             Implementations implementations,
             long seed) {
+        super(seed);
         this.profile = profile;
         this.stage = stage;
         this.situation = new ServiceSituation(values);
         this.checks = checks;
         this.implementations = implementations;
-        this.simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
         SimRandom random = SimRandom.of(seed, 0x53455256);
         this.options = situation.options(Duration.ofSeconds(random.chancePermille(250) ? 5 : 2));
         this.specification = new ServiceSpecification(situation.limits(), situation.scopes());
@@ -130,11 +127,6 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     @Override
     protected Folding folding() {
         return Folding.NONE.withIntroductions("spec.group-size");
-    }
-
-    @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
     }
 
     @Override
@@ -259,7 +251,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         if (profile.hasSnapshots()) {
             BooleanSupplier areLogsShort = () -> members.stream().noneMatch(judge::isLogTooLong);
             if (!areLogsShort.getAsBoolean()) {
-                simulation.runUntil(simulation.nowMicros() + ServiceJudge.COMPACTION_DELAY, areLogsShort);
+                await(ServiceJudge.COMPACTION_DELAY, areLogsShort);
             }
             members.forEach(judge::checkCompaction);
         }
@@ -336,20 +328,18 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     }
 
     private void repeatUntilTimeouts(List<ServiceStep> traffic) {
-        long end = simulation.nowMicros()
-                + options.requestTimeout().toMillis() * MILLI
-                + ServiceLimits.TIMEOUT_DELAY.value();
+        long end = nowMicros() + options.requestTimeout().toMillis() * MILLI + ServiceLimits.TIMEOUT_DELAY.value();
         Cases.repeat(
                 this,
                 () -> traffic.forEach(this::execute),
                 TRAFFIC_PAUSE / MILLI,
-                () -> simulation.runUntil(simulation.nowMicros() + TRAFFIC_PAUSE),
-                rounds -> simulation.nowMicros() <= end);
+                () -> run(TRAFFIC_PAUSE),
+                rounds -> nowMicros() <= end);
         judgeAll();
     }
 
     private void waitFor(long millis) {
-        recordWait(millis, () -> simulation.runUntil(simulation.nowMicros() + millis * MILLI));
+        recordWait(millis, () -> run(millis * MILLI));
         judgeAll();
     }
 
@@ -452,7 +442,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
     private void restart(GroupMember member, boolean isFlushed, int survivalPermille) {
         announce("restart", member);
         if (isFlushed) {
-            simulation.runUntil(simulation.nowMicros() + FLUSH_TIME);
+            run(FLUSH_TIME);
         }
         SimNode node = simulation.node(member.address());
         long applied = member.appliedIndex();
@@ -464,7 +454,7 @@ public final class ServiceModelTest extends ModelBasedTest<ServiceStep> {
         simulation.powerOff(node, survivalPermille);
         member.crash();
         simulation.powerOn(node);
-        simulation.runUntil(simulation.nowMicros() + MILLI);
+        run(MILLI);
         record(Text.of("kv-spec.restarts", member.address(), member.appliedIndex()));
         // 2C 1: the server may go back to an earlier state, as long as its log still has the entries after it
         long recovered = member.appliedIndex();

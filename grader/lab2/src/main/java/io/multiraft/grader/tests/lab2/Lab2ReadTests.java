@@ -57,7 +57,7 @@ final class Lab2ReadTests {
     /** How long Raft may take to act on a read, a reply or the loss of its leadership. */
     private static final Limit REACTION = new Limit("2D.4", 20, Limit.Unit.MILLIS);
 
-    private static final Duration REACTION_TIME = Duration.ofMillis(REACTION.amount());
+    private static final Duration REACTION_TIME = REACTION.duration();
 
     /** How long a leader may take to make up for lost entries (rule 1B.14). */
     private static final Duration CATCH_UP_TIME = Duration.ofSeconds(10);

@@ -29,7 +29,7 @@ import java.util.Optional;
 final class Requests {
     /** A server must reply to any request within this time. */
     static final Duration REPLY_TIMEOUT =
-            ServiceOptions.DEFAULT.requestTimeout().plusNanos(ServiceLimits.TIMEOUT_DELAY.value() * 1_000);
+            ServiceOptions.DEFAULT.requestTimeout().plus(ServiceLimits.TIMEOUT_DELAY.duration());
 
     private Requests() {}
 

@@ -3,7 +3,6 @@ package io.multiraft.grader.check.shard;
 
 import io.multiraft.grader.check.Limit;
 import io.multiraft.grader.check.Limit.Unit;
-import java.time.Duration;
 
 /** The numbers that the handouts of lab 4 state. */
 public final class ShardLimits {
@@ -165,11 +164,6 @@ public final class ShardLimits {
     public static final Limit RECOVERY_TIME = new Limit("4G.3", 12, Unit.SECONDS);
 
     private ShardLimits() {}
-
-    /** A limit of time as a duration. */
-    public static Duration duration(Limit time) {
-        return Duration.ofNanos(time.value() * 1_000);
-    }
 
     /** How many records a group may send, or how many entries it may append, if so many are {@code needed}. */
     public static long withSurplus(long needed) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.spec.SimulatedTest.SECOND;
+
 import io.multiraft.config.Config;
 import io.multiraft.grader.check.shard.HandoverMessages;
 import io.multiraft.grader.course.Warning;
@@ -18,7 +20,7 @@ import java.util.Map;
  */
 final class FormerAddresses {
     /** Enough to try each of the old servers, and then to look up the addresses again. */
-    private static final long SWITCH_TIME = 5 * ShardModelTest.SECOND;
+    private static final long SWITCH_TIME = 5 * SECOND;
 
     private record Rejoin(long gid, long version) {}
 
@@ -70,7 +72,7 @@ final class FormerAddresses {
         if (test.nowMicros() - firstLossMicros < SWITCH_TIME) {
             return true;
         }
-        test.warn(Warning.TRANSFER_KEEPS_OLD_ADDRESSES);
+        test.onWarning.accept(Warning.TRANSFER_KEEPS_OLD_ADDRESSES);
         return false;
     }
 }

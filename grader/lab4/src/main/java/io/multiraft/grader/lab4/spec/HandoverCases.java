@@ -13,10 +13,12 @@ import static io.multiraft.grader.lab4.spec.ShardCases.RESTART_ALL;
 import static io.multiraft.grader.lab4.spec.ShardCases.SEND_CHUNKS_ONLY;
 import static io.multiraft.grader.lab4.spec.ShardCases.SERVER;
 import static io.multiraft.grader.lab4.spec.ShardCases.START;
+import static io.multiraft.grader.lab4.spec.ShardCases.beginMove;
 import static io.multiraft.grader.lab4.spec.ShardCases.command;
 import static io.multiraft.grader.lab4.spec.ShardCases.finish;
 import static io.multiraft.grader.lab4.spec.ShardCases.move;
 import static io.multiraft.grader.lab4.spec.ShardCases.neighbour;
+import static io.multiraft.grader.lab4.spec.ShardStep.steps;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.ADOPT;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.CRASH_CONFIG_SERVER;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.LOSE_REQUESTS;
@@ -58,14 +60,15 @@ import java.util.stream.Stream;
  * gives buckets 0, 1 and 2 to groups 1, 2 and 3, and so on in turn.
  */
 final class HandoverCases {
-    record Case(Situation situation, List<ShardStep> steps) {}
 
     /** A handover between groups 1 and 2. Each of its {@code stages} takes it a little further. */
-    private record Script(int bucket, int fromGid, int toGid, ShardStep write, List<List<ShardStep>> stages) {
-        List<ShardStep> upTo(int stage, List<ShardStep> cause) {
-            List<ShardStep> steps = Cases.concat(START, List.of(write), cause);
-            stages.subList(0, stage).forEach(steps::addAll);
-            return steps;
+    private record Script(int bucket, int fromGid, int toGid, ShardStep write, List<ShardStep> stages) {
+        ShardStep upTo(int stage, ShardStep cause) {
+            return steps(START, write, cause, steps(stages.subList(0, stage)));
+        }
+
+        Script withStages(ShardStep... added) {
+            return new Script(bucket, fromGid, toGid, write, Cases.concat(stages, List.of(added)));
         }
     }
 
@@ -96,18 +99,21 @@ final class HandoverCases {
 
     static final ShardStep SEND_MANY_BUCKETS =
             new ReplyToAll(Optional.empty(), /* rounds= */ MANY_BUCKETS, new Answer(100, /* refusesDelete= */ true));
-    static final List<ShardStep> LONG_SILENCE = longOutage(Unavailable.NEIGHBOURS, SILENT_SECONDS);
+    private static final Script GAIN = new Script(/* bucket= */ 1, /* fromGid= */ 2, /* toGid= */ 1, FILL, List.of());
+    private static final Script LOSS = new Script(/* bucket= */ 0, /* fromGid= */ 1, /* toGid= */ 2, APPEND, List.of());
 
-    private static final Map<ShardTestProfile, List<Case>> CASES =
+    static final ShardStep LONG_SILENCE = longOutage(Unavailable.NEIGHBOURS, SILENT_SECONDS);
+
+    private static final Map<ShardTestProfile, List<ShardCase>> CASES =
             Maps.toMap(List.of(ShardTestProfile.values()), HandoverCases::of);
 
     private HandoverCases() {}
 
-    static Stream<Case> ofRun(ShardTestProfile profile, long seed) {
+    static Stream<ShardCase> ofRun(ShardTestProfile profile, long seed) {
         return Cases.ofRun(CASES.get(profile), ShardCases.runsForAllCases(profile), seed);
     }
 
-    private static List<Case> of(ShardTestProfile profile) {
+    private static List<ShardCase> of(ShardTestProfile profile) {
         return switch (profile) {
             case ROUTING, AVAILABILITY -> List.of();
             case MIGRATION, GARBAGE ->
@@ -124,67 +130,44 @@ final class HandoverCases {
      * A Get that does not go through the log has its own check of the owner. The write to another bucket comes first,
      * because the Get could otherwise count as one from before the loss of the bucket.
      */
-    private static Case aFrozenCopyAnswersNoGet(ShardTestProfile profile) {
+    private static ShardCase aFrozenCopyAnswersNoGet(ShardTestProfile profile) {
         Script script = outgoing(profile);
-        List<ShardStep> frozen = script.upTo(/* stage= */ 1, List.of(move(script.bucket(), script.toGid())));
-        return new Case(ONE_SERVER, Cases.concat(frozen, List.of(USE_BUCKETS, GET)));
+        ShardStep frozen = script.upTo(/* stage= */ 1, move(script.bucket(), script.toGid()));
+        return ShardCase.of(ONE_SERVER, frozen, USE_BUCKETS, GET);
     }
 
     /** The group adopts the version, installs a chunk, proposes the last one, installs it, and gets OK for its Delete. */
     private static Script incoming(ShardTestProfile profile) {
         ShardStep confirm = new ReplyToAll(Optional.empty(), /* rounds= */ 1, Answer.chunksOf(2));
-        List<List<ShardStep>> stages = List.of(
-                List.of(ADOPT),
-                List.of(REPLY_ONCE),
-                List.of(TOGGLE_COMMITS, REPLY_ONCE),
-                List.of(TOGGLE_COMMITS, Wait.FOR_CONFIG_POLL),
-                List.of(TOGGLE_COMMITS, confirm));
-        return new Script(
-                /* bucket= */ 1,
-                /* fromGid= */ 2,
-                /* toGid= */ 1,
-                FILL,
-                profile.hasDeletion() ? stages : stages.subList(0, 4));
+        Script script = GAIN.withStages(
+                ADOPT, REPLY_ONCE, steps(TOGGLE_COMMITS, REPLY_ONCE), steps(TOGGLE_COMMITS, Wait.FOR_CONFIG_POLL));
+        return profile.hasDeletion() ? script.withStages(steps(TOGGLE_COMMITS, confirm)) : script;
     }
 
     /** The group adopts the version, sends a chunk, sends the others, and proposes the deletion. */
     private static Script outgoing(ShardTestProfile profile) {
-        List<List<ShardStep>> stages = List.of(
-                List.of(ADOPT), List.of(PULL_ONE_CHUNK, REPLY_ONCE), List.of(SETTLE), List.of(TOGGLE_COMMITS, DELETE));
-        return new Script(
-                /* bucket= */ 0,
-                /* fromGid= */ 1,
-                /* toGid= */ 2,
-                APPEND,
-                profile.hasDeletion() ? stages : stages.subList(0, 3));
+        Script script = LOSS.withStages(ADOPT, steps(PULL_ONE_CHUNK, REPLY_ONCE), SETTLE);
+        return profile.hasDeletion() ? script.withStages(steps(TOGGLE_COMMITS, DELETE)) : script;
     }
 
     /**
      * The configuration changes while group 2 refuses a deletion. If the bucket moves on to group 3, that handover ends
      * first. The requests in flight are lost, so the group must still know what to ask for.
      */
-    static List<Case> theConfigurationChangesDuringADeletion() {
-        List<ShardStep> end = List.of(
+    static List<ShardCase> theConfigurationChangesDuringADeletion() {
+        ShardStep end = steps(
                 new Pull(GROUP_3, SERVER, /* chunks= */ 6),
                 new AwaitDeletions(GROUP_3),
                 LOSE_REQUESTS,
                 new AwaitDeletions(GROUP_2));
-        return theConfigurationChangesDuringAHandover(
-                new Script(
-                        /* bucket= */ 1,
-                        /* fromGid= */ 2,
-                        /* toGid= */ 1,
-                        FILL,
-                        List.of(List.of(ADOPT, SEND_CHUNKS_ONLY))),
-                end);
+        return theConfigurationChangesDuringAHandover(GAIN.withStages(steps(ADOPT, SEND_CHUNKS_ONLY)), end);
     }
 
     /** Each cause of a handover meets each change at each stage. The failovers take turns, so that all pairs occur. */
-    private static List<Case> theConfigurationChangesDuringAHandover(Script script, List<ShardStep> end) {
-        List<List<ShardStep>> causes = List.of(
-                List.of(move(script.bucket(), script.toGid())),
-                List.of(new KeepOnly(script.toGid())),
-                List.of(ALL_LEAVE, new KeepOnly(script.toGid())));
+    private static List<ShardCase> theConfigurationChangesDuringAHandover(Script script, ShardStep end) {
+        ShardStep othersLeave = new KeepOnly(script.toGid());
+        List<ShardStep> causes =
+                List.of(move(script.bucket(), script.toGid()), othersLeave, steps(ALL_LEAVE, othersLeave));
         List<ShardStep> changes = List.of(
                 new Leave(1),
                 new Leave(2),
@@ -194,12 +177,12 @@ final class HandoverCases {
                 new Rejoin(2, /* servers= */ 5),
                 new KeepOnly(script.fromGid()),
                 new KeepOnly(3));
-        List<Case> cases = new ArrayList<>();
+        List<ShardCase> cases = new ArrayList<>();
         for (int cause = 0; cause < causes.size(); cause++) {
             for (int stage = 1; stage <= script.stages().size(); stage++) {
                 for (int change = 0; change < changes.size(); change++) {
-                    List<ShardStep> fault = withFailover(changes.get(change), new Pick(cause + stage + change));
-                    cases.add(new Case(SMALL, Cases.concat(script.upTo(stage, causes.get(cause)), fault, end)));
+                    ShardStep fault = withFailover(changes.get(change), new Pick(cause + stage + change));
+                    cases.add(ShardCase.of(SMALL, script.upTo(stage, causes.get(cause)), fault, end));
                 }
             }
         }
@@ -207,48 +190,40 @@ final class HandoverCases {
     }
 
     /** After {@code change}, the leader stays, or all servers restart, or a server takes over from a snapshot. */
-    private static List<ShardStep> withFailover(ShardStep change, Pick failover) {
-        List<ShardStep> adoption = List.of(change, Wait.FOR_CONFIG_POLL, ADOPT);
+    private static ShardStep withFailover(ShardStep change, Pick failover) {
+        ShardStep adoption = steps(change, Wait.FOR_CONFIG_POLL, ADOPT);
         ShardStep lag = new ToggleLag(OTHER_SERVER, /* catchesUpWithSnapshot= */ true);
-        return failover.from(List.of(
-                adoption,
-                Cases.concat(adoption, List.of(RESTART_ALL)),
-                Cases.concat(List.of(lag), adoption, List.of(lag, ELECT_OTHER))));
+        return failover.from(List.of(adoption, steps(adoption, RESTART_ALL), steps(lag, adoption, lag, ELECT_OTHER)));
     }
 
     /** The config server crashes before the first chunk or after it, and perhaps another leader must continue. */
-    static Case aHandoverEndsWithoutTheConfigServer(long seed) {
+    static ShardCase aHandoverEndsWithoutTheConfigServer(long seed) {
         int stage = 1 + Math.floorMod(seed, 2);
         ShardStep next = Math.floorMod(seed, 4) < 2 ? Wait.FOR_CONFIG_POLL : ELECT_OTHER;
-        List<ShardStep> start = incoming(ShardTestProfile.AVAILABILITY).upTo(stage, List.of(new Leave(2)));
-        return new Case(
-                SMALL,
-                Cases.concat(start, List.of(CRASH_CONFIG_SERVER, next, LOSE_REQUESTS, new AwaitBuckets(GROUP_2))));
+        ShardStep start = incoming(ShardTestProfile.AVAILABILITY).upTo(stage, new Leave(2));
+        return ShardCase.of(SMALL, start, CRASH_CONFIG_SERVER, next, LOSE_REQUESTS, new AwaitBuckets(GROUP_2));
     }
 
     /**
      * States with several unfinished handovers at once. The group has a pending deletion, and a frozen copy of which it
      * has sent a part. Then it gains a bucket, or all buckets, or loses all to a group that leaves, or to nobody.
      */
-    private static List<List<ShardStep>> unfinishedHandovers() {
-        List<ShardStep> start = Cases.concat(
-                START,
-                List.of(APPEND, command(Operation.APPEND, 3), FILL, move(4, 1), ADOPT, SEND_CHUNKS_ONLY),
-                List.of(move(0, 2), ADOPT, PULL_ONE_CHUNK, REPLY_ONCE));
+    private static List<ShardStep> unfinishedHandovers() {
+        ShardStep deletion = steps(APPEND, command(Operation.APPEND, 3), FILL, beginMove(4, 1), SEND_CHUNKS_ONLY);
+        ShardStep start = steps(START, deletion, beginMove(0, 2), PULL_ONE_CHUNK, REPLY_ONCE);
         ShardStep onlyGroup2Replies =
                 new ReplyToAll(Optional.of(GROUP_3), /* rounds= */ 1, new Answer(1, /* refusesDelete= */ true));
         return List.of(
-                Cases.concat(start, List.of(move(1, 1), ADOPT)),
-                Cases.concat(START, List.of(FILL, new KeepOnly(1), ADOPT, onlyGroup2Replies)),
-                Cases.concat(start, List.of(new KeepOnly(2), new KeepOnly(3), ADOPT)),
-                Cases.concat(start, List.of(ALL_LEAVE, ADOPT)));
+                steps(start, beginMove(1, 1)),
+                steps(START, FILL, new KeepOnly(1), ADOPT, onlyGroup2Replies),
+                steps(start, new KeepOnly(2), new KeepOnly(3), ADOPT),
+                steps(start, ALL_LEAVE, ADOPT));
     }
 
     /** The pause ends a timeout that reads the clock, and the outage after it one that counts attempts or polls. */
-    private static List<Case> handoversOutlastLongOutages(ShardTestProfile profile) {
-        List<Case> cases = new ArrayList<>();
-        List<List<ShardStep>> states = unfinishedHandovers();
-        for (List<ShardStep> state : states) {
+    private static List<ShardCase> handoversOutlastLongOutages(ShardTestProfile profile) {
+        List<ShardCase> cases = new ArrayList<>();
+        for (ShardStep state : unfinishedHandovers()) {
             cases.add(withOutage(state, Unavailable.NEIGHBOURS, SILENT_SECONDS, profile));
             cases.add(withOutage(state, Unavailable.CHUNKS, NOT_YET_SECONDS, profile));
         }
@@ -256,56 +231,46 @@ final class HandoverCases {
         return cases;
     }
 
-    private static Case withOutage(List<ShardStep> state, Unavailable what, int seconds, ShardTestProfile profile) {
-        return new Case(
-                ONE_SERVER, Cases.concat(state, longOutage(what, seconds), List.of(USE_BUCKETS), checks(profile)));
+    private static ShardCase withOutage(ShardStep state, Unavailable what, int seconds, ShardTestProfile profile) {
+        return ShardCase.of(ONE_SERVER, state, longOutage(what, seconds), USE_BUCKETS, checks(profile));
     }
 
-    private static List<ShardStep> longOutage(Unavailable what, int seconds) {
-        return List.of(new Outage(what, 5), new Outage(Unavailable.GROUP, PAUSE_SECONDS), new Outage(what, seconds));
+    private static ShardStep longOutage(Unavailable what, int seconds) {
+        return steps(new Outage(what, 5), new Outage(Unavailable.GROUP, PAUSE_SECONDS), new Outage(what, seconds));
     }
 
-    private static List<Case> largeHandoversEnd(ShardTestProfile profile) {
+    private static List<ShardCase> largeHandoversEnd(ShardTestProfile profile) {
         Situation largeChunks = ONE_SERVER.with(ShardDimensions.CHUNK_BYTES, ShardOptions.DEFAULT.chunkBytes());
         ShardStep sendAll = new ReplyToAll(Optional.empty(), /* rounds= */ 3, Answer.chunksOf(Integer.MAX_VALUE));
-        List<Case> cases = new ArrayList<>();
+        List<ShardCase> cases = new ArrayList<>();
         for (Fill fill : List.of(
                 new Fill(1, MANY_RECORDS, /* valueBytes= */ 10),
                 new Fill(1, /* records= */ 3, KvLimits.DEFAULT.maxValueBytes()))) {
-            List<ShardStep> passage = List.of(fill, move(1, 1), ADOPT, sendAll, SETTLE, USE_BUCKETS, move(1, 3));
-            cases.add(new Case(largeChunks, Cases.concat(START, passage, finish(profile))));
+            ShardStep passage = steps(fill, beginMove(1, 1), sendAll, SETTLE, USE_BUCKETS, move(1, 3));
+            cases.add(ShardCase.of(largeChunks, START, passage, finish(profile)));
         }
-        for (List<ShardStep> state : unfinishedHandovers().subList(2, 4)) {
-            cases.add(new Case(
-                    ONE_SERVER, Cases.concat(state, List.of(new AddVersions(MANY_VERSIONS), ADOPT), checks(profile))));
+        for (ShardStep state : unfinishedHandovers().subList(2, 4)) {
+            cases.add(ShardCase.of(ONE_SERVER, state, new AddVersions(MANY_VERSIONS), ADOPT, checks(profile)));
         }
         cases.add(manyBucketsMoveBetweenManyGroups(largeChunks, profile));
         return cases;
     }
 
     /** One version gives the group nearly all buckets, and another takes them away. It restarts after each. */
-    private static Case manyBucketsMoveBetweenManyGroups(Situation situation, ShardTestProfile profile) {
-        List<ShardStep> steps = Cases.concat(
-                START,
-                List.of(
-                        new KeepOnly(1),
-                        ADOPT,
-                        SEND_MANY_BUCKETS,
-                        RESTART_ALL,
-                        SETTLE,
-                        new KeepOnly(2),
-                        ADOPT,
-                        RESTART_ALL,
-                        SETTLE));
+    private static ShardCase manyBucketsMoveBetweenManyGroups(Situation situation, ShardTestProfile profile) {
+        ShardStep gain = steps(new KeepOnly(1), ADOPT, SEND_MANY_BUCKETS, RESTART_ALL, SETTLE);
+        ShardStep loss = steps(new KeepOnly(2), ADOPT, RESTART_ALL, SETTLE);
+        List<ShardStep> deletions = new ArrayList<>();
         for (int gid = 2; profile.hasDeletion() && gid <= MANY_GROUPS; gid++) {
-            steps.add(new AwaitDeletions(neighbour(gid)));
+            deletions.add(new AwaitDeletions(neighbour(gid)));
         }
-        return new Case(
-                situation.with(ShardDimensions.BUCKETS, MANY_BUCKETS).with(ShardDimensions.GROUPS, MANY_GROUPS), steps);
+        Situation large =
+                situation.with(ShardDimensions.BUCKETS, MANY_BUCKETS).with(ShardDimensions.GROUPS, MANY_GROUPS);
+        return ShardCase.of(large, START, gain, loss, steps(deletions));
     }
 
     /** All handovers must end. Then all buckets move to the group, where their content is checked. */
-    private static List<ShardStep> checks(ShardTestProfile profile) {
-        return Cases.concat(finish(profile), List.of(new KeepOnly(1), SETTLE, USE_BUCKETS));
+    private static ShardStep checks(ShardTestProfile profile) {
+        return steps(finish(profile), new KeepOnly(1), SETTLE, USE_BUCKETS);
     }
 }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.Violation.require;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.check.Property;
@@ -10,10 +9,7 @@ import io.multiraft.grader.lab2.harness.ClientNode;
 import io.multiraft.grader.lab2.spec.ReplyingServers;
 import io.multiraft.grader.lab2.spec.ScriptedClients;
 import io.multiraft.grader.lab2.spec.TestedClient;
-import io.multiraft.grader.sim.DiskModel;
-import io.multiraft.grader.sim.NetworkModel;
-import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.spec.ModelBasedTest;
+import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvCommands;
@@ -31,7 +27,7 @@ import java.util.Optional;
  * A command ends while the config servers are down, and must leave no timer behind. The client may still repeat its
  * query until it succeeds, or query at the pace that it had before the command.
  */
-final class IdleClientTest extends ModelBasedTest<Void> {
+final class IdleClientTest extends SimulatedTest<Void> {
     private static final Address CLIENT = new Address("c1");
     private static final List<Address> SERVERS = List.of(new Address("g1-1"), new Address("g1-2"), new Address("g1-3"));
     private static final KvCommand PUT = KvCommands.command(Operation.PUT, "k", "v");
@@ -41,24 +37,18 @@ final class IdleClientTest extends ModelBasedTest<Void> {
     private static final Duration PERIOD = Duration.ofSeconds(3);
 
     private final ShardClientFactory factory;
-    private final Simulation simulation;
     private final FixedConfigClient configClient = new FixedConfigClient(SERVERS);
     private final List<KvResult> results = new ArrayList<>();
     private int requestCount;
 
     IdleClientTest(ShardClientFactory factory, long seed) {
+        super(seed);
         this.factory = factory;
-        this.simulation = new Simulation(seed, NetworkModel.IN_ORDER, DiskModel.FAST);
-    }
-
-    @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
     }
 
     @Override
     public void execute(List<Void> none) {
-        ReplyingServers.addTo(simulation, SERVERS, ShardModelTest.MILLI, request -> {
+        ReplyingServers.addTo(simulation, SERVERS, MILLI, request -> {
             requestCount++;
             return Optional.empty();
         });
@@ -84,8 +74,8 @@ final class IdleClientTest extends ModelBasedTest<Void> {
     private void awaitGivingUp(ClientNode<KvCommand, KvResult> client) {
         record(Text.of("kv-spec.client-gets", ScriptedClients.describe(PUT)));
         client.execute(PUT, results::add);
-        Duration limit = DEADLINE.plus(duration(TestedClient.OF_LAB_4.deadlineTolerance()));
-        simulation.runUntil(simulation.nowMicros() + limit.toNanos() / 1_000, () -> !results.isEmpty());
+        Duration limit = DEADLINE.plus(TestedClient.OF_LAB_4.deadlineTolerance().duration());
+        await(limit.toNanos() / 1_000, () -> !results.isEmpty());
         require(
                 !results.isEmpty() && results.get(0) instanceof KvResult.GaveUp,
                 Property.LIVENESS,
@@ -94,7 +84,7 @@ final class IdleClientTest extends ModelBasedTest<Void> {
 
     private int countQueriesWithin(Duration time) {
         int before = configClient.queryCount();
-        simulation.runUntil(simulation.nowMicros() + time.toNanos() / 1_000);
+        run(time.toNanos() / 1_000);
         return configClient.queryCount() - before;
     }
 }

@@ -28,7 +28,7 @@ import java.util.stream.LongStream;
  *
  * @param storesKey false for a group that has no keys yet, and reaches their gap if it executes a command
  */
-record LateCommands(boolean storesKey) implements ShardStep {
+record LateCommands(boolean storesKey) implements ShardStep.Script {
     private static final int BUCKET = 0;
 
     /**

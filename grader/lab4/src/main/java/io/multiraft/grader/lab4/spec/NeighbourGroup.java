@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * A group other than the one under test, with scripted servers. It follows {@link ShardSpecification}, but acts only
@@ -59,7 +60,7 @@ final class NeighbourGroup {
     private Optional<Address> crashedServer = Optional.empty();
 
     /** The current servers, and those that they have replaced. */
-    private final Map<Address, ScriptedPeer> allServers = new HashMap<>();
+    private final Set<Address> allServers = new HashSet<>();
 
     /** The handovers with which this group has received a whole bucket from the group under test. */
     private final List<Handover> received = new ArrayList<>();
@@ -92,17 +93,14 @@ final class NeighbourGroup {
     /** The group keeps its data, but gets other addresses. The requests to the old ones are lost. */
     void moveTo(List<ScriptedPeer> newServers) {
         servers = newServers;
-        servers.forEach(server -> allServers.put(server.address(), server));
+        allServers.addAll(addresses());
         requests.clear();
     }
 
-    ScriptedPeer server(Address address) {
-        return allServers.get(address);
-    }
-
-    /** From now on, this server neither sends nor receives. It takes the place of one that has crashed before. */
-    void crash(Address server) {
-        crashedServer = Optional.of(server);
+    /** From now on, one server neither sends nor receives, instead of one that has crashed before. Returns it. */
+    Address crash(Pick server) {
+        crashedServer = Optional.of(server.from(addresses()));
+        return crashedServer.get();
     }
 
     boolean hasCrashed(Address server) {
@@ -115,7 +113,7 @@ final class NeighbourGroup {
     }
 
     boolean hasServer(Address address) {
-        return allServers.containsKey(address);
+        return allServers.contains(address);
     }
 
     List<Handover> received() {
@@ -124,6 +122,13 @@ final class NeighbourGroup {
 
     List<Message> requests() {
         return requests;
+    }
+
+    /** Removes the {@link #requests} that match, and returns them. */
+    List<Message> takeRequests(Predicate<Message> matches) {
+        List<Message> taken = requests.stream().filter(matches).toList();
+        requests.removeIf(matches);
+        return taken;
     }
 
     GroupModel state() {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
 import io.multiraft.grader.lab4.spec.ShardStep.Answer;
@@ -13,7 +13,7 @@ import java.util.List;
  * Puts the first chunk of a bucket into the log again, between the second and the third. A group that installs it
  * loses the second chunk. Random steps hardly ever do this: it takes a new leader that lags, and cannot commit.
  */
-record OutdatedChunk() implements ShardStep {
+record OutdatedChunk() implements ShardStep.Script {
     @Override
     public void executeIn(ShardModelTest test) {
         int bucket = test.keys.usedBuckets().get(0);

@@ -2,9 +2,10 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.SECOND;
 
+import com.google.common.collect.Streams;
 import io.multiraft.grader.lab4.spec.ShardStep.Answer;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.spec.Pick;
@@ -18,7 +19,7 @@ import java.util.function.Predicate;
  * reply to a request about another bucket, with the same version and cursor. A design that sends no request with this
  * {@code method} is not affected.
  */
-record OvertakenReply(String method) implements ShardStep {
+record OvertakenReply(String method) implements ShardStep.Script {
     /** Longer than a timeout and a pause. The whole script is shorter than the default deadline of a call. */
     private static final long TIME_FOR_RETRY = 2 * SECOND;
 
@@ -51,7 +52,7 @@ record OvertakenReply(String method) implements ShardStep {
         Predicate<Message> matches =
                 request -> request.methodName().equals(method) && isWanted.test(handoverOf(request));
         test.await(TIME_FOR_RETRY, () -> neighbour.requests().stream().anyMatch(matches));
-        Optional<Message> found = neighbour.requests().stream().filter(matches).reduce((earlier, later) -> later);
+        Optional<Message> found = Streams.findLast(neighbour.requests().stream().filter(matches));
         neighbour.requests().clear();
         return found;
     }

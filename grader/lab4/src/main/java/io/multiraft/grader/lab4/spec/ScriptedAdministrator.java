@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import io.multiraft.config.Config;
 import io.multiraft.grader.lab4.spec.ShardStep.Change;
@@ -95,6 +95,7 @@ record ScriptedAdministrator(
             history.add(new Config(history.size(), last.buckets(), i % 2 == 0 ? joined : last.groups()));
         }
         test.record(Text.of("shard-spec.versions-without-moves", latest().version(), gid));
+        test.extraTime += count * ShardHandoverChecks.TIME_PER_VERSION;
     }
 
     /** Groups join, and the buckets are distributed evenly. */
@@ -108,8 +109,12 @@ record ScriptedAdministrator(
                 groups);
     }
 
-    /** A group that is not a member joins with other addresses, and gets no bucket yet. */
-    void rejoin(long gid, List<Address> addresses) {
+    /** A group leaves if necessary, and joins again with so many {@code servers}. It gets no bucket yet. */
+    void rejoin(long gid, int servers) {
+        leave(gid);
+        List<Address> addresses = gid == GroupUnderTest.GID
+                ? test.group.addresses().reversed().subList(0, servers)
+                : test.neighbours.changeAddresses(ShardCases.neighbour((int) gid), servers);
         allGroups.put(gid, addresses);
         Map<Long, List<Address>> groups = new HashMap<>(latest().groups());
         groups.put(gid, addresses);

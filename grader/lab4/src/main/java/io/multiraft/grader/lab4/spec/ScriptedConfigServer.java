@@ -11,7 +11,6 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
@@ -23,16 +22,15 @@ final class ScriptedConfigServer implements Observer {
     private static final long REPLY_MICROS = 300;
 
     private final Simulation simulation;
-    private final ScriptedPeer endpoint;
     private final List<Config> history;
     private boolean isDown;
 
     /** Adds a config server to {@code simulation}; {@code history} contains all versions, and can grow. */
     ScriptedConfigServer(Simulation simulation, List<Config> history) {
         this.simulation = simulation;
-        this.endpoint = simulation.addScriptedPeer(ADDRESS);
+
         this.history = history;
-        endpoint.seedLinksWith("c1");
+        simulation.addScriptedPeer(ADDRESS).seedLinksWith("c1");
         simulation.addObserver(this);
     }
 
@@ -55,7 +53,8 @@ final class ScriptedConfigServer implements Observer {
                     () -> Text.of("shard-spec.unknown-receiver", message.from(), ADDRESS)
                             .breaking("4A.one-query"));
             simulation.after(
-                    REPLY_MICROS, () -> endpoint.reply(new ScriptedPeer.Incoming<>(message, null), reply(message)));
+                    REPLY_MICROS,
+                    () -> simulation.sendScriptedReply(message, reply(message).toByteString()));
         }
     }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import io.multiraft.grader.lab4.spec.GroupUnderTest.Server;
 import io.multiraft.grader.text.Text;

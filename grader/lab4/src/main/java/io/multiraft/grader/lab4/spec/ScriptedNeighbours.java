@@ -2,7 +2,8 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.check.shard.HandoverMessages.isRequest;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Plays the other groups of a {@link ShardModelTest}, which send requests to the group under test and reply. */
@@ -54,7 +56,7 @@ final class ScriptedNeighbours implements Observer {
             Map.of("Pull", "4B.13", "Push", "4B.13", "Delete", "4D.8");
 
     /** A reply of a neighbour that has not arrived yet. */
-    private record LateReply(ScriptedPeer peer, Message request, MessageLite reply, Text text) {}
+    private record LateReply(Message request, MessageLite reply, Text text) {}
 
     /** A request of a neighbour that can arrive again. */
     private record SentRequest(NeighbourGroup sender, MessageLite request) {}
@@ -159,12 +161,11 @@ final class ScriptedNeighbours implements Observer {
         countsConfirmations = true;
     }
 
-    /** From now on, the requests to one server of each neighbour are lost; returns these servers. */
-    List<Address> crash(Pick server) {
-        neighbours.forEach(neighbour -> neighbour.crash(server.from(neighbour.addresses())));
-        return neighbours.stream()
-                .map(neighbour -> server.from(neighbour.addresses()))
-                .toList();
+    /** From now on, the requests to one server of each neighbour are lost. */
+    void crash(Pick server) {
+        List<Address> crashed =
+                neighbours.stream().map(neighbour -> neighbour.crash(server)).toList();
+        test.record(Text.of("shard-spec.neighbour-servers-crash", Text.list(crashed)));
     }
 
     /** While they are down, the neighbours reply to no request by themselves. */
@@ -206,7 +207,12 @@ final class ScriptedNeighbours implements Observer {
                     neighbour.requests().add(request);
                 }
             }
-            case "Status" -> replySoon(neighbour, request, neighbour.status(request, history));
+            case "Status" -> {
+                MessageLite status = neighbour.status(request, history);
+                if (!areDown) {
+                    test.simulation.after(MILLI, () -> send(request, status));
+                }
+            }
             default ->
                 throw new Violation(
                         Property.PROTOCOL,
@@ -214,19 +220,13 @@ final class ScriptedNeighbours implements Observer {
         }
     }
 
-    private void replySoon(NeighbourGroup neighbour, Message request, MessageLite reply) {
-        if (!areDown) {
-            test.simulation().orElseThrow().after(MILLI, () -> send(neighbour.server(request.to()), request, reply));
-        }
-    }
-
-    private static void send(ScriptedPeer server, Message request, MessageLite reply) {
-        server.reply(new ScriptedPeer.Incoming<>(request, null), reply);
+    private void send(Message request, MessageLite reply) {
+        test.simulation.sendScriptedReply(request, reply.toByteString());
     }
 
     /** A leader that has received OK must record this, and not repeat the request. */
     private void checkRepeatedDelete(Message message) {
-        int confirmed = message.methodName().equals("Delete")
+        int confirmed = isRequest(message, "Delete")
                 ? confirmations.get(message.payload()).size()
                 : 0;
         Efficiency.require(
@@ -307,7 +307,8 @@ final class ScriptedNeighbours implements Observer {
         }
     }
 
-    void repeatEarlierRequest(int back, Server server) {
+    void repeatEarlierRequest(int back) {
+        Server server = group.servers().getFirst();
         sentRequests.reversed().stream().distinct().skip(back).findFirst().ifPresent(sent -> repeat(sent, server));
     }
 
@@ -399,6 +400,7 @@ final class ScriptedNeighbours implements Observer {
     }
 
     void reply(Reply step) {
+        test.handovers.awaitDueRequest();
         NeighbourGroup neighbour = step.neighbour().from(neighbours);
         if (!neighbour.requests().isEmpty()) {
             reply(neighbour, step.request().removeFrom(neighbour.requests()), step.answer(), step.isLate());
@@ -407,6 +409,7 @@ final class ScriptedNeighbours implements Observer {
     }
 
     void replyToAll(ReplyToAll step) {
+        test.handovers.awaitDueRequest();
         List<NeighbourGroup> replying = new ArrayList<>(neighbours);
         step.silentNeighbour().ifPresent(silent -> silent.removeFrom(replying));
         for (NeighbourGroup neighbour : replying) {
@@ -422,38 +425,34 @@ final class ScriptedNeighbours implements Observer {
     }
 
     void replyToRequests(NeighbourGroup neighbour, Answer answer) {
-        List<Message> requests = List.copyOf(neighbour.requests());
-        neighbour.requests().clear();
-        requests.forEach(request -> reply(neighbour, request, answer, false));
+        replyToRequests(neighbour, answer, _ -> true);
     }
 
     /** Replies only to the requests with this method. */
     void replyToRequests(NeighbourGroup neighbour, String method) {
-        List<Message> requests = neighbour.requests().stream()
-                .filter(request -> request.methodName().equals(method))
-                .toList();
-        neighbour.requests().removeAll(requests);
-        requests.forEach(request -> reply(neighbour, request, Answer.chunksOf(1), false));
+        replyToRequests(neighbour, Answer.chunksOf(1), request -> isRequest(request, method));
+    }
+
+    private void replyToRequests(NeighbourGroup neighbour, Answer answer, Predicate<Message> matches) {
+        neighbour.takeRequests(matches).forEach(request -> reply(neighbour, request, answer, /* isLate= */ false));
     }
 
     /** Drops all requests of the group, or replies NOT_YET to them. The transcript does not show this. */
     void turnDownRequests(boolean replies) {
         for (NeighbourGroup neighbour : neighbours) {
-            for (Message request : replies ? neighbour.requests() : List.<Message>of()) {
-                send(neighbour.server(request.to()), request, NeighbourGroup.notYet(request));
+            if (replies) {
+                neighbour.requests().forEach(request -> send(request, NeighbourGroup.notYet(request)));
             }
             neighbour.requests().clear();
         }
     }
 
-    /** A lagging leader may pull a bucket that its group has already received. The whole bucket fits into one chunk. */
+    /** Answers each Pull of a lagging leader with one chunk, even if its group has received that bucket already. */
     void replyToOutdatedPulls(NeighbourGroup neighbour, Server leader) {
-        List<Message> pulls = neighbour.requests().stream()
-                .filter(request -> request.from().equals(leader.address())
-                        && request.methodName().equals("Pull"))
-                .toList();
-        neighbour.requests().removeAll(pulls);
-        pulls.forEach(request -> reply(neighbour, request, Answer.chunksOf(Integer.MAX_VALUE), false));
+        replyToRequests(
+                neighbour,
+                Answer.chunksOf(Integer.MAX_VALUE),
+                request -> request.from().equals(leader.address()) && isRequest(request, "Pull"));
         test.run(2 * MILLI);
     }
 
@@ -475,7 +474,7 @@ final class ScriptedNeighbours implements Observer {
         if (reply instanceof PullReply pulled && pulled.getError() == TransferError.OK) {
             repeatedChunks.add(request);
         }
-        ScriptedPeer server = neighbour.server(request.to());
+
         if (countsConfirmations
                 && test.nowMicros() - request.sentMicros() <= PROMPT_REPLY
                 && reply instanceof DeleteReply delete
@@ -483,26 +482,19 @@ final class ScriptedNeighbours implements Observer {
             confirmations.put(request.payload(), test.nowMicros());
         }
         if (isLate && !isRefused) {
-            lateReplies.add(new LateReply(server, request, reply, text));
+            lateReplies.add(new LateReply(request, reply, text));
         } else {
-            send(server, request, reply);
+            send(request, reply);
         }
     }
 
     static Text describe(Message request) {
-        return switch (request.methodName()) {
-            case "Pull" ->
-                Text.of(
-                        "shard-spec.pull",
-                        handoverOf(request).bucket(),
-                        handoverOf(request).version());
-            case "Delete" ->
-                Text.of(
-                        "shard-spec.delete",
-                        handoverOf(request).bucket(),
-                        handoverOf(request).version());
-            default -> Text.verbatim(request.methodName());
-        };
+        if (!isRequest(request, "Pull") && !isRequest(request, "Delete")) {
+            return Text.verbatim(request.methodName());
+        }
+        Handover handover = handoverOf(request);
+        String key = isRequest(request, "Pull") ? "shard-spec.pull" : "shard-spec.delete";
+        return Text.of(key, handover.bucket(), handover.version());
     }
 
     private static Text describe(MessageLite reply) {
@@ -518,7 +510,7 @@ final class ScriptedNeighbours implements Observer {
         if (!lateReplies.isEmpty()) {
             LateReply late = which.removeFrom(lateReplies);
             test.record(Text.of("shard-spec.late-reply", late.text()));
-            send(late.peer(), late.request(), late.reply());
+            send(late.request(), late.reply());
             test.run(2 * MILLI);
         }
     }

@@ -10,8 +10,8 @@ import static io.multiraft.grader.check.shard.ShardLimits.IDLE_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.PENDING_DELETIONS;
 import static io.multiraft.grader.check.shard.ShardLimits.WAITING_REQUESTS;
 import static io.multiraft.grader.check.shard.ShardLimits.WAITING_TIME;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.SECOND;
 
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.lab4.spec.ShardStep.Outage;

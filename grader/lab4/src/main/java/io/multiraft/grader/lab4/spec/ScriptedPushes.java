@@ -3,6 +3,7 @@ package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.shard.HandoverMessages.handoverOf;
 import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -117,7 +118,7 @@ final class ScriptedPushes {
                 push(neighbour, handover, handover.version(), Integer.MAX_VALUE);
             }
         }
-        test.run(2 * ShardModelTest.MILLI);
+        test.run(2 * MILLI);
     }
 
     private void push(NeighbourGroup neighbour, Handover handover, long versionOfGain, int maxItems) {
@@ -147,7 +148,7 @@ final class ScriptedPushes {
         group.delayCommits(true);
         long before = group.log().lastIndex();
         pushFrom(neighbour, Integer.MAX_VALUE);
-        test.run(2 * ShardModelTest.MILLI);
+        test.run(2 * MILLI);
         if (!groupPulls) {
             test.record(Text.of("shard-spec.commits-stop"));
         }
@@ -155,7 +156,7 @@ final class ScriptedPushes {
                 test.repeatUntil(
                         () -> groupPulls || group.log().lastIndex() > before,
                         SETTLE_TIME.value(),
-                        200 * ShardModelTest.MILLI,
+                        200 * MILLI,
                         () -> pushFrom(neighbour, Integer.MAX_VALUE)),
                 Property.LIVENESS,
                 () -> describeMissingProposal(neighbour));
@@ -182,7 +183,7 @@ final class ScriptedPushes {
             neighbours.stream()
                     .filter(neighbour -> neighbour.gid() == request.getGid())
                     .forEach(neighbour -> send(neighbour, request));
-            test.run(2 * ShardModelTest.MILLI);
+            test.run(2 * MILLI);
         }
     }
 

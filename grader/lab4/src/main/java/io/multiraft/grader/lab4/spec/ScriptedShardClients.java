@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.check.shard.ShardLimits.TIME_PER_RECORD;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import com.google.common.base.Strings;
 import io.multiraft.config.Config;
@@ -138,15 +139,12 @@ final class ScriptedShardClients {
     }
 
     private void recordReply(Message reply) {
-        replies.add(reply.parse(KvReply.parser()).getError());
+        ErrorCode error = reply.parse(KvReply.parser()).getError();
+        replies.add(error);
         ShardRequest request = reply.request().parse(ShardRequest.parser());
         if (request.getClientId() != examiner.id) {
             test.record(Text.of(
-                    "shard-spec.replies-to-client",
-                    reply.from(),
-                    reply.parse(KvReply.parser()).getError(),
-                    request.getSequence(),
-                    request.getClientId()));
+                    "shard-spec.replies-to-client", reply.from(), error, request.getSequence(), request.getClientId()));
         }
     }
 
@@ -159,9 +157,7 @@ final class ScriptedShardClients {
         if (last == null || last.operation() == Operation.GET) {
             return;
         }
-        Optional<NeighbourGroup> owner = neighbours.stream()
-                .filter(neighbour -> ShardSpecification.serves(neighbour.state(), keys.bucketOf(last.key())))
-                .findFirst();
+        Optional<NeighbourGroup> owner = ownerOf(keys.bucketOf(last.key()));
         if (owner.isPresent() && step.prefersNeighbour()) {
             test.record(Text.of(
                     "shard-spec.client-repeats", last.text(), owner.get().gid()));
@@ -174,7 +170,8 @@ final class ScriptedShardClients {
 
     // ==== Commands for the neighbours ================================================================================
 
-    void appendTo(NeighbourGroup neighbour, AdvanceNeighbour step) {
+    void append(AdvanceNeighbour step) {
+        NeighbourGroup neighbour = step.neighbour().from(neighbours);
         List<Integer> served = List.copyOf(neighbour.state().servedBuckets().keySet());
         for (int i = step.appends(); i > 0 && !served.isEmpty(); i--) {
             String key = step.keys().plus(i).from(keys.inBucket(step.bucket().from(served)));
@@ -201,6 +198,20 @@ final class ScriptedShardClients {
 
     private void write(NeighbourGroup neighbour, Client client, Operation operation, String key, String value) {
         test.optionally("write", () -> executeNew(neighbour, newCommand(client, operation, key, value)));
+    }
+
+    void fill(ShardStep.Fill step) {
+        ownerOf(step.bucket()).ifPresent(neighbour -> {
+            fill(neighbour, step.bucket(), step.records(), step.valueBytes());
+            test.extraTime += 2L * step.records() * TIME_PER_RECORD.value();
+        });
+    }
+
+    /** The neighbour that serves {@code bucket}. */
+    private Optional<NeighbourGroup> ownerOf(int bucket) {
+        return neighbours.stream()
+                .filter(neighbour -> ShardSpecification.serves(neighbour.state(), bucket))
+                .findFirst();
     }
 
     /**

@@ -4,6 +4,7 @@ package io.multiraft.grader.lab4.spec;
 import static io.multiraft.grader.check.shard.ShardLimits.FIRST_ATTEMPT_DELAY;
 import static io.multiraft.grader.check.shard.ShardLimits.LONGEST_PAUSE;
 import static io.multiraft.grader.check.shard.ShardLimits.OLD_CONFIG_TIME;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigClient;
@@ -49,7 +50,6 @@ import java.util.stream.Stream;
  * {@link ConfigClient}, so that the test knows which configurations the client has received.
  */
 final class ScriptedShardedCluster implements ScriptedCluster {
-    private static final long MILLI = 1_000;
 
     private static final int MAX_EVENLY_USED_BUCKETS = 5;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.lab4.spec.ShardStep.steps;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.ADOPT;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.ALL_JOIN;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.CRASH_CONFIG_SERVER;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -88,7 +90,7 @@ final class ShardCases {
 
     private static final int MILLIS_AFTER_COMMAND = 3;
 
-    static final List<ShardStep> START = List.of(ALL_JOIN, ADOPT);
+    static final ShardStep START = steps(ALL_JOIN, ADOPT);
     static final ShardStep ALL_LEAVE = new Configure(Change.ALL_LEAVE, UNUSED, UNUSED, /* pauseMillis= */ 0);
     static final ShardStep RESTART_ALL = new ShardStep.Restart(Optional.empty(), /* reappliedEntries= */ 0);
     static final ShardStep ELECT_SERVER = new ChangeLeader(SERVER, KEEPS_NO_ENTRY, /* previousKnows= */ true);
@@ -104,14 +106,17 @@ final class ShardCases {
     static final ShardStep APPEND = command(Operation.APPEND, /* bucket= */ 0);
 
     /** Something that the leader proposes at {@code start}, once {@code preparation} has made it possible. */
-    private record Proposal(List<ShardStep> preparation, List<ShardStep> start) {}
+    private record Proposal(ShardStep preparation, ShardStep start) {}
 
-    private static final Map<ShardTestProfile, List<List<ShardStep>>> CASES =
-            Maps.toMap(List.of(ShardTestProfile.values()), ShardCases::of);
+    private static final Map<ShardTestProfile, List<ShardCase>> CASES = Maps.toMap(
+            List.of(ShardTestProfile.values()),
+            profile -> of(profile).stream()
+                    .map(steps -> ShardCase.of(SITUATION, steps))
+                    .toList());
 
     private ShardCases() {}
 
-    static Stream<List<ShardStep>> ofRun(ShardTestProfile profile, long seed) {
+    static Stream<ShardCase> ofRun(ShardTestProfile profile, long seed) {
         return Cases.ofRun(CASES.get(profile), runsForAllCases(profile), seed);
     }
 
@@ -123,7 +128,7 @@ final class ShardCases {
         };
     }
 
-    private static List<List<ShardStep>> of(ShardTestProfile profile) {
+    private static List<ShardStep> of(ShardTestProfile profile) {
         return switch (profile) {
             case ROUTING -> ofRouting();
             case MIGRATION ->
@@ -146,8 +151,8 @@ final class ShardCases {
         };
     }
 
-    private static List<List<ShardStep>> ofRouting() {
-        List<List<ShardStep>> cases = new ArrayList<>();
+    private static List<ShardStep> ofRouting() {
+        List<ShardStep> cases = new ArrayList<>();
         for (ShardTraffic traffic : List.of(ShardTraffic.READS, ShardTraffic.WRITES, ShardTraffic.STATUS_REQUESTS)) {
             cases.add(theFirstVersionIsAdoptedUnderTraffic(traffic));
         }
@@ -161,82 +166,64 @@ final class ShardCases {
         return cases;
     }
 
-    private static List<ShardStep> theFirstVersionIsAdoptedUnderTraffic(ShardTraffic traffic) {
-        return Cases.concat(List.of(traffic), START);
+    private static ShardStep theFirstVersionIsAdoptedUnderTraffic(ShardTraffic traffic) {
+        return steps(traffic, START);
     }
 
-    private static List<ShardStep> aServerThatMissedTheFirstVersionAcceptsWhatItRejected(
+    private static ShardStep aServerThatMissedTheFirstVersionAcceptsWhatItRejected(
             ShardStep command, boolean bySnapshot) {
-        return Cases.concat(List.of(command), missedByServer(START, bySnapshot), List.of(command));
+        return steps(command, missedByServer(START, bySnapshot), command);
     }
 
-    private static List<ShardStep> aServerThatMissedAWriteUsesTheNewValue(ShardStep command, boolean bySnapshot) {
-        return Cases.concat(START, List.of(command), missedByServer(List.of(APPEND), bySnapshot), List.of(command));
+    private static ShardStep aServerThatMissedAWriteUsesTheNewValue(ShardStep command, boolean bySnapshot) {
+        return steps(START, command, missedByServer(APPEND, bySnapshot), command);
     }
 
-    /** {@link #SERVER} is a follower that lags during {@code steps}. Then it catches up, and leads again. */
-    private static List<ShardStep> missedByServer(List<ShardStep> steps, boolean bySnapshot) {
-        ShardStep startLagging = new ToggleLag(SERVER, bySnapshot);
-        ShardStep catchUp = new ToggleLag(SERVER, bySnapshot);
-        return Cases.concat(List.of(ELECT_OTHER, startLagging), steps, List.of(catchUp, ELECT_SERVER));
+    /** {@link #SERVER} is a follower that lags during {@code missed}. Then it catches up, and leads again. */
+    private static ShardStep missedByServer(ShardStep missed, boolean bySnapshot) {
+        ShardStep toggleLag = new ToggleLag(SERVER, bySnapshot);
+        return steps(ELECT_OTHER, toggleLag, missed, toggleLag, ELECT_SERVER);
     }
 
-    private static List<ShardStep> aDeposedLeaderReturnsNoStaleValue() {
+    private static ShardStep aDeposedLeaderReturnsNoStaleValue() {
         ShardStep getAtDeposedLeader = command(OTHER_CLIENT, Operation.GET, /* bucket= */ 0, Optional.of(SERVER));
-        return Cases.concat(START, List.of(DEPOSE, APPEND, getAtDeposedLeader));
+        return steps(START, DEPOSE, APPEND, getAtDeposedLeader);
     }
 
     /** The group adopts a version, pulls a bucket and has its copy deleted. Each first request is lost. */
-    private static List<List<ShardStep>> handoversEndUnderTraffic(ShardTestProfile profile) {
-        List<ShardStep> loss = List.of(move(3, 2), SETTLE);
-        List<ShardStep> gain = List.of(move(1, 1), ADOPT, LOSE_REQUESTS, new AwaitBuckets(GROUP_2));
-        List<ShardStep> deletion = List.of(
-                move(2, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL, LOSE_REQUESTS, new AwaitDeletions(GROUP_3));
+    private static List<ShardStep> handoversEndUnderTraffic(ShardTestProfile profile) {
+        ShardStep loss = steps(START, completeMove(3, 2));
+        ShardStep gain = steps(beginMove(1, 1), LOSE_REQUESTS, new AwaitBuckets(GROUP_2));
+        ShardStep deletion = steps(gainWithoutDeletion(2), LOSE_REQUESTS, new AwaitDeletions(GROUP_3));
         return Stream.of(ShardTraffic.values())
                 .filter(traffic -> traffic != ShardTraffic.DELETES || profile.hasDeletion())
-                .<List<ShardStep>>map(traffic -> profile.hasDeletion()
-                        ? Cases.concat(START, loss, List.of(DELETE, traffic), deletion)
-                        : Cases.concat(START, loss, List.of(traffic), gain))
+                .map(traffic ->
+                        profile.hasDeletion() ? steps(loss, DELETE, traffic, deletion) : steps(loss, traffic, gain))
                 .toList();
     }
 
     /** The handovers with one neighbour must not depend on the other neighbour, or on one server. */
-    private static List<List<ShardStep>> handoversEndDespiteFaultsElsewhere(ShardTestProfile profile) {
-        List<List<ShardStep>> cases = new ArrayList<>();
+    private static List<ShardStep> handoversEndDespiteFaultsElsewhere(ShardTestProfile profile) {
+        List<ShardStep> cases = new ArrayList<>();
         for (int gid : List.of(2, 3)) {
             Pick running = neighbour(gid);
             int otherGid = gid == 2 ? 3 : 2;
             // the other neighbour has enough buckets to use up a limit for the requests in flight
-            List<ShardStep> start = Cases.concat(
-                    START,
-                    IntStream.range(0, BUCKETS)
-                            .mapToObj(bucket -> move(bucket, bucket == LAST_BUCKET ? gid : otherGid))
-                            .toList(),
-                    List.of(SETTLE));
-            List<ShardStep> finish = profile.hasDeletion()
-                    ? List.of(new AwaitBuckets(running), new AwaitDeletions(running))
-                    : List.of(new AwaitBuckets(running));
+            ShardStep start = steps(
+                    START, forBuckets(LAST_BUCKET, bucket -> move(bucket, otherGid)), completeMove(LAST_BUCKET, gid));
+            ShardStep finish = profile.hasDeletion()
+                    ? steps(new AwaitBuckets(running), new AwaitDeletions(running))
+                    : new AwaitBuckets(running);
             // the first server of each neighbour crashes if group 2 is the running one, and otherwise the second
             ShardStep crash = new CrashInNeighbours(/* server= */ running);
             for (ShardStep fault : List.of(ELECT_OTHER, crash)) {
-                cases.add(Cases.concat(start, List.of(NEIGHBOURS_LEAVE, ADOPT, fault, LOSE_REQUESTS), finish));
+                cases.add(steps(start, NEIGHBOURS_LEAVE, ADOPT, fault, LOSE_REQUESTS, finish));
             }
             if (profile.hasDeletion()) {
-                List<ShardStep> gains = IntStream.range(0, LAST_BUCKET)
-                        .boxed()
-                        .flatMap(bucket -> Stream.of(move(bucket, 1), ADOPT, SEND_CHUNKS_ONLY))
-                        .toList();
-                cases.add(Cases.concat(start, gains, List.of(move(LAST_BUCKET, 1), ADOPT), finish));
-                cases.add(Cases.concat(
-                        start,
-                        List.of(
-                                NEIGHBOURS_LEAVE,
-                                ADOPT,
-                                SEND_CHUNKS_ONLY,
-                                crash,
-                                ELECT_OTHER,
-                                LOSE_REQUESTS,
-                                new AwaitDeletions(running))));
+                ShardStep gains = forBuckets(LAST_BUCKET, bucket -> steps(beginMove(bucket, 1), SEND_CHUNKS_ONLY));
+                cases.add(steps(start, gains, beginMove(LAST_BUCKET, 1), finish));
+                ShardStep gainAll = steps(NEIGHBOURS_LEAVE, ADOPT, SEND_CHUNKS_ONLY);
+                cases.add(steps(start, gainAll, crash, ELECT_OTHER, LOSE_REQUESTS, new AwaitDeletions(running)));
             }
         }
         return cases;
@@ -246,10 +233,9 @@ final class ShardCases {
      * Bucket 0 moves to group 2, back, and away again. A server leads, misses some of these phases, catches up, and leads
      * again. It gets the same requests each time, and must then finish the handovers.
      */
-    private static List<List<ShardStep>> aServerThatMissedHandoversGetsTheSameRequests(ShardTestProfile profile) {
+    private static List<ShardStep> aServerThatMissedHandoversGetsTheSameRequests(ShardTestProfile profile) {
         ShardStep pull = new Pull(GROUP_2, SERVER, /* chunks= */ 1);
-        List<ShardStep> loss =
-                profile.hasDeletion() ? List.of(move(0, 2), SETTLE, DELETE) : List.of(move(0, 2), ADOPT, pull);
+        ShardStep loss = profile.hasDeletion() ? steps(completeMove(0, 2), DELETE) : steps(beginMove(0, 2), pull);
         ShardStep writeElsewhere = new AdvanceNeighbour(
                 GROUP_2,
                 /* maxVersions= */ 0,
@@ -257,128 +243,116 @@ final class ShardCases {
                 /* bucket= */ Pick.FIRST,
                 /* clients= */ Pick.FIRST,
                 /* keys= */ new Pick(2));
-        List<List<ShardStep>> phases =
-                List.of(loss, List.of(SETTLE, writeElsewhere, move(0, 1), ADOPT), List.of(SETTLE, APPEND), loss);
+        List<ShardStep> phases =
+                List.of(loss, steps(SETTLE, writeElsewhere, beginMove(0, 1)), steps(SETTLE, APPEND), loss);
         List<ShardStep> requests = List.of(REPEAT_EARLIER_REQUEST, REPEAT_LATEST_REQUEST, APPEND, GET);
-        ShardStep startLagging = new ToggleLag(SERVER, /* catchesUpWithSnapshot= */ true);
-        ShardStep catchUp = new ToggleLag(SERVER, /* catchesUpWithSnapshot= */ true);
-        List<List<ShardStep>> cases = new ArrayList<>();
+        ShardStep toggleLag = new ToggleLag(SERVER, /* catchesUpWithSnapshot= */ true);
+        ShardStep start = steps(START, KEEP_CLIENT_CONFIG, APPEND);
+        ShardStep finish = steps(REPEAT_LATEST_REQUEST, ELECT_SERVER, steps(requests.reversed()), finish(profile));
+        List<ShardStep> cases = new ArrayList<>();
         for (int first = 0; first < phases.size(); first++) {
             for (int end = first + 1; end <= phases.size(); end++) {
-                List<ShardStep> steps = Cases.concat(START, List.of(KEEP_CLIENT_CONFIG, APPEND));
-                phases.subList(0, first).forEach(steps::addAll);
-                steps.addAll(Cases.concat(requests, List.of(ELECT_OTHER, startLagging)));
-                phases.subList(first, end).forEach(steps::addAll);
-                cases.add(Cases.concat(
-                        steps,
-                        List.of(catchUp, REPEAT_LATEST_REQUEST, ELECT_SERVER),
-                        requests.reversed(),
-                        finish(profile)));
+                ShardStep seen = steps(phases.subList(0, first));
+                ShardStep missed = steps(phases.subList(first, end));
+                cases.add(steps(start, seen, steps(requests), ELECT_OTHER, toggleLag, missed, toggleLag, finish));
             }
         }
         return cases;
     }
 
     /** The reply to a Pull, or in step 4D to a Delete, arrives when its sender has moved on. */
-    private static List<List<ShardStep>> aLateReplyChangesNothing(ShardTestProfile profile) {
-        List<ShardStep> request = profile.hasDeletion()
-                ? List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL)
-                : List.of(move(1, 1), ADOPT);
-        List<List<ShardStep>> interludes = List.of(
-                List.of(ELECT_OTHER, Wait.FOR_CONFIG_POLL),
-                List.of(ELECT_OTHER, SETTLE, ELECT_SERVER),
-                Cases.concat(
-                        List.of(
-                                ELECT_OTHER,
-                                SETTLE,
-                                command(Operation.APPEND, /* bucket= */ 1),
-                                move(1, 2),
-                                SETTLE,
-                                ELECT_SERVER),
-                        request),
-                List.of(ELECT_OTHER, SETTLE, move(1, 3), ADOPT, ELECT_SERVER));
-        return interludes.stream()
-                .<List<ShardStep>>map(interlude -> Cases.concat(
-                        START,
-                        request,
-                        List.of(reply(GROUP_2, /* isLate= */ true)),
-                        interlude,
-                        List.of(new DeliverLateReply(OLDEST_LATE_REPLY), LOSE_REQUESTS, ELECT_SERVER),
-                        finish(profile),
-                        List.of(command(Operation.APPEND, /* bucket= */ 1))))
+    private static List<ShardStep> aLateReplyChangesNothing(ShardTestProfile profile) {
+        ShardStep request = profile.hasDeletion() ? gainWithoutDeletion(1) : beginMove(1, 1);
+        ShardStep write = command(Operation.APPEND, /* bucket= */ 1);
+        ShardStep start = steps(START, request, reply(GROUP_2, /* isLate= */ true), ELECT_OTHER);
+        ShardStep arrival = steps(new DeliverLateReply(OLDEST_LATE_REPLY), LOSE_REQUESTS, ELECT_SERVER);
+        return Stream.of(
+                        Wait.FOR_CONFIG_POLL,
+                        steps(SETTLE, ELECT_SERVER),
+                        steps(SETTLE, write, completeMove(1, 2), ELECT_SERVER, request),
+                        steps(SETTLE, beginMove(1, 3), ELECT_SERVER))
+                .map(interlude -> steps(start, interlude, arrival, finish(profile), write))
                 .toList();
     }
 
     /** The leader is elected again, twice, while it has an uncommitted entry. It keeps that entry, or loses it. */
-    private static List<List<ShardStep>> aReelectedLeaderContinues() {
+    private static List<ShardStep> aReelectedLeaderContinues() {
         ShardStep reelect = new ChangeLeader(SERVER, KEEPS_ONE_ENTRY, /* previousKnows= */ true);
-        List<ShardStep> keeps = List.of(TOGGLE_COMMITS, APPEND, reelect, SETTLE);
-        List<ShardStep> loses =
-                List.of(TOGGLE_COMMITS, move(3, 2), Wait.FOR_CONFIG_POLL, ELECT_OTHER, ELECT_SERVER, SETTLE);
-        return List.of(Cases.concat(START, keeps, keeps), Cases.concat(START, loses, keeps));
+        ShardStep keeps = steps(TOGGLE_COMMITS, APPEND, reelect, SETTLE);
+        ShardStep loses = steps(TOGGLE_COMMITS, move(3, 2), Wait.FOR_CONFIG_POLL, ELECT_OTHER, ELECT_SERVER, SETTLE);
+        return List.of(steps(START, keeps, keeps), steps(START, loses, keeps));
     }
 
     /** Group 2 joins again with other addresses, while it has a copy that group 1 must pull, or must have deleted. */
-    private static List<List<ShardStep>> handoversEndAfterANeighbourChangesItsAddresses(ShardTestProfile profile) {
+    private static List<ShardStep> handoversEndAfterANeighbourChangesItsAddresses(ShardTestProfile profile) {
         ShardStep rejoin = new ShardStep.Rejoin(/* gid= */ 2, /* servers= */ 3);
-        List<ShardStep> start = profile.hasDeletion()
-                ? List.of(NEIGHBOURS_LEAVE, ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL, rejoin, ADOPT)
-                : List.of(ALL_LEAVE, ADOPT, rejoin, ADOPT, Configure.NEXT_JOIN, ADOPT);
-        List<List<ShardStep>> cases = new ArrayList<>();
-        for (ShardStep next : List.of(LOSE_REQUESTS, ELECT_OTHER, RESTART_ALL)) {
-            cases.add(Cases.concat(START, start, List.of(next), finish(profile)));
-        }
-        return cases;
-    }
-
-    /** A server gets the result of a query when another leader has adopted that version. */
-    private static List<List<ShardStep>> aLateConfigurationIsNotAdoptedTwice() {
-        List<ShardStep> start = List.of(CRASH_CONFIG_SERVER, Wait.FOR_CONFIG_POLL, move(3, 2), ELECT_OTHER, ADOPT);
-        return Stream.of(List.of(Wait.FOR_RETRY, ELECT_SERVER), List.of(ELECT_SERVER, Wait.FOR_RETRY))
-                .<List<ShardStep>>map(order -> Cases.concat(START, start, order, List.of(move(0, 2), SETTLE)))
+        ShardStep start = profile.hasDeletion()
+                ? steps(NEIGHBOURS_LEAVE, ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL, rejoin, ADOPT)
+                : steps(ALL_LEAVE, ADOPT, rejoin, ADOPT, Configure.NEXT_JOIN, ADOPT);
+        return Stream.of(LOSE_REQUESTS, ELECT_OTHER, RESTART_ALL)
+                .map(next -> steps(START, start, next, finish(profile)))
                 .toList();
     }
 
+    /** A server gets the result of a query when another leader has adopted that version. */
+    private static List<ShardStep> aLateConfigurationIsNotAdoptedTwice() {
+        ShardStep start = steps(START, CRASH_CONFIG_SERVER, Wait.FOR_CONFIG_POLL, move(3, 2), ELECT_OTHER, ADOPT);
+        return List.of(
+                steps(start, Wait.FOR_RETRY, ELECT_SERVER, completeMove(0, 2)),
+                steps(start, ELECT_SERVER, Wait.FOR_RETRY, completeMove(0, 2)));
+    }
+
     /** The leader makes each pair of proposals while it cannot commit. Each proposal also times out, or is lost. */
-    private static List<List<ShardStep>> proposalsOverlapInEachOrder() {
-        Proposal deletion = new Proposal(List.of(move(3, 2), SETTLE), List.of(DELETE));
+    private static List<ShardStep> proposalsOverlapInEachOrder() {
+        Proposal deletion = new Proposal(completeMove(3, 2), DELETE);
         // a group that pulls adopts no version, so that preparation comes last
         List<Proposal> proposals = List.of(
-                new Proposal(List.of(), List.of(APPEND)),
-                new Proposal(List.of(), List.of(move(0, 3), Wait.FOR_CONFIG_POLL)),
+                new Proposal(steps(), APPEND),
+                new Proposal(steps(), steps(move(0, 3), Wait.FOR_CONFIG_POLL)),
                 deletion,
-                new Proposal(
-                        List.of(move(2, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL),
-                        List.of(reply(GROUP_3, /* isLate= */ false))),
-                new Proposal(List.of(move(1, 1), ADOPT), List.of(reply(GROUP_2, /* isLate= */ false))));
-        List<List<ShardStep>> cases = new ArrayList<>();
+                new Proposal(gainWithoutDeletion(2), reply(GROUP_3, /* isLate= */ false)),
+                new Proposal(beginMove(1, 1), reply(GROUP_2, /* isLate= */ false)));
+        List<ShardStep> cases = new ArrayList<>();
         for (Proposal first : proposals) {
             for (Proposal second : proposals) {
-                List<ShardStep> preparation = proposals.stream()
+                List<ShardStep> preparations = proposals.stream()
                         .filter(List.of(first, second)::contains)
-                        .flatMap(each -> each.preparation().stream())
+                        .map(Proposal::preparation)
                         .toList();
-                cases.add(withoutCommits(preparation, Cases.concat(first.start(), second.start())));
+                cases.add(withoutCommits(steps(preparations), first.start(), second.start()));
             }
-            cases.add(withoutCommits(
-                    first.preparation(), Cases.concat(first.start(), List.of(Wait.FOR_TIMEOUT), first.start())));
-            cases.add(withoutCommits(
-                    first.preparation(),
-                    Cases.concat(first.start(), List.of(ELECT_OTHER, ELECT_SERVER), first.start())));
+            cases.add(withoutCommits(first.preparation(), first.start(), Wait.FOR_TIMEOUT, first.start()));
+            cases.add(withoutCommits(first.preparation(), first.start(), ELECT_OTHER, ELECT_SERVER, first.start()));
         }
-        cases.add(withoutCommits(
-                Cases.concat(List.of(move(0, 3)), deletion.preparation()), List.of(DELETE, deleteFrom(GROUP_3))));
+        cases.add(withoutCommits(steps(move(0, 3), deletion.preparation()), DELETE, deleteFrom(GROUP_3)));
         return cases;
     }
 
-    private static List<ShardStep> withoutCommits(List<ShardStep> preparation, List<ShardStep> steps) {
-        return Cases.concat(START, preparation, List.of(TOGGLE_COMMITS), steps, finish(ShardTestProfile.GARBAGE));
+    private static ShardStep withoutCommits(ShardStep preparation, ShardStep... proposals) {
+        return steps(START, preparation, TOGGLE_COMMITS, steps(proposals), finish(ShardTestProfile.GARBAGE));
     }
 
-    static List<ShardStep> finish(ShardTestProfile profile) {
-        return profile.hasDeletion()
-                ? List.of(SETTLE, new AwaitDeletions(GROUP_2), new AwaitDeletions(GROUP_3))
-                : List.of(SETTLE);
+    static ShardStep finish(ShardTestProfile profile) {
+        return profile.hasDeletion() ? steps(SETTLE, new AwaitDeletions(GROUP_2), new AwaitDeletions(GROUP_3)) : SETTLE;
+    }
+
+    private static ShardStep forBuckets(int count, IntFunction<ShardStep> step) {
+        return steps(IntStream.range(0, count).mapToObj(step).toList());
+    }
+
+    /** The group receives a bucket, and asks for the deletion of its copy, which is refused at first. */
+    static ShardStep gainWithoutDeletion(int bucket) {
+        return steps(beginMove(bucket, 1), SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL);
+    }
+
+    /** All groups adopt a version that moves a bucket. */
+    static ShardStep beginMove(int bucket, int gid) {
+        return steps(move(bucket, gid), ADOPT);
+    }
+
+    /** A bucket moves, and arrives at its new owner. */
+    static ShardStep completeMove(int bucket, int gid) {
+        return steps(move(bucket, gid), SETTLE);
     }
 
     static ShardStep move(int bucket, int gid) {

@@ -5,8 +5,8 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.check.shard.ShardLimits.DELETION_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.EMPTY_GROUP_BYTES;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.SECOND;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -61,6 +61,7 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
 
     /** The group and {@code neighbour} must delete what they have handed over to each other. The others reply NOT_YET. */
     void awaitDeletions(NeighbourGroup neighbour) {
+        test.faults.endOutages();
         test.record(Text.of("shard-spec.only-one-is-ready", neighbour.gid()));
         awaitGone(() -> findRemainingCopy(neighbour), "shard-spec.deletion-overdue", round -> {
             neighbours.replyToRequests(neighbour, Answer.chunksOf(3));
@@ -144,8 +145,7 @@ record ShardDeletionChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
             return;
         }
         List<TransferError> replies = new ArrayList<>();
-        ScriptedPeer sender =
-                test.simulation().orElseThrow().addScriptedPeer(new Address("g" + request.getGid() + "-5"));
+        ScriptedPeer sender = test.simulation.addScriptedPeer(new Address("g" + request.getGid() + "-5"));
         sender.onReply(reply -> {
             replies.add(reply.parse(DeleteReply.parser()).getError());
             test.record(Text.of("shard-spec.replies", reply.from(), replies.getLast()));

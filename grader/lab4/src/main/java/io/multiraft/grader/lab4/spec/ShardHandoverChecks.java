@@ -8,8 +8,8 @@ import static io.multiraft.grader.check.shard.ShardLimits.CATCH_UP_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.MISSED_VERSIONS;
 import static io.multiraft.grader.check.shard.ShardLimits.MOVED_BUCKET_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.SECOND;
 
 import com.google.common.collect.Iterables;
 import io.multiraft.grader.check.Violation;
@@ -42,9 +42,10 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
     private static final int MAX_NAMED_BUCKETS = 2;
     private static final int ROUNDS_PER_POLL = 50;
 
-    /** A fixed case expects a poll to bring the next version. So it waits for that version, if the group can adopt it. */
-    void awaitDueVersion() {
-        if (test.isFixed) {
+    /** Lets time pass. A fixed case expects a poll to bring the next version, and so also waits for that version. */
+    void waitFor(ShardStep.Wait step) {
+        test.waitFor(step.millis());
+        if (test.isFixed && step.equals(ShardStep.Wait.FOR_CONFIG_POLL)) {
             test.await(
                     REPLY_TIMEOUT,
                     () -> !mayAdoptNext()
@@ -116,6 +117,11 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
             case "Delete" -> judge.transfers().hasArrivedEarly(request) ? "4D.4" : "4D.5";
             default -> PROGRESS;
         };
+    }
+
+    void awaitBucketsOnlyFrom(NeighbourGroup neighbour) {
+        test.record(Text.of("shard-spec.only-one-replies", neighbour.gid()));
+        awaitBucketsFrom(neighbour, /* followsOutage= */ true);
     }
 
     /** Only one neighbour replies. The group must receive and serve all buckets that this neighbour has for it. */

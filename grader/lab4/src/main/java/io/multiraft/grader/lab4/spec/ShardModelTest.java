@@ -24,11 +24,12 @@ import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Folding;
-import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.grader.spec.RandomSteps;
+import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.text.Text;
+import io.multiraft.kv.rpc.Operation;
 import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardOptions;
 import java.util.ArrayList;
@@ -45,11 +46,7 @@ import java.util.stream.Stream;
  * {@link ShardStep} calls those that it concerns. After the last step of a random run, all servers run and reply, and all
  * groups must receive their buckets.
  */
-public final class ShardModelTest extends ModelBasedTest<ShardStep> {
-    /** One millisecond. All times are in microseconds. */
-    static final long MILLI = 1_000;
-
-    static final long SECOND = 1_000 * MILLI;
+public final class ShardModelTest extends SimulatedTest<ShardStep> {
 
     private static final NetworkModel IN_ORDER = new NetworkModel(300, 300, 0, 0, 0, 0);
 
@@ -87,7 +84,6 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     /** Whether the steps are a case or the check of a task. These end with their last step. */
     final boolean isFixed;
 
-    final Simulation simulation;
     final List<Config> history = new ArrayList<>();
     final ShardKeys keys;
     final GroupUnderTest group;
@@ -116,7 +112,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     private final Implementations implementations;
     private final int rareSituation;
     private boolean hasReachedGap;
-    private Consumer<Warning> onWarning = warning -> {};
+    Consumer<Warning> onWarning = _ -> {};
 
     private ShardModelTest(
             ShardTestProfile profile,
@@ -124,11 +120,11 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             boolean isFixed,
             Implementations implementations,
             long seed) {
+        super(new Simulation(seed, IN_ORDER, DiskModel.FAST));
         this.profile = profile;
         this.situation = situation;
         this.implementations = implementations;
         this.isFixed = isFixed;
-        this.simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
         SimRandom random = SimRandom.of(seed, 0x53434F4E);
         int buckets = situation.get(ShardDimensions.BUCKETS);
         this.history.add(Config.initial(buckets));
@@ -170,40 +166,33 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
 
     /** The {@link Cases} that belong to the run with this seed. */
     public static Stream<RandomSteps<?>> cases(ShardTestProfile profile, Implementations implementations, long seed) {
-        return ShardCases.ofRun(profile, seed)
-                .map(steps -> of(profile, ShardCases.SITUATION, steps, implementations, seed));
+        return ShardCases.ofRun(profile, seed).map(each -> of(profile, each, implementations, seed));
     }
 
     /** The same for the {@link HandoverCases}, which can report warnings. */
     public static Stream<RandomSteps<?>> handoverCases(
             ShardTestProfile profile, Implementations implementations, long seed, Consumer<Warning> onWarning) {
-        return HandoverCases.ofRun(profile, seed)
-                .map(each -> new RandomSteps<>(each.steps(), () -> {
-                    ShardModelTest test =
-                            new ShardModelTest(profile, each.situation(), /* isFixed= */ true, implementations, seed);
-                    test.onWarning = onWarning;
-                    return test;
-                }));
+        return HandoverCases.ofRun(profile, seed).map(each -> of(profile, each, implementations, seed, onWarning));
     }
 
     /** A handover during which the config server crashes. */
     public static RandomSteps<?> withoutConfigServer(Implementations implementations, long seed) {
-        HandoverCases.Case input = HandoverCases.aHandoverEndsWithoutTheConfigServer(seed);
-        return of(ShardTestProfile.AVAILABILITY, input.situation(), input.steps(), implementations, seed);
+        ShardCase input = HandoverCases.aHandoverEndsWithoutTheConfigServer(seed);
+        return of(ShardTestProfile.AVAILABILITY, input, implementations, seed);
     }
 
     /** A case, or an input of the check of a task. */
-    static RandomSteps<?> of(
-            ShardTestProfile profile,
-            Situation situation,
-            List<ShardStep> steps,
-            Implementations implementations,
-            long seed) {
-        return new RandomSteps<>(
-                steps,
-                situation,
-                List.of(PLAIN_KEYS),
-                plainer -> new ShardModelTest(profile, plainer, /* isFixed= */ true, implementations, seed));
+    static RandomSteps<?> of(ShardTestProfile profile, ShardCase input, Implementations code, long seed) {
+        return of(profile, input, code, seed, _ -> {});
+    }
+
+    private static RandomSteps<?> of(
+            ShardTestProfile profile, ShardCase input, Implementations code, long seed, Consumer<Warning> onWarning) {
+        return new RandomSteps<>(input.steps(), input.situation(), List.of(PLAIN_KEYS), plainer -> {
+            ShardModelTest test = new ShardModelTest(profile, plainer, /* isFixed= */ true, code, seed);
+            test.onWarning = onWarning;
+            return test;
+        });
     }
 
     /** Generates random steps from {@code seed} to test a client of lab 4. */
@@ -223,17 +212,12 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
     }
 
     @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
-    }
-
-    @Override
     public void execute(List<ShardStep> steps) {
         GroupSize.recordIfUnusual(this, situation.get(ShardDimensions.SERVERS));
         boot();
         if (isFixed) {
             neighbours.omitRepetitions();
-            steps.forEach(step -> step.executeIn(this));
+            steps.forEach(this::execute);
             faults.endTraffic();
             run(20 * MILLI);
             handovers.awaitReplies();
@@ -244,7 +228,7 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
             administrator.addVersionsWithoutOwners(earlierVersions);
             handovers.awaitSettled(earlierVersions * ShardHandoverChecks.TIME_PER_VERSION);
         }
-        steps.forEach(step -> step.executeIn(this));
+        steps.forEach(this::execute);
         examine();
     }
 
@@ -271,11 +255,57 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         return twin;
     }
 
-    // ==== For the steps ==============================================================================================
+    // ==== Steps ======================================================================================================
 
-    void run(long micros) {
+    void execute(ShardStep step) {
+        switch (step) {
+            case ShardStep.Script script -> script.executeIn(this);
+            case ShardStep.Sequence(List<ShardStep> parts) -> parts.forEach(this::execute);
+            // configurations
+            case ShardStep.Configure change -> administrator.configure(change);
+            case ShardStep.Leave(long gid) -> administrator.leave(gid);
+            case ShardStep.KeepOnly(long gid) -> administrator.keepOnly(gid);
+            case ShardStep.Rejoin(long gid, int servers) -> administrator.rejoin(gid, servers);
+            case ShardStep.AddVersions(int count) -> administrator.addVersionsWithoutMoves(count);
+            // clients
+            case ShardStep.Command command -> clients.sendCommand(command);
+            case ShardStep.Retry retry -> clients.retry(retry);
+            case ShardStep.Fill fill -> clients.fill(fill);
+            case ShardStep.UseForeignBucket(Operation operation) -> routing.useForeignBucket(operation);
+            case ShardStep.UseOwnBucket(Operation operation) -> routing.useOwnBucket(operation);
+            // neighbours
+            case ShardStep.AdvanceNeighbour advance -> {
+                neighbours.advance(neighbours.pick(advance.neighbour()), advance.maxVersions());
+                clients.append(advance);
+            }
+            case ShardStep.Reply reply -> neighbours.reply(reply);
+            case ShardStep.ReplyToAll replies -> neighbours.replyToAll(replies);
+            case ShardStep.DeliverLateReply(Pick reply) -> neighbours.deliverLateReply(reply);
+            case ShardStep.Pull pull -> neighbours.pullChunks(pull);
+            case ShardStep.Delete delete -> neighbours.delete(delete);
+            case ShardStep.RepeatRequest repeat -> neighbours.repeatRequest(repeat);
+            case ShardStep.AskAgain(int back) -> neighbours.repeatEarlierRequest(back);
+            case ShardStep.CrashInNeighbours(Pick server) -> neighbours.crash(server);
+            // time and faults
+            case ShardStep.Wait wait -> handovers.waitFor(wait);
+            case ShardStep.Outage outage -> outages.execute(outage);
+            case ShardStep.ChangeLeader change -> faults.changeLeader(change);
+            case ShardStep.ElectLaggingServer(boolean mayPull) -> faults.electLaggingServer(mayPull);
+            case ShardStep.ToggleLag lag -> faults.toggleLag(lag);
+            case ShardStep.Restart restart -> faults.restart(restart);
+            // what the group must achieve
+            case ShardStep.AwaitRequests(int servers) -> transfers.awaitRequests(servers);
+            case ShardStep.AwaitBuckets(Pick from) -> handovers.awaitBucketsOnlyFrom(neighbours.pick(from));
+            case ShardStep.AwaitDeletions(Pick neighbour) -> deletions.awaitDeletions(neighbours.pick(neighbour));
+            case ShardStep.LimitRequests limit -> outages.limitRequests(limit);
+        }
+    }
+
+    /** No more time passes once the code under test has reached a gap. */
+    @Override
+    public void run(long micros) {
         if (!hasReachedGap) {
-            simulation.runUntil(simulation.nowMicros() + micros);
+            super.run(micros);
         }
     }
 
@@ -285,25 +315,12 @@ public final class ShardModelTest extends ModelBasedTest<ShardStep> {
         judge.requestsWithoutReply().clear();
     }
 
-    /** Runs until {@code condition} holds; false if it does not within {@code micros}. */
-    boolean await(long micros, BooleanSupplier condition) {
-        return simulation.runUntil(simulation.nowMicros() + micros, condition);
-    }
-
     /** Repeats {@code round} until {@code isDone}; false if that takes longer than {@code timeout}. */
     boolean repeatUntil(BooleanSupplier isDone, long timeout, long pause, Runnable round) {
         for (long end = nowMicros() + timeout; !isDone.getAsBoolean() && nowMicros() < end; run(pause)) {
             round.run();
         }
         return isDone.getAsBoolean();
-    }
-
-    void warn(Warning warning) {
-        onWarning.accept(warning);
-    }
-
-    long nowMicros() {
-        return simulation.nowMicros();
     }
 
     /** Says that the group is about to get {@code input}, which is no message. */

@@ -8,8 +8,7 @@ import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.check.shard.ShardLimits.IDLE_QUERIES;
 import static io.multiraft.grader.check.shard.ShardLimits.IDLE_QUERY_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
@@ -62,7 +61,7 @@ record ShardRoutingChecks(ShardModelTest test, GroupUnderTest group, ShardJudge 
 
     void limitQueries() {
         long earlierQueries = test.neighbours.queryCount();
-        test.waitFor(duration(IDLE_QUERY_TIME).toMillis());
+        test.waitFor(IDLE_QUERY_TIME.duration().toMillis());
         long queries = test.neighbours.queryCount() - earlierQueries;
         require(
                 IDLE_QUERIES.admits("lab4.cost.idle-queries", queries),
@@ -82,7 +81,7 @@ record ShardRoutingChecks(ShardModelTest test, GroupUnderTest group, ShardJudge 
     void useForeignBucket(Operation operation) {
         int earlier = clients.replies().size();
         int bucket = 1;
-        ShardCases.command(operation, bucket).executeIn(test);
+        clients.sendCommand(ShardCases.command(operation, bucket));
         test.handovers.awaitReplies();
         test.run(MILLI);
         ErrorCode reply = clients.replies().get(earlier);
@@ -112,7 +111,7 @@ record ShardRoutingChecks(ShardModelTest test, GroupUnderTest group, ShardJudge 
     /** Returns false if the command has reached a gap. */
     private boolean sendUpToGap(Operation operation) {
         boolean isComplete = ModelBasedTest.runUpToGap(
-                () -> ShardCases.command(operation, positionOfOnlyBucket()).executeIn(test));
+                () -> clients.sendCommand(ShardCases.command(operation, positionOfOnlyBucket())));
         if (!isComplete) {
             test.endAtGap();
         }
@@ -121,7 +120,7 @@ record ShardRoutingChecks(ShardModelTest test, GroupUnderTest group, ShardJudge 
 
     void readUnconfirmed() {
         test.faults.toggleCommits();
-        ShardCases.ELECT_OTHER.executeIn(test);
+        test.execute(ShardCases.ELECT_OTHER);
         int earlier = clients.replies().size();
         require(
                 sendUpToGap(Operation.GET)

@@ -15,8 +15,13 @@ import static io.multiraft.grader.lab4.spec.ShardCases.ELECT_SERVER;
 import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_2;
 import static io.multiraft.grader.lab4.spec.ShardCases.RESTART_ALL;
 import static io.multiraft.grader.lab4.spec.ShardCases.SEND_CHUNKS_ONLY;
+import static io.multiraft.grader.lab4.spec.ShardCases.START;
+import static io.multiraft.grader.lab4.spec.ShardCases.beginMove;
 import static io.multiraft.grader.lab4.spec.ShardCases.command;
+import static io.multiraft.grader.lab4.spec.ShardCases.completeMove;
+import static io.multiraft.grader.lab4.spec.ShardCases.gainWithoutDeletion;
 import static io.multiraft.grader.lab4.spec.ShardCases.move;
+import static io.multiraft.grader.lab4.spec.ShardStep.steps;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.ADOPT;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.ALL_JOIN;
 import static io.multiraft.grader.lab4.spec.SimpleShardStep.ANSWER_NOT_YET;
@@ -94,6 +99,12 @@ public final class ShardStageInputs {
             new ShardStep.Reply(GROUP_2, QueuePosition.OLDEST, Answer.chunksOf(100), /* isLate= */ true);
     private static final ShardStep DELIVER_LATE_REPLY = new ShardStep.DeliverLateReply(Pick.FIRST);
 
+    /** The neighbours leave, and the group receives all of their buckets. */
+    private static final ShardStep GAIN_ALL = steps(new KeepOnly(1), SETTLE);
+
+    /** The neighbours leave, and the group begins to wait for all of their buckets. */
+    private static final ShardStep AWAIT_ALL = steps(new KeepOnly(1), ADOPT);
+
     private final ShardStage stage;
     private final Implementations implementations;
     private final long seed;
@@ -146,28 +157,24 @@ public final class ShardStageInputs {
      * gives buckets 0 and 2 to the group under test, and the others to group 2.
      */
     public static RandomSteps<?> simplestOf(ShardStage stage, Implementations implementations, long seed) {
-        return ShardModelTest.of(stage.profile(), ShardCases.TWO_GROUPS, simplestSteps(stage), implementations, seed);
+        return ShardModelTest.of(
+                stage.profile(), ShardCase.of(ShardCases.TWO_GROUPS, simplestSteps(stage)), implementations, seed);
     }
 
-    private static List<ShardStep> simplestSteps(ShardStage stage) {
+    private static ShardStep simplestSteps(ShardStage stage) {
         return switch (stage) {
-            case POLLING -> List.of(TOGGLE_COMMITS, NEIGHBOUR_JOINS, AWAIT_PROPOSAL, LIMIT_QUERIES);
-            case FIRST_CONFIG -> List.of(NEIGHBOUR_JOINS, ADOPT, new Wait(10), CRASH_CONFIG_SERVER, RESTART_ALL);
+            case POLLING -> steps(TOGGLE_COMMITS, NEIGHBOUR_JOINS, AWAIT_PROPOSAL, LIMIT_QUERIES);
+            case FIRST_CONFIG -> steps(NEIGHBOUR_JOINS, ADOPT, new Wait(10), CRASH_CONFIG_SERVER, RESTART_ALL);
             case OWNERSHIP ->
-                List.of(
-                        NEIGHBOUR_JOINS,
-                        ADOPT,
-                        new UseForeignBucket(Operation.PUT),
-                        new UseForeignBucket(Operation.GET));
+                steps(NEIGHBOUR_JOINS, ADOPT, new UseForeignBucket(Operation.PUT), new UseForeignBucket(Operation.GET));
             // no chunk arrives, so the group must stop before version 5, which takes away a bucket that it waits for
             case VERSIONS ->
-                List.of(ALL_JOIN, ADOPT, move(0, 2), move(2, 2), move(0, 1), move(0, 2), ADOPT, new Wait(1_000));
-            case SENDING -> List.of(ALL_JOIN, ADOPT, put(0), put(1), put(2), move(0, 2), SETTLE);
-            case REQUESTING ->
-                List.of(ALL_JOIN, ADOPT, move(1, 1), ADOPT, new ShardStep.AwaitRequests(/* servers= */ 2));
+                steps(ALL_JOIN, ADOPT, move(0, 2), move(2, 2), move(0, 1), beginMove(0, 2), new Wait(1_000));
+            case SENDING -> steps(ALL_JOIN, ADOPT, put(0), put(1), put(2), completeMove(0, 2));
+            case REQUESTING -> steps(ALL_JOIN, ADOPT, beginMove(1, 1), new ShardStep.AwaitRequests(/* servers= */ 2));
             // no client uses the bucket afterwards, so it does not matter yet whether the group stores the data
-            case INSTALLING -> List.of(ALL_JOIN, ADOPT, new Fill(1, 4, 0), move(1, 1), SETTLE);
-            case DELETING -> Cases.concat(simplestSteps(ShardStage.SENDING), List.of(DELETE_ALL));
+            case INSTALLING -> steps(ALL_JOIN, ADOPT, new Fill(1, 4, 0), completeMove(1, 1));
+            case DELETING -> steps(simplestSteps(ShardStage.SENDING), DELETE_ALL);
             default -> throw new IllegalArgumentException(stage + " has no simplest input");
         };
     }
@@ -183,22 +190,26 @@ public final class ShardStageInputs {
         Situation oneBucket =
                 ShardCases.SITUATION.with(ShardDimensions.GROUPS, 2).with(ShardDimensions.BUCKETS, 1);
         return ShardModelTest.of(
-                ShardTestProfile.ROUTING, oneBucket, List.of(new LateCommands(storesKey)), implementations, seed);
+                ShardTestProfile.ROUTING, ShardCase.of(oneBucket, new LateCommands(storesKey)), implementations, seed);
     }
 
-    private void add(Situation situation, List<ShardStep> steps) {
-        if (!isGraded || situation.get(ShardDimensions.SERVERS) > 1) {
-            inputs.add(ShardModelTest.of(stage.profile(), situation, steps, implementations, seed + inputs.size()));
+    private void add(ShardCase input) {
+        if (!isGraded || input.situation().get(ShardDimensions.SERVERS) > 1) {
+            inputs.add(ShardModelTest.of(stage.profile(), input, implementations, seed + inputs.size()));
         }
     }
 
+    private void add(Situation situation, ShardStep... steps) {
+        add(ShardCase.of(situation, steps));
+    }
+
     private void add(ShardStep... steps) {
-        add(USUAL, List.of(steps));
+        add(USUAL, steps);
     }
 
     /** Adds steps that begin when the group has adopted version 1. */
-    private void addAfterStart(ShardStep... steps) {
-        add(USUAL, Cases.concat(ShardCases.START, List.of(steps)));
+    private void addAfterStart(ShardStep... later) {
+        add(START, steps(later));
     }
 
     /** Adds inputs with the permitted random steps of the model-based test, and then with the steps {@code end}. */
@@ -209,10 +220,8 @@ public final class ShardStageInputs {
                     .with(ShardDimensions.CHUNK_BYTES, new Pick(i).from(List.of(40, 1, 500)))
                     .with(ShardDimensions.LENGTH, ShardDimensions.Length.SHORT)
                     .with(ShardDimensions.SILENCE, false);
-            List<ShardStep> steps = new ShardStepGenerator(stage.profile(), situation, seed + i).drawSteps();
-            add(
-                    situation,
-                    Cases.concat(steps.stream().filter(stage::permits).toList(), List.of(ELECT_SERVER), List.of(end)));
+            List<ShardStep> drawn = new ShardStepGenerator(stage.profile(), situation, seed + i).drawSteps();
+            add(situation, steps(drawn.stream().filter(stage::permits).toList()), ELECT_SERVER, steps(end));
         }
     }
 
@@ -234,17 +243,8 @@ public final class ShardStageInputs {
 
     private void addFirstConfig() {
         for (int buckets : List.of(1, 4, 258)) {
-            add(
-                    USUAL.with(ShardDimensions.BUCKETS, buckets),
-                    List.of(
-                            RESTART_ALL,
-                            TOGGLE_LAG,
-                            GETS_ONE_BUCKET,
-                            ADOPT,
-                            CHECK_STATUS,
-                            TOGGLE_LAG,
-                            RESTART_ALL,
-                            CHECK_STATUS));
+            ShardStep adoption = steps(TOGGLE_LAG, GETS_ONE_BUCKET, ADOPT, CHECK_STATUS, TOGGLE_LAG);
+            add(USUAL.with(ShardDimensions.BUCKETS, buckets), RESTART_ALL, adoption, RESTART_ALL, CHECK_STATUS);
         }
         // the configuration is in the log twice
         add(TOGGLE_COMMITS, GETS_ONE_BUCKET, Wait.FOR_TIMEOUT, Wait.FOR_RETRY, ADOPT, CHECK_STATUS);
@@ -278,7 +278,11 @@ public final class ShardStageInputs {
             for (KeyShape shape : List.of(KeyShape.SHORT, KeyShape.NESTED)) {
                 add(
                         USUAL.with(ShardDimensions.BUCKETS, buckets).with(ShardDimensions.KEYS, shape),
-                        List.of(GROUP_JOINS, ADOPT, WRITE_ALL_KEYS, RESTART_ALL, USE_BUCKETS));
+                        GROUP_JOINS,
+                        ADOPT,
+                        WRITE_ALL_KEYS,
+                        RESTART_ALL,
+                        USE_BUCKETS);
             }
         }
         addRandom(6, Configure.NEXT_JOIN, ADOPT, USE_BUCKETS);
@@ -287,54 +291,37 @@ public final class ShardStageInputs {
     // ==== 4B =========================================================================================================
 
     private void addVersions() {
-        addAfterStart(
-                APPEND,
-                move(0, 2),
-                ADOPT,
-                CHECK_STATUS,
-                APPEND,
-                command(Operation.GET, 0),
-                move(0, 3),
-                move(1, 3),
-                ADOPT,
-                CHECK_STATUS,
-                move(0, 1),
-                ADOPT,
-                CHECK_STATUS,
-                APPEND,
-                command(Operation.GET, 0),
-                RESTART_ALL);
+        ShardStep use = steps(CHECK_STATUS, APPEND, command(Operation.GET, 0));
+        ShardStep twoMoves = steps(move(0, 3), beginMove(1, 3), CHECK_STATUS);
+        addAfterStart(APPEND, beginMove(0, 2), use, twoMoves, beginMove(0, 1), use, RESTART_ALL);
         addAfterStart(ALL_LEAVE, ADOPT, CHECK_STATUS);
         // a new leader proposes a version that the group has adopted
-        addAfterStart(TOGGLE_LAG, move(0, 2), move(3, 2), ADOPT, new ShardStep.ElectLaggingServer(true), CHECK_STATUS);
+        addAfterStart(TOGGLE_LAG, move(0, 2), beginMove(3, 2), new ShardStep.ElectLaggingServer(true), CHECK_STATUS);
         addAfterStart(TOGGLE_COMMITS, move(0, 2), Wait.FOR_TIMEOUT, Wait.FOR_RETRY, ADOPT, CHECK_STATUS);
-        addAfterStart(move(1, 1), move(1, 2), ADOPT, Wait.FOR_RETRY, CHECK_STATUS);
-        add(
-                USUAL.with(ShardDimensions.GID_BASE, (1L << 32) - 1),
-                List.of(ALL_JOIN, move(0, 2), move(1, 1), ADOPT, CHECK_STATUS));
-        addAfterStart(new ShardStep.AddVersions(130), move(0, 2), ADOPT, CHECK_STATUS);
+        addAfterStart(move(1, 1), beginMove(1, 2), Wait.FOR_RETRY, CHECK_STATUS);
+        add(USUAL.with(ShardDimensions.GID_BASE, (1L << 32) - 1), ALL_JOIN, move(0, 2), beginMove(1, 1), CHECK_STATUS);
+        addAfterStart(new ShardStep.AddVersions(130), beginMove(0, 2), CHECK_STATUS);
         addRandom(6, ADOPT, CHECK_STATUS);
     }
 
     private void addSending() {
         addAfterStart(APPEND, TOGGLE_COMMITS, move(0, 2), NEIGHBOUR_ADOPTS, PULL, SETTLE, RESTART_ALL, new AskAgain(0));
-        addAfterStart(command(Operation.DELETE, 0), move(0, 2), move(3, 2), SETTLE);
-        addAfterStart(APPEND, move(0, 2), move(1, 1), ADOPT, AWAIT_SENT_COPIES);
-        addAfterStart(APPEND, move(0, 2), move(0, 1), ADOPT, AWAIT_SENT_COPIES);
+        addAfterStart(command(Operation.DELETE, 0), move(0, 2), completeMove(3, 2));
+        addAfterStart(APPEND, move(0, 2), beginMove(1, 1), AWAIT_SENT_COPIES);
+        addAfterStart(APPEND, move(0, 2), beginMove(0, 1), AWAIT_SENT_COPIES);
         addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL);
-        add(
-                USUAL,
-                Cases.concat(
-                        ShardCases.START,
-                        List.of(APPEND, move(0, 2), ADOPT, PULL),
-                        Collections.nCopies(12, new AskAgain(0))));
+        addAfterStart(APPEND, beginMove(0, 2), PULL, steps(Collections.nCopies(12, new AskAgain(0))));
         for (int chunkBytes : List.of(1, 60, 500)) {
             for (KeyShape shape : List.of(KeyShape.SHORT, KeyShape.NESTED)) {
                 add(
                         USUAL.with(ShardDimensions.BUCKETS, 2)
                                 .with(ShardDimensions.CHUNK_BYTES, chunkBytes)
                                 .with(ShardDimensions.KEYS, shape),
-                        List.of(GROUP_JOINS, ADOPT, WRITE_ALL_KEYS, new KeepOnly(2), SETTLE));
+                        GROUP_JOINS,
+                        ADOPT,
+                        WRITE_ALL_KEYS,
+                        new KeepOnly(2),
+                        SETTLE);
             }
         }
         addRandom(6);
@@ -343,103 +330,79 @@ public final class ShardStageInputs {
 
     private void addRequesting() {
         ShardStep requests = ShardStep.AwaitRequests.TO_ALL_SERVERS;
-        addAfterStart(move(1, 1), ADOPT, requests, ELECT_OTHER, LOSE_REQUESTS, requests);
-        addAfterStart(move(1, 3), move(4, 3), new KeepOnly(1), ADOPT, requests);
-        addAfterStart(move(1, 1), ADOPT, ANSWER_NOT_YET);
-        addAfterStart(APPEND, move(0, 2), ADOPT, AWAIT_PUSHES);
-        addAfterStart(APPEND, move(0, 2), ADOPT, ANSWER_PUSHES_NOT_YET);
+        addAfterStart(beginMove(1, 1), requests, ELECT_OTHER, LOSE_REQUESTS, requests);
+        addAfterStart(move(1, 3), move(4, 3), AWAIT_ALL, requests);
+        addAfterStart(beginMove(1, 1), ANSWER_NOT_YET);
+        addAfterStart(APPEND, beginMove(0, 2), AWAIT_PUSHES);
+        addAfterStart(APPEND, beginMove(0, 2), ANSWER_PUSHES_NOT_YET);
         addAfterStart(TOGGLE_COMMITS, move(1, 1), NEIGHBOUR_ADOPTS, PUSH_EARLY);
-        addAfterStart(move(1, 1), ADOPT, AWAIT_PROPOSED_CHUNKS);
-        addAfterStart(move(1, 1), ADOPT, new Outage(Unavailable.CHUNKS, ShardStepGenerator.OUTAGE_SECONDS), requests);
+        addAfterStart(beginMove(1, 1), AWAIT_PROPOSED_CHUNKS);
+        addAfterStart(beginMove(1, 1), new Outage(Unavailable.CHUNKS, ShardStepGenerator.OUTAGE_SECONDS), requests);
         add(
                 HandoverCases.ONE_SERVER.with(ShardDimensions.GROUPS, 2),
-                Cases.concat(
-                        ShardCases.START,
-                        List.of(new KeepOnly(1), ADOPT),
-                        HandoverCases.LONG_SILENCE,
-                        List.of(requests)));
+                START,
+                AWAIT_ALL,
+                HandoverCases.LONG_SILENCE,
+                requests);
     }
 
     /** The order of the chunks. {@link #addStoring} looks at their data. */
     private void addInstalling() {
         ShardStep fill = new Fill(1, 3, 0);
         ShardStep outdated = new ShardStep.ElectLaggingServer(true);
-        addAfterStart(fill, move(1, 1), ADOPT, ONE_CHUNK, CHECK_STATUS, RESTART_ALL, SETTLE, RESTART_ALL, CHECK_STATUS);
+        addAfterStart(fill, beginMove(1, 1), ONE_CHUNK, CHECK_STATUS, RESTART_ALL, SETTLE, RESTART_ALL, CHECK_STATUS);
         // each record and each session is a chunk
-        addAfterStart(new Fill(1, (int) MANY_CHUNKS.value() / 2, 0), move(1, 1), ADOPT, AWAIT_MANY_CHUNKS);
-        addAfterStart(new KeepOnly(1), SETTLE, new KeepOnly(2), new KeepOnly(1), SETTLE);
+        addAfterStart(new Fill(1, (int) MANY_CHUNKS.value() / 2, 0), beginMove(1, 1), AWAIT_MANY_CHUNKS);
+        addAfterStart(GAIN_ALL, new KeepOnly(2), GAIN_ALL);
         // a new leader proposes a chunk that is installed, or that belongs to an earlier handover
-        addAfterStart(fill, move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, outdated, SETTLE);
-        addAfterStart(move(1, 1), ADOPT, TOGGLE_LAG, SETTLE, move(1, 3), SETTLE, move(1, 1), ADOPT, outdated, SETTLE);
-        addAfterStart(move(0, 2), SETTLE, new Fill(0, 3, 0), move(0, 1), ADOPT, ONE_CHUNK, new AskAgain(0), SETTLE);
+        addAfterStart(fill, beginMove(1, 1), TOGGLE_LAG, SETTLE, outdated, SETTLE);
+        addAfterStart(beginMove(1, 1), TOGGLE_LAG, SETTLE, completeMove(1, 3), beginMove(1, 1), outdated, SETTLE);
+        addAfterStart(completeMove(0, 2), new Fill(0, 3, 0), beginMove(0, 1), ONE_CHUNK, new AskAgain(0), SETTLE);
         // a leader that has been deposed and does not know it gets GONE, because the bucket has replaced the copy
         ShardStep pauses =
                 new ShardStep.LimitRequests(Answer.chunksOf(100), WAITING_TIME.amount(), WAITING_REQUESTS.value());
-        addAfterStart(move(1, 1), ADOPT, ShardCases.DEPOSE, SETTLE, move(1, 2), SETTLE, pauses);
+        addAfterStart(beginMove(1, 1), ShardCases.DEPOSE, SETTLE, completeMove(1, 2), pauses);
     }
 
     private void addStoring() {
         ShardStep retry = new ShardStep.Retry(new Pick(1), false, Optional.empty(), 3);
-        addAfterStart(neighbourAppends(1), move(1, 1), SETTLE, retry, USE_BUCKETS);
-        addAfterStart(
-                APPEND,
-                move(0, 2),
-                SETTLE,
-                neighbourAppends(3),
-                move(0, 1),
-                ADOPT,
-                ONE_CHUNK,
-                new AskAgain(0),
-                SETTLE,
-                new AskAgain(0),
-                USE_BUCKETS);
-        ShardStep[] roundTrip = {
-            new KeepOnly(1),
-            SETTLE,
-            USE_BUCKETS,
-            new KeepOnly(2),
-            SETTLE,
-            NEIGHBOURS_WRITE,
-            new KeepOnly(1),
-            SETTLE,
-            USE_BUCKETS
-        };
+        addAfterStart(neighbourAppends(1), completeMove(1, 1), retry, USE_BUCKETS);
+        ShardStep again = new AskAgain(0);
+        ShardStep comeBack = steps(APPEND, completeMove(0, 2), neighbourAppends(3), beginMove(0, 1));
+        addAfterStart(comeBack, ONE_CHUNK, again, SETTLE, again, USE_BUCKETS);
+        ShardStep roundTrip =
+                steps(GAIN_ALL, USE_BUCKETS, new KeepOnly(2), SETTLE, NEIGHBOURS_WRITE, GAIN_ALL, USE_BUCKETS);
         addAfterStart(roundTrip);
-        addAfterStart(new Fill(1, 2, 300), move(1, 1), SETTLE, USE_BUCKETS);
-        addAfterStart(new KeepOnly(1), SETTLE, new OutdatedChunk());
+        addAfterStart(new Fill(1, 2, 300), completeMove(1, 1), USE_BUCKETS);
+        addAfterStart(GAIN_ALL, new OutdatedChunk());
         addRandom(6, roundTrip);
-        addAfterStart(
-                new Fill(1, 2, 0),
-                new Fill(4, 2, 0),
-                new KeepOnly(1),
-                ADOPT,
-                new OvertakenReply("Pull"),
-                SETTLE,
-                USE_BUCKETS);
+        addAfterStart(new Fill(1, 2, 0), new Fill(4, 2, 0), AWAIT_ALL, new OvertakenReply("Pull"), SETTLE, USE_BUCKETS);
         // if the group pushes, the OK for the first handover of a bucket arrives during its third one
-        List<ShardStep> loss = List.of(APPEND, move(0, 2), ADOPT, NEIGHBOUR_ADOPTS, Wait.FOR_CONFIG_POLL);
-        List<ShardStep> gain = List.of(LATE_REPLY, SETTLE, move(0, 1), SETTLE);
-        add(
-                USUAL,
-                Cases.concat(ShardCases.START, loss, gain, loss, List.of(LOSE_REQUESTS, DELIVER_LATE_REPLY, SETTLE)));
+        ShardStep loss = steps(APPEND, beginMove(0, 2), NEIGHBOUR_ADOPTS, Wait.FOR_CONFIG_POLL);
+        ShardStep gain = steps(LATE_REPLY, SETTLE, completeMove(0, 1));
+        addAfterStart(loss, gain, loss, LOSE_REQUESTS, DELIVER_LATE_REPLY, SETTLE);
     }
 
     /** The only bucket has three owners in a row, and none in between. Then it goes to the group. */
     private void addUnassigned() {
         for (List<Integer> owners : Cases.sequences(List.of(1, 2, 3), 3)) {
-            List<ShardStep> steps = new ArrayList<>();
-            for (int gid : owners) {
-                Collections.addAll(steps, new KeepOnly(gid), SETTLE, USE_BUCKETS, neighbourAppends(1), ALL_LEAVE);
-            }
-            Collections.addAll(steps, ADOPT, RESTART_ALL, new KeepOnly(1), SETTLE, USE_BUCKETS);
+            List<ShardStep> ownerships = owners.stream()
+                    .map(gid -> steps(new KeepOnly(gid), SETTLE, USE_BUCKETS, neighbourAppends(1), ALL_LEAVE))
+                    .toList();
             if (owners.get(0) < 3 && owners.get(2) > 1) {
-                add(USUAL.with(ShardDimensions.BUCKETS, 1), steps);
+                add(
+                        USUAL.with(ShardDimensions.BUCKETS, 1),
+                        steps(ownerships),
+                        ADOPT,
+                        RESTART_ALL,
+                        GAIN_ALL,
+                        USE_BUCKETS);
             }
         }
         addAfterStart(ALL_LEAVE, ADOPT, new ShardStep.Rejoin(2, 1), ADOPT, Configure.NEXT_JOIN, SETTLE);
-        addAfterStart(APPEND, move(0, 2), move(0, 3), ALL_LEAVE, new KeepOnly(1), SETTLE, USE_BUCKETS);
+        addAfterStart(APPEND, move(0, 2), move(0, 3), ALL_LEAVE, GAIN_ALL, USE_BUCKETS);
         addAfterStart(APPEND, ALL_LEAVE, ADOPT, TOGGLE_COMMITS, new KeepOnly(2), NEIGHBOUR_ADOPTS, PULL, SETTLE);
-        addRandom(6, new KeepOnly(1), SETTLE, USE_BUCKETS);
+        addRandom(6, GAIN_ALL, USE_BUCKETS);
     }
 
     private void addNoOp() {
@@ -455,27 +418,21 @@ public final class ShardStageInputs {
     private void addServing() {
         addAfterStart(
                 new Fill(1, 3, 0),
-                move(1, 1),
-                ADOPT,
+                beginMove(1, 1),
                 ONE_CHUNK,
                 command(Operation.GET, 1),
                 command(Operation.APPEND, 1),
                 USE_BUCKETS);
         // the small buckets arrive while a large one is still incomplete
-        addAfterStart(new Fill(4, 15, 0), new KeepOnly(1), ADOPT, ONE_CHUNK, USE_BUCKETS, ONE_CHUNK, USE_BUCKETS);
+        addAfterStart(new Fill(4, 15, 0), AWAIT_ALL, ONE_CHUNK, USE_BUCKETS, ONE_CHUNK, USE_BUCKETS);
     }
 
     private void addIndependentHandovers() {
-        addAfterStart(new KeepOnly(1), ADOPT, new ShardStep.AwaitBuckets(GROUP_2), USE_BUCKETS);
+        addAfterStart(AWAIT_ALL, new ShardStep.AwaitBuckets(GROUP_2), USE_BUCKETS);
         addAfterStart(
-                new KeepOnly(1),
-                ADOPT,
-                CRASH_CONFIG_SERVER,
-                ELECT_OTHER,
-                new ShardStep.AwaitBuckets(new Pick(1)),
-                USE_BUCKETS);
+                AWAIT_ALL, CRASH_CONFIG_SERVER, ELECT_OTHER, new ShardStep.AwaitBuckets(new Pick(1)), USE_BUCKETS);
         // the chunks of a large bucket must not wait for the requests to the silent group
-        addAfterStart(new Fill(1, 30, 0), new KeepOnly(1), ADOPT, new ShardStep.AwaitBuckets(GROUP_2));
+        addAfterStart(new Fill(1, 30, 0), AWAIT_ALL, new ShardStep.AwaitBuckets(GROUP_2));
         addRandom(6, USE_BUCKETS);
     }
 
@@ -483,118 +440,70 @@ public final class ShardStageInputs {
         ShardStep deleted = AWAIT_DELETED_COPIES;
         ShardStep atFollower = new ShardStep.Delete(GROUP_2, new Pick(1), false);
         inputs.add(simplestOf(stage, implementations, seed));
-        addAfterStart(USE_BUCKETS, move(0, 2), SETTLE, atFollower, deleted, REPEAT_DELETE, USE_BUCKETS);
-        addAfterStart(APPEND, TOGGLE_LAG, move(0, 2), SETTLE, atFollower);
-        addAfterStart(APPEND, move(0, 2), SETTLE, DELETE_WITHOUT_LEADER);
-        addAfterStart(APPEND, move(0, 2), SETTLE, TOGGLE_COMMITS, DELETE, Wait.FOR_TIMEOUT, DELETE, ELECT_OTHER);
-        List<ShardStep> start = Cases.concat(ShardCases.START, List.of(APPEND, move(0, 2), SETTLE, move(0, 1), ADOPT));
-        List<ShardStep> end = List.of(DELETE, SETTLE, USE_BUCKETS);
+        addAfterStart(USE_BUCKETS, completeMove(0, 2), atFollower, deleted, REPEAT_DELETE, USE_BUCKETS);
+        addAfterStart(APPEND, TOGGLE_LAG, completeMove(0, 2), atFollower);
+        addAfterStart(APPEND, completeMove(0, 2), DELETE_WITHOUT_LEADER);
+        addAfterStart(APPEND, completeMove(0, 2), TOGGLE_COMMITS, DELETE, Wait.FOR_TIMEOUT, DELETE, ELECT_OTHER);
+        ShardStep comeBack = steps(APPEND, completeMove(0, 2), beginMove(0, 1));
         for (int chunks = 0; chunks <= 2; chunks++) { // the Delete arrives before, between or after the two chunks
-            add(USUAL, Cases.concat(start, Collections.nCopies(chunks, ONE_CHUNK), end));
+            addAfterStart(comeBack, steps(Collections.nCopies(chunks, ONE_CHUNK)), DELETE, SETTLE, USE_BUCKETS);
         }
         // the bucket returns from group 3, which sends no chunk that could replace the copy for group 2
         ShardStep ofGroup2 = new ShardStep.AwaitDeletions(GROUP_2);
-        addAfterStart(APPEND, move(0, 2), SETTLE, move(0, 3), move(0, 1), ADOPT, ofGroup2, SETTLE, USE_BUCKETS);
-        addAfterStart(
-                USE_BUCKETS,
-                move(0, 2),
-                move(3, 3),
-                SETTLE,
-                TOGGLE_COMMITS,
-                DELETE,
-                new ShardStep.Delete(new Pick(1), Pick.FIRST, false));
+        addAfterStart(APPEND, completeMove(0, 2), move(0, 3), beginMove(0, 1), ofGroup2, SETTLE, USE_BUCKETS);
+        ShardStep fromGroup3 = new ShardStep.Delete(new Pick(1), Pick.FIRST, false);
+        addAfterStart(USE_BUCKETS, move(0, 2), completeMove(3, 3), TOGGLE_COMMITS, DELETE, fromGroup3);
         // a new leader that still sees the first copy gets its Delete again
-        addAfterStart(
-                APPEND,
-                move(0, 2),
-                SETTLE,
-                TOGGLE_LAG,
-                DELETE,
-                move(0, 1),
-                SETTLE,
-                move(0, 2),
-                ADOPT,
-                new ShardStep.ElectLaggingServer(false),
-                SETTLE);
+        ShardStep missed = steps(TOGGLE_LAG, DELETE, completeMove(0, 1), beginMove(0, 2));
+        addAfterStart(APPEND, completeMove(0, 2), missed, new ShardStep.ElectLaggingServer(false), SETTLE);
     }
 
     private void addAskingToDelete() {
         ShardStep ofGroup2 = new ShardStep.AwaitDeletions(GROUP_2);
         ShardStep ofGroup3 = new ShardStep.AwaitDeletions(new Pick(1));
         ShardStep idle = new ShardStep.LimitRequests(Answer.chunksOf(1), 3, IDLE_REQUESTS.value());
-        addAfterStart(new Fill(1, 3, 0), move(1, 1), SETTLE, ofGroup2, idle, RESTART_ALL, idle);
-        addAfterStart(new Fill(1, 3, 0), move(1, 1), ADOPT, ONE_CHUNK, Wait.FOR_TIMEOUT);
+        addAfterStart(new Fill(1, 3, 0), completeMove(1, 1), ofGroup2, idle, RESTART_ALL, idle);
+        addAfterStart(new Fill(1, 3, 0), beginMove(1, 1), ONE_CHUNK, Wait.FOR_TIMEOUT);
+        addAfterStart(TOGGLE_LAG, beginMove(1, 1), SEND_CHUNKS_ONLY, TOGGLE_LAG, ELECT_OTHER, LOSE_REQUESTS, ofGroup2);
+        addAfterStart(TOGGLE_LAG, completeMove(0, 2), ofGroup2, TOGGLE_LAG);
         addAfterStart(
-                TOGGLE_LAG, move(1, 1), ADOPT, SEND_CHUNKS_ONLY, TOGGLE_LAG, ELECT_OTHER, LOSE_REQUESTS, ofGroup2);
-        addAfterStart(TOGGLE_LAG, move(0, 2), SETTLE, ofGroup2, TOGGLE_LAG);
-        addAfterStart(
-                move(1, 1),
-                ADOPT,
+                beginMove(1, 1),
                 new ShardStep.LimitRequests(
                         new Answer(100, true), DELETE_REQUEST_TIME.amount(), DELETE_REQUESTS.value()),
                 ofGroup2);
-        addAfterStart(
-                move(1, 1),
-                ADOPT,
-                SEND_CHUNKS_ONLY,
-                new ShardStep.CrashInNeighbours(Pick.FIRST),
-                ELECT_OTHER,
-                LOSE_REQUESTS,
-                ofGroup2);
+        ShardStep receive = steps(beginMove(1, 1), SEND_CHUNKS_ONLY);
+        addAfterStart(receive, new ShardStep.CrashInNeighbours(Pick.FIRST), ELECT_OTHER, LOSE_REQUESTS, ofGroup2);
         // two pending deletions of one bucket
-        addAfterStart(
-                move(1, 1),
-                ADOPT,
-                SEND_CHUNKS_ONLY,
-                move(1, 3),
-                ADOPT,
-                new Pull(new Pick(1), Pick.FIRST, 1),
-                move(1, 1),
-                ADOPT,
-                SEND_CHUNKS_ONLY,
-                ofGroup3,
-                Wait.FOR_RETRY,
-                LOSE_REQUESTS,
-                ofGroup2);
-        HandoverCases.theConfigurationChangesDuringADeletion().forEach(each -> add(each.situation(), each.steps()));
-        addRandom(6, new KeepOnly(1), SETTLE, ofGroup2, ofGroup3);
-        add(
-                HandoverCases.ONE_SERVER,
-                Cases.concat(
-                        ShardCases.START,
-                        List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY),
-                        HandoverCases.LONG_SILENCE,
-                        List.of(ofGroup2)));
+        ShardStep passOn = steps(beginMove(1, 3), new Pull(new Pick(1), Pick.FIRST, 1));
+        addAfterStart(receive, passOn, receive, ofGroup3, Wait.FOR_RETRY, LOSE_REQUESTS, ofGroup2);
+        HandoverCases.theConfigurationChangesDuringADeletion().forEach(this::add);
+        addRandom(6, GAIN_ALL, ofGroup2, ofGroup3);
+        add(HandoverCases.ONE_SERVER, START, receive, HandoverCases.LONG_SILENCE, ofGroup2);
+
         add(
                 HandoverCases.ONE_SERVER.with(ShardDimensions.BUCKETS, HandoverCases.MANY_BUCKETS),
-                List.of(
-                        NEIGHBOUR_JOINS,
-                        ADOPT,
-                        new ShardStep.Rejoin(1, 1),
-                        new KeepOnly(1),
-                        ADOPT,
-                        HandoverCases.SEND_MANY_BUCKETS,
-                        RESTART_ALL,
-                        SETTLE,
-                        ofGroup2));
+                NEIGHBOUR_JOINS,
+                ADOPT,
+                new ShardStep.Rejoin(1, 1),
+                AWAIT_ALL,
+                HandoverCases.SEND_MANY_BUCKETS,
+                RESTART_ALL,
+                SETTLE,
+                ofGroup2);
         // many deletions wait for group 3, which falls silent, when the buckets of group 2 are due
         ShardStep onlyGroup3Replies = new ShardStep.ReplyToAll(Optional.of(GROUP_2), 6, new Answer(100, true));
         add(
                 USUAL.with(ShardDimensions.BUCKETS, 18),
-                List.of(
-                        ALL_JOIN,
-                        new KeepOnly(1),
-                        ADOPT,
-                        onlyGroup3Replies,
-                        Wait.FOR_CONFIG_POLL,
-                        LOSE_REQUESTS,
-                        new ShardStep.AwaitBuckets(GROUP_2)));
-        addAfterStart(new KeepOnly(1), ADOPT, SEND_CHUNKS_ONLY, new OvertakenReply("Delete"), SETTLE, ofGroup2);
+                ALL_JOIN,
+                AWAIT_ALL,
+                onlyGroup3Replies,
+                Wait.FOR_CONFIG_POLL,
+                LOSE_REQUESTS,
+                new ShardStep.AwaitBuckets(GROUP_2));
+        addAfterStart(AWAIT_ALL, SEND_CHUNKS_ONLY, new OvertakenReply("Delete"), SETTLE, ofGroup2);
         // the OK for the first handover of a bucket arrives during its third one
-        List<ShardStep> gain = List.of(move(1, 1), ADOPT, SEND_CHUNKS_ONLY, Wait.FOR_CONFIG_POLL);
-        List<ShardStep> loss = List.of(LATE_REPLY, Wait.FOR_RETRY, ONE_CHUNK, move(1, 2), SETTLE);
-        add(
-                USUAL,
-                Cases.concat(ShardCases.START, gain, loss, gain, List.of(LOSE_REQUESTS, DELIVER_LATE_REPLY, ofGroup2)));
+        ShardStep gain = gainWithoutDeletion(1);
+        ShardStep loss = steps(LATE_REPLY, Wait.FOR_RETRY, ONE_CHUNK, completeMove(1, 2));
+        addAfterStart(gain, loss, gain, LOSE_REQUESTS, DELIVER_LATE_REPLY, ofGroup2);
     }
 }

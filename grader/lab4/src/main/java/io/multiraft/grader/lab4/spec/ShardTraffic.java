@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.spec.Pick;
@@ -14,7 +14,7 @@ import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.StatusRequest;
 
 /** What the leader receives again and again, until {@link SimpleShardStep#SETTLE} or the end of the test. */
-enum ShardTraffic implements ShardStep {
+enum ShardTraffic implements ShardStep.Script {
     READS("Get"),
     /** Commits are so slow that the log nearly always has an entry that is not applied. */
     WRITES("Put"),

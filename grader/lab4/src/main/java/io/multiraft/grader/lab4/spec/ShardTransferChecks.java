@@ -10,8 +10,8 @@ import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.WAITING_REQUESTS;
 import static io.multiraft.grader.check.shard.ShardLimits.WAITING_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.withSurplus;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.MILLI;
-import static io.multiraft.grader.lab4.spec.ShardModelTest.SECOND;
+import static io.multiraft.grader.spec.SimulatedTest.MILLI;
+import static io.multiraft.grader.spec.SimulatedTest.SECOND;
 
 import io.multiraft.grader.check.Efficiency;
 import io.multiraft.grader.lab4.spec.ShardStep.Answer;
@@ -97,9 +97,11 @@ record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
 
     // ==== The group receives =========================================================================================
 
-    void awaitRequests(NeighbourGroup neighbour, int servers) {
-        if (!incoming(neighbour).isEmpty() && !neighbours.pushes().isChunkProposed(neighbour)) {
-            awaitServers(neighbour, servers, "Pull", () -> incoming(neighbour));
+    void awaitRequests(int servers) {
+        for (NeighbourGroup neighbour : neighbours.groups()) {
+            if (!incoming(neighbour).isEmpty() && !neighbours.pushes().isChunkProposed(neighbour)) {
+                awaitServers(neighbour, servers, "Pull", () -> incoming(neighbour));
+            }
         }
     }
 

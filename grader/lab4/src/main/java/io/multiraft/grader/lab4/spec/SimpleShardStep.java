@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The {@link ShardStep}s that have no components. Most of them say what the group must achieve. */
-enum SimpleShardStep implements ShardStep {
+enum SimpleShardStep implements ShardStep.Script {
     // ==== Configurations =============================================================================================
 
     /** All groups join in the first version. */

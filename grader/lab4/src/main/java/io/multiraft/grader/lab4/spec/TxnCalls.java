@@ -4,7 +4,6 @@ package io.multiraft.grader.lab4.spec;
 import static io.multiraft.grader.check.Violation.require;
 import static io.multiraft.grader.check.shard.ShardLimits.DEADLINE_TOLERANCE;
 import static io.multiraft.grader.check.shard.ShardLimits.LOCK_REQUESTS_PER_SECOND;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -172,7 +171,7 @@ final class TxnCalls {
             boolean isLate = simulation.nowMicros() - call.startMicros
                     >= TxnSender.OPTIONS
                                     .deadline()
-                                    .minus(duration(DEADLINE_TOLERANCE))
+                                    .minus(DEADLINE_TOLERANCE.duration())
                                     .toNanos()
                             / 1_000;
             require(

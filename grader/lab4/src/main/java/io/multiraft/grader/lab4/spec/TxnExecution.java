@@ -15,7 +15,7 @@ import io.multiraft.grader.lab4.spec.TxnStep.Mishap;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Simulation;
-import io.multiraft.grader.spec.ModelBasedTest;
+import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvCommands;
 import io.multiraft.kv.rpc.KvCommand;
@@ -40,11 +40,10 @@ import java.util.stream.Stream;
  * every client must get its result, no lock may remain, and the history with a read of all keys must be strictly
  * serializable.
  */
-abstract class TxnExecution<S> extends ModelBasedTest<S> {
+abstract class TxnExecution<S> extends SimulatedTest<S> {
     /** Enough for a transaction that meets no lock, and for a retry of one that does. */
     static final long STEP_MICROS = 40_000;
 
-    static final long SECOND = 1_000_000;
     static final long RECOVERY_MICROS = TxnCoordinator.RECOVERY_DELAY.toSeconds() * SECOND;
     private static final int MAX_WAITING = 4;
 
@@ -53,21 +52,15 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
     /** The story mentions a recovery only once, however often it is repeated. */
     private record Recovery(int bucket, List<TxnRecord> records) {}
 
-    final Simulation simulation;
     final ScriptedBuckets buckets;
     final TxnCalls calls;
     final TxnProfile profile;
 
     TxnExecution(Simulation simulation, Implementations code, TxnProfile profile, int bucketCount) {
-        this.simulation = simulation;
+        super(simulation);
         this.buckets = new ScriptedBuckets(simulation, code, bucketCount);
         this.calls = new TxnCalls(buckets, code.transactions());
         this.profile = profile;
-    }
-
-    @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
     }
 
     @Override
@@ -167,7 +160,7 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
     }
 
     final void pass(long micros) {
-        simulation.runUntil(simulation.nowMicros() + micros);
+        run(micros);
         updateStory();
     }
 
@@ -245,10 +238,10 @@ abstract class TxnExecution<S> extends ModelBasedTest<S> {
 
     /** Ends early if {@code condition} holds. It is checked less and less often, because most waits are short. */
     private void passRecoveryDelay(BooleanSupplier condition) {
-        long end = simulation.nowMicros() + RECOVERY_MICROS;
+        long end = nowMicros() + RECOVERY_MICROS;
         long pause = STEP_MICROS;
-        while (simulation.nowMicros() < end && !condition.getAsBoolean()) {
-            pass(Math.min(pause, end - simulation.nowMicros()));
+        while (nowMicros() < end && !condition.getAsBoolean()) {
+            pass(Math.min(pause, end - nowMicros()));
             pause *= PAUSE_GROWTH;
         }
     }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.shard.ShardLimits.DEADLINE_TOLERANCE;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Demand;
@@ -103,7 +102,7 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
             default -> {
                 long seconds = TxnSender.OPTIONS
                         .deadline()
-                        .plus(duration(DEADLINE_TOLERANCE))
+                        .plus(DEADLINE_TOLERANCE.duration())
                         .toSeconds();
                 record(Text.of("txn.deadline-passes", seconds));
                 pass(seconds * SECOND);

@@ -70,7 +70,7 @@ final class TxnSearchRun extends TxnExecution<Disturbance> {
         buckets.setInterceptor(Optional.of(pending::add));
         buckets.setGiveUpTime(Duration.ZERO);
         calls.begin(search.first(), Mishap.NONE, /* limitBytes= */ 0, this::record);
-        endTurn();
+        run(TURN_MICROS);
         for (int turn = 0; turn < TxnSearch.MAX_TURNS && !isOver(); turn++) {
             List<Disturbance> possible = disturbancesIn(turn);
             laterDisturbances.addAll(possible);
@@ -81,7 +81,7 @@ final class TxnSearchRun extends TxnExecution<Disturbance> {
             } else {
                 proceed();
             }
-            endTurn();
+            run(TURN_MICROS);
         }
         buckets.setInterceptor(Optional.empty());
         List.copyOf(held).forEach(this::release);
@@ -91,10 +91,6 @@ final class TxnSearchRun extends TxnExecution<Disturbance> {
 
     @Override
     void audit(List<ByteString> keys) {} // the second transaction takes its place
-
-    private void endTurn() {
-        simulation.runUntil(simulation.nowMicros() + TURN_MICROS);
-    }
 
     private boolean isOver() {
         return hasSecondBegun

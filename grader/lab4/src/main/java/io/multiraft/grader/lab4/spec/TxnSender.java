@@ -2,7 +2,6 @@
 package io.multiraft.grader.lab4.spec;
 
 import static io.multiraft.grader.check.shard.ShardLimits.DEADLINE_TOLERANCE;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
@@ -86,7 +85,7 @@ final class TxnSender implements Buckets {
         attemptCount = 0;
         lateAttemptCount = 0;
         lateFromMicros = buckets.simulation.nowMicros()
-                + OPTIONS.deadline().plus(duration(DEADLINE_TOLERANCE)).toNanos() / 1_000;
+                + OPTIONS.deadline().plus(DEADLINE_TOLERANCE.duration()).toNanos() / 1_000;
     }
 
     /** Begins to count requests. */

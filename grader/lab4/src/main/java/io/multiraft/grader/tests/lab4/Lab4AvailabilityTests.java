@@ -4,7 +4,6 @@ package io.multiraft.grader.tests.lab4;
 import static io.multiraft.grader.check.shard.ShardLimits.MOVED_BUCKET_CHUNKS;
 import static io.multiraft.grader.check.shard.ShardLimits.MOVED_BUCKET_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.UNMOVED_BUCKET_TIME;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
@@ -50,7 +49,7 @@ final class Lab4AvailabilityTests {
             StoreClient client = clients.computeIfAbsent(bucket, none -> cluster.retryingClient());
             appends.put(bucket, submitAppend(cluster, client, cluster.keyOf(bucket)));
         });
-        cluster.await(duration(timeout), () -> appends.values().stream().allMatch(PendingResult::isDone));
+        cluster.await(timeout.duration(), () -> appends.values().stream().allMatch(PendingResult::isDone));
         List<Integer> unanswered = appends.keySet().stream()
                 .filter(bucket -> !appends.get(bucket).isDone())
                 .toList();
@@ -66,7 +65,7 @@ final class Lab4AvailabilityTests {
                                         .map(cluster::ownerOf)
                                         .distinct()
                                         .toList()),
-                                duration(timeout).toMillis(),
+                                timeout.duration().toMillis(),
                                 cluster.state())
                         .breaking(ruleOfService(cluster, unanswered.get(0))));
     }

@@ -12,7 +12,6 @@ import static io.multiraft.grader.check.shard.ShardLimits.PENDING_DELETIONS;
 import static io.multiraft.grader.check.shard.ShardLimits.STORED_VALUES;
 import static io.multiraft.grader.check.shard.ShardLimits.STORED_VALUE_BYTES;
 import static io.multiraft.grader.check.shard.ShardLimits.TOTAL_BYTES;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.SMALL_CHUNKS_AND_LOGS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
@@ -96,7 +95,7 @@ final class Lab4GarbageTests {
         cluster.leave(1);
         cluster.awaitSettled();
         long limit = 3 * EMPTY_GROUP_BYTES.value();
-        cluster.await(duration(DELETION_TIME), () -> cluster.dataBytes(1) <= limit);
+        cluster.await(DELETION_TIME.duration(), () -> cluster.dataBytes(1) <= limit);
         cluster.require(
                 EMPTY_GROUP_BYTES.admits("lab4.cost.empty-group", cluster.dataBytes(1), limit),
                 SIZE_BUDGET,
@@ -214,7 +213,7 @@ final class Lab4GarbageTests {
         cluster.awaitSettled(Text.of("shard-tests.down-after-handover"));
         cluster.appendToAllBuckets(client);
         long before = countDeletes(cluster);
-        cluster.run(duration(DELETE_REQUEST_TIME));
+        cluster.run(DELETE_REQUEST_TIME.duration());
         long sent = countDeletes(cluster) - before;
         cluster.require(
                 DELETE_REQUESTS.admits("lab4.cost.deletes", sent),
@@ -234,7 +233,7 @@ final class Lab4GarbageTests {
     private static void checkDeletionWithSlowReplies(ShardCluster cluster) {
         Text why = Lab4MigrationTests.moveWithSlowReplies(cluster, "Delete");
         cluster.expectHandedOverDataDeleted(why);
-        cluster.run(duration(CONFIRMATION_TIME));
+        cluster.run(CONFIRMATION_TIME.duration());
         long before = countDeletes(cluster);
         cluster.runMillis(2_000);
         cluster.require(

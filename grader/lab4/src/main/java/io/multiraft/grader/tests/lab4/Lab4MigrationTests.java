@@ -20,7 +20,6 @@ import static io.multiraft.grader.check.shard.ShardLimits.SLOW_REPLY;
 import static io.multiraft.grader.check.shard.ShardLimits.SURPLUS;
 import static io.multiraft.grader.check.shard.ShardLimits.WAITING_REQUESTS;
 import static io.multiraft.grader.check.shard.ShardLimits.WAITING_TIME;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.check.shard.ShardLimits.withSurplus;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.MS;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
@@ -93,7 +92,7 @@ final class Lab4MigrationTests {
         }
         long chunksBefore = cluster.chunksReceived();
         cluster.move(1, 2);
-        boolean inTime = cluster.isSettledWithin(duration(MANY_CHUNKS_TIME));
+        boolean inTime = cluster.isSettledWithin(MANY_CHUNKS_TIME.duration());
         cluster.awaitSettled();
         long chunks = cluster.chunksReceived() - chunksBefore;
         cluster.expectAllWrites(client, Text.of("shard-tests.moves-with-data"));
@@ -106,7 +105,7 @@ final class Lab4MigrationTests {
                 AVAILABILITY,
                 Text.of(
                         "shard-tests.chunks-too-slow",
-                        duration(MANY_CHUNKS_TIME).toMillis(),
+                        MANY_CHUNKS_TIME.duration().toMillis(),
                         chunks));
         for (String key : keys.subList(0, 5)) {
             cluster.append(client, key);
@@ -356,7 +355,7 @@ final class Lab4MigrationTests {
         }
         cluster.gids().forEach(cluster::reconnectToConfigServers);
         cluster.require(
-                cluster.isSettledWithin(duration(CATCH_UP_TIME)),
+                cluster.isSettledWithin(CATCH_UP_TIME.duration()),
                 LIVENESS,
                 Text.of("shard-tests.not-caught-up", CATCH_UP_TIME.amount(), MISSED_VERSIONS.value()));
         appendAndExpectAllWrites(cluster, client, Text.of("shard-tests.configs-in-order"));
@@ -373,7 +372,7 @@ final class Lab4MigrationTests {
         long pollsBefore = countPolls(cluster);
         long transfersBefore = countTransferRequests(cluster);
         long indexBefore = cluster.group(1).commitIndex();
-        cluster.run(duration(IDLE_TIME));
+        cluster.run(IDLE_TIME.duration());
         long entries = cluster.group(1).commitIndex() - indexBefore;
         cluster.require(
                 IDLE_ENTRIES.admits("lab4.cost.idle-entries", entries),
@@ -395,7 +394,7 @@ final class Lab4MigrationTests {
         cluster.disconnectFromConfigServers(1); // so that group 1 does not know that it has lost the buckets
         moveFirstBuckets(cluster, (int) AWAITED_BUCKETS.value(), 2);
         long before = countTransferRequests(cluster);
-        cluster.run(duration(WAITING_TIME));
+        cluster.run(WAITING_TIME.duration());
         long transferRequests = countTransferRequests(cluster) - before;
         cluster.require(
                 WAITING_REQUESTS.admits("lab4.cost.waiting-requests", transferRequests),

@@ -3,7 +3,6 @@ package io.multiraft.grader.tests.lab4;
 
 import static io.multiraft.grader.check.shard.ShardLimits.RESULT_AFTER_OUTAGE;
 import static io.multiraft.grader.check.shard.ShardLimits.SETTLE_TIME;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.submitAppend;
 
 import io.multiraft.grader.check.Property;
@@ -46,7 +45,7 @@ final class Lab4OutageTests {
         long other = 3 - owner;
         cluster.reconnectToConfigServers(owner);
         cluster.require(
-                cluster.awaitVersion(owner, 1, duration(SETTLE_TIME)),
+                cluster.awaitVersion(owner, 1, SETTLE_TIME.duration()),
                 Property.LIVENESS,
                 Text.of("shard-tests.join-not-adopted", owner, SETTLE_TIME.amount(), true));
         expectResults(cluster, waiting, owner);
@@ -80,7 +79,7 @@ final class Lab4OutageTests {
                 .filter(each -> cluster.ownerOf(each.bucket()) == gid)
                 .toList();
         cluster.await(
-                duration(RESULT_AFTER_OUTAGE),
+                RESULT_AFTER_OUTAGE.duration(),
                 () -> ofGroup.stream().allMatch(each -> each.result().isDone()));
         for (Waiting command : ofGroup) {
             cluster.require(

@@ -11,7 +11,6 @@ import static io.multiraft.grader.check.shard.ShardLimits.RESULT_AFTER_OUTAGE;
 import static io.multiraft.grader.check.shard.ShardLimits.RETRIES;
 import static io.multiraft.grader.check.shard.ShardLimits.RETRY_QUERIES;
 import static io.multiraft.grader.check.shard.ShardLimits.RETRY_TIME;
-import static io.multiraft.grader.check.shard.ShardLimits.duration;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.appendAndExpectAllWrites;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.clientThatWroteAllBuckets;
 import static io.multiraft.grader.tests.lab4.Lab4Steps.expectExecuted;
@@ -203,7 +202,7 @@ final class Lab4RoutingTests {
         int bucket = trial.random().nextInt(10);
         Duration begin = cluster.now();
         PendingResult<KvResult> unassigned = client.submit(command(Operation.PUT, cluster.keyOf(bucket), "without;"));
-        cluster.await(deadline.plus(duration(TestedClient.OF_LAB_4.deadlineTolerance())), unassigned::isDone);
+        cluster.await(deadline.plus(TestedClient.OF_LAB_4.deadlineTolerance().duration()), unassigned::isDone);
         Duration time = cluster.now().minus(begin);
         Text result = unassigned.text();
         cluster.require(
@@ -216,7 +215,7 @@ final class Lab4RoutingTests {
         PendingResult<KvResult> waiting = client.submit(command(Operation.PUT, cluster.keyOf(bucket), "waiting;"));
         cluster.runMillis(500);
         cluster.join(1);
-        cluster.await(duration(RESULT_AFTER_OUTAGE), waiting::isDone);
+        cluster.await(RESULT_AFTER_OUTAGE.duration(), waiting::isDone);
         if (!StoreClient.isExecuted(waiting)) {
             Text problem = Text.of("shard-tests.still-waits-after-join", waiting.text());
             cluster.awaitSettled(); // a group that does not serve its buckets is no fault of the client
@@ -245,7 +244,7 @@ final class Lab4RoutingTests {
         long requestsBefore = cluster.countRequests(requestsOf(client, COMMAND_METHOD));
         long queriesBefore = cluster.countRequests(requestsOf(client, CONFIG_METHOD));
         client.submit(command(Operation.PUT, cluster.keyOf(bucket), "retry" + bucket + ";"));
-        cluster.run(duration(RETRY_TIME));
+        cluster.run(RETRY_TIME.duration());
         long sent = cluster.countRequests(requestsOf(client, COMMAND_METHOD)) - requestsBefore;
         long queries = cluster.countRequests(requestsOf(client, CONFIG_METHOD)) - queriesBefore;
         cluster.require(
