@@ -84,7 +84,10 @@ public record Finding(Property property, Text facts) {
         return Stream.concat(values, commands).toList();
     }
 
-    /** An address is the same in every role. Finding the types is slow, so the value comes first. */
+    /**
+     * Whether {@code sentence} has {@code value} as an argument of this type. An address counts whatever its role is.
+     * Finding the types is slow, so the value is looked up first.
+     */
     private static boolean names(Text sentence, Argument.Type type, Object value) {
         if (value instanceof String name) {
             return sentence.contains(name) || (type != Argument.Type.KEY && sentence.mentions(name));

@@ -121,7 +121,10 @@ public final class RunAnalysis implements RunRecorder, RunAnalyzer.Recorder {
                 .map(wrong -> new Mistake(wrong.event().number(), wrong.facts().withStrings(UntrustedText::printable)));
     }
 
-    /** Oracles see the effects of an event only after the disk has synced. */
+    /**
+     * Whether {@code event} is the last one of the run, or of the server that {@code finding} names first. Oracles see
+     * the effects of an event only after the disk has synced, so other events may follow it.
+     */
     private boolean isLast(HandledEvent event, Finding finding) {
         return event.number() == simulation.eventCount()
                 || (event.number() == lastEventOfNode.get(event.node())

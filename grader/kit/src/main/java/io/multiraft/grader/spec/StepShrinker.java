@@ -128,7 +128,10 @@ final class StepShrinker<S> {
         return input;
     }
 
-    /** Fewer steps can make a longer story, if the checks after the last step must then find the bug. */
+    /**
+     * Tries {@code candidate}, but accepts no longer counterexample. Fewer steps can make a longer one, if the checks
+     * after the last step must then find the bug.
+     */
     private boolean tryShorter(TestInput<S> candidate) {
         return tryInput(candidate, storyLength);
     }
@@ -200,7 +203,7 @@ final class StepShrinker<S> {
         }
     }
 
-    /** Two steps may cancel each other out, such as a request and its reply. */
+    /** Tries to remove two steps at once. They may cancel each other out, such as a request and its reply. */
     private void removePair() {
         int size = input().steps().size();
         for (int second = 1; second < size && size <= MAX_STEPS_FOR_PAIRS; second++) {

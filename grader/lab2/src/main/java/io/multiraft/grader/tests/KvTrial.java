@@ -18,7 +18,6 @@ import io.multiraft.grader.lab2.spec.ServiceTestProfile;
 import io.multiraft.grader.lab2.spec.StoreInputs;
 import io.multiraft.grader.lab2.spec.TestedClient;
 import io.multiraft.grader.sim.NetworkModel;
-import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvLimits;
 import io.multiraft.kv.KvStoreFactory;
@@ -115,8 +114,8 @@ public final class KvTrial extends Trial {
 
     /** Tests a client at {@code stage} with fixed {@code steps}. Afterwards, all servers reply until it has its results. */
     public void runClientSteps(ClientStage stage, int servers, KvClientOptions options, List<ClientStep> steps) {
-        execute(ClientStageInputs.ofSteps(
-                stage, servers, options, steps, implementations().kvClient(), seed()));
+        execute(ClientStageInputs.of(stage, seed(), implementations().kvClient(), servers)
+                .single(steps, options));
     }
 
     /** Tests the store alone with a random sequence of commands. */
@@ -162,11 +161,10 @@ public final class KvTrial extends Trial {
      * Warns if another reply can make the client get stuck, or if it does not wait for a slow one.
      */
     public void checkClientInEachPartition() {
-        KvClientFactory clients = implementations().kvClient();
-        executeAll(RepeatedReplyTest.ofPartitions(TestedClient.OF_LAB_2, clients, seed()));
-        warnIfAnyFails(Warning.CLIENT_HELD_BY_SERVERS, RepeatedReplyTest.ofOneGroup(clients, seed()));
-        warnIfAnyFails(
-                Warning.CLIENT_RETRIES_EARLY,
-                List.of(RepeatedReplyTest.ofSlowServers(TestedClient.OF_LAB_2, clients, seed())));
+        var inputs = RepeatedReplyTest.Inputs.of(
+                TestedClient.OF_LAB_2, implementations().kvClient(), seed());
+        executeAll(inputs.partitions());
+        warnIfAnyFails(Warning.CLIENT_HELD_BY_SERVERS, inputs.failingServers());
+        warnIfAnyFails(Warning.CLIENT_RETRIES_EARLY, inputs.slowServers());
     }
 }

@@ -124,17 +124,18 @@ final class ConfigHistory {
         return Lists.reverse(transfers.get(bucket)).stream();
     }
 
-    /** The transfer to which a group owes a bucket that it owns in {@code version}; empty if it needs none. */
-    Optional<Transfer> transferTo(long gid, int bucket, long version) {
+    /** The transfer to which the group of {@code view} owes a bucket that it owns; empty if it needs none. */
+    Optional<Transfer> transferTo(ServerView view, int bucket) {
         return transfersOf(bucket)
-                .filter(transfer -> transfer.gainVersion() <= version && owner(version, bucket) == gid)
+                .filter(transfer ->
+                        transfer.gainVersion() <= view.version() && owner(view.version(), bucket) == view.gid())
                 .findFirst();
     }
 
-    /** The handover with which a group has last lost a bucket, up to and including {@code version}. */
-    Optional<Handover> lastLoss(long gid, int bucket, long version) {
-        for (long each = Math.min(version, history.size() - 1); each > 1; each--) {
-            if (owner(each - 1, bucket) == gid && owner(each, bucket) != gid) {
+    /** The handover with which the group of {@code view} has last lost a bucket, up to and including its version. */
+    Optional<Handover> lastLoss(ServerView view, int bucket) {
+        for (long each = Math.min(view.version(), history.size() - 1); each > 1; each--) {
+            if (owner(each - 1, bucket) == view.gid() && owner(each, bucket) != view.gid()) {
                 return Optional.of(new Handover(bucket, each));
             }
         }

@@ -28,9 +28,8 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
 
     /** Both views must have data. */
     void check() {
-        Optional<Handover> loss = run.configs.lastLoss(after.gid(), bucket, after.version());
-        Optional<Handover> incoming =
-                run.configs.transferTo(after.gid(), bucket, after.version()).map(Transfer::handover);
+        Optional<Handover> loss = run.configs.lastLoss(after, bucket);
+        Optional<Handover> incoming = run.configs.transferTo(after, bucket).map(Transfer::handover);
         if (before.status(bucket) == SERVING && after.status(bucket) != SERVING) {
             loss.ifPresent(handover -> run.dataBeforeLoss.putIfAbsent(handover, oldData()));
         }
@@ -56,7 +55,7 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
         for (Item item : Sets.difference(newData().items().get(bucket), oldItems)) {
             if (item.value().equals(run.receivedChunks.records(handover).get(item.key()))) {
                 Text facts = Text.of("diagnosis.resets-key", after.server(), item.keyText(), bucket);
-                suspicions.add(bucket, Harm.WRONG_DATA, STORES, facts, finding -> names(finding, item));
+                suspect(Harm.WRONG_DATA, STORES, facts, finding -> names(finding, item));
             }
         }
     }
@@ -69,16 +68,14 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
         boolean hasRepetition = incoming.filter(run::hasRepeatedChunk).isPresent();
         if (before.status(bucket) == PULLING && hasArrived) {
             // the first chunk may replace an old copy of a key that a later chunk brings back
-            suspicions.add(
-                    bucket,
+            suspect(
                     Harm.WRONG_DATA,
                     REMOVES,
                     Text.of("diagnosis.removes-received-key", server, item.keyText(), bucket)
                             .breaking(run.orDeletion(hasRepetition ? "4B.10" : "4B.11", after, bucket)),
                     finding -> run.missingAfterArrival.containsEntry(incoming.get(), item));
         } else if (after.status(bucket) == SERVING && before.status(bucket) != PULLING) {
-            suspicions.add(
-                    bucket,
+            suspect(
                     Harm.WRONG_DATA,
                     REMOVES,
                     Text.of("diagnosis.removes-served-key", server, item.keyText(), bucket)
@@ -87,8 +84,7 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
         } else if (loss.filter(run::isCopyNeeded).isPresent()) {
             // a copy in another encoding still appears in the chunks
             Handover handover = loss.get();
-            suspicions.add(
-                    bucket,
+            suspect(
                     Harm.ANY,
                     REMOVES,
                     Text.of(
@@ -111,8 +107,7 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
                     && !newData().contains(value)) {
                 Item item = new Item(key, value);
                 run.missingAfterArrival.put(handover, item);
-                suspicions.add(
-                        bucket,
+                suspect(
                         Harm.WRONG_DATA,
                         STORES,
                         Text.of("diagnosis.serves-without-key", after.server(), bucket, item.keyText()),
@@ -122,8 +117,7 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
         for (Item item : newData().items().get(bucket)) {
             if (!received.containsKey(item.key()) && oldData().items().containsEntry(bucket, item)) {
                 // a design may keep an old copy beside the bucket
-                suspicions.add(
-                        bucket,
+                suspect(
                         Harm.WRONG_DATA,
                         STORES,
                         Text.of("diagnosis.serves-with-old-key", after.server(), bucket, item.keyText()),
@@ -132,8 +126,7 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
         }
         long sessions = run.receivedChunks.sessionCount(handover);
         if (newData().sessions().count(bucket) < sessions) {
-            suspicions.add(
-                    bucket,
+            suspect(
                     Harm.WRONG_SESSIONS,
                     STORES,
                     Text.of(
@@ -141,23 +134,22 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
                             after.server(),
                             bucket,
                             newData().sessions().count(bucket),
-                            sessions));
+                            sessions),
+                    _ -> true);
         }
     }
 
     private void checkDeletion() {
         newData().items().get(bucket).stream()
                 .findFirst()
-                .ifPresent(item -> suspicions.add(
-                        bucket,
+                .ifPresent(item -> suspect(
                         Harm.GARBAGE,
                         REMOVES,
                         Text.of("diagnosis.leaves-key", after.server(), bucket, item.keyText()),
                         finding -> holdsAtEnd(data -> data.items().containsEntry(bucket, item))));
         int sessions = newData().sessions().count(bucket);
         if (sessions > 0) {
-            suspicions.add(
-                    bucket,
+            suspect(
                     Harm.GARBAGE,
                     Action.calling("State.delete", "State.deleteRange", "State.dropSessions"),
                     Text.of("diagnosis.leaves-sessions", after.server(), bucket, sessions),
@@ -170,6 +162,10 @@ record DataChecks(RunFacts run, Suspicions suspicions, ServerView before, Server
                 .flatMap(ServerView::data)
                 .filter(condition)
                 .isPresent();
+    }
+
+    private void suspect(Harm harm, Action action, Text facts, Predicate<Finding> isConfirmed) {
+        suspicions.add(bucket, harm, action, facts, isConfirmed);
     }
 
     private static boolean names(Finding finding, Item item) {

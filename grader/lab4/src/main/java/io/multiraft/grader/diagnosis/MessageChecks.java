@@ -270,14 +270,11 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
     }
 
     private boolean isLastLoss() {
-        return run.configs.lastLoss(sender.gid(), bucket(), sender.version()).equals(Optional.of(handover));
+        return run.configs.lastLoss(sender, bucket()).equals(Optional.of(handover));
     }
 
     private boolean isAwaited() {
-        return run.configs
-                .transferTo(sender.gid(), bucket(), sender.version())
-                .map(Transfer::handover)
-                .equals(Optional.of(handover));
+        return run.configs.transferTo(sender, bucket()).map(Transfer::handover).equals(Optional.of(handover));
     }
 
     private void suspectReply(Harm harm, Text objection) {
@@ -307,7 +304,7 @@ record MessageChecks(RunFacts run, Suspicions suspicions, ServerView sender, Rpc
     /** Whether the bucket had no owner before the sender's group last gained it. */
     private boolean wasUnassigned() {
         return run.configs
-                .transferTo(sender.gid(), bucket(), sender.version())
+                .transferTo(sender, bucket())
                 .filter(transfer -> transfer.version() < transfer.gainVersion())
                 .isPresent();
     }

@@ -183,9 +183,7 @@ record Stalls(Simulation simulation, RunFacts run, Finding finding, List<Integer
     private boolean lacksChunks(Transfer transfer) {
         return group(transfer.toGid())
                 .map(owner -> owner.status(transfer.bucket()) == PULLING
-                        && run.configs
-                                .transferTo(owner.gid(), transfer.bucket(), owner.version())
-                                .equals(Optional.of(transfer)))
+                        && run.configs.transferTo(owner, transfer.bucket()).equals(Optional.of(transfer)))
                 .orElseGet(() ->
                         finding.facts().has("shard-spec.neighbour-waits") && run.isCopyNeeded(transfer.handover()));
     }

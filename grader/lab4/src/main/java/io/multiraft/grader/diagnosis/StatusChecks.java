@@ -29,8 +29,7 @@ record StatusChecks(RunFacts run, Suspicions suspicions, ServerView before) {
 
     private void checkOwned(ServerView view, int bucket) {
         BucketStatus status = view.status(bucket);
-        Transfer transfer =
-                run.configs.transferTo(view.gid(), bucket, view.version()).orElse(null);
+        Transfer transfer = run.configs.transferTo(view, bucket).orElse(null);
         if (transfer == null) {
             if (status != SERVING) {
                 boolean isFirst = view.version() == 1 && status != PULLING;
@@ -46,7 +45,7 @@ record StatusChecks(RunFacts run, Suspicions suspicions, ServerView before) {
                         || run.receivedChunks.isComplete(transfer.handover()))) {
             run.installed.add(transfer.handover());
         } else if (run.configs
-                .lastLoss(view.gid(), bucket, view.version())
+                .lastLoss(view, bucket)
                 .filter(loss -> loss.version() > transfer.gainVersion())
                 .isPresent()) {
             suspect(view, bucket, SERVING, Text.of("diagnosis.no-other-owner").breaking("4B.16"));
@@ -77,13 +76,12 @@ record StatusChecks(RunFacts run, Suspicions suspicions, ServerView before) {
     }
 
     private boolean hasLost(ServerView view, int bucket) {
-        return run.configs.lastLoss(view.gid(), bucket, view.version()).isPresent();
+        return run.configs.lastLoss(view, bucket).isPresent();
     }
 
     private void checkForeign(ServerView view, int bucket) {
         BucketStatus status = view.status(bucket);
-        Optional<Handover> copy =
-                run.configs.lastLoss(view.gid(), bucket, view.version()).filter(run::isCopyNeeded);
+        Optional<Handover> copy = run.configs.lastLoss(view, bucket).filter(run::isCopyNeeded);
         if (status == SERVING || status == PULLING) {
             suspicions.add(
                     bucket,

@@ -67,7 +67,7 @@ final class WriteChecks {
         Set<StoredRecord> old = recordsOf(command.getKey(), Optional.of(before));
         // a design may keep an old copy beside the bucket, which a command must not change
         boolean mayBeCopy = run.configs
-                .lastLoss(before.gid(), bucket, before.version())
+                .lastLoss(before, bucket)
                 .map(run.dataBeforeLoss::get)
                 .filter(lost -> lost.hasKey(bucket, command.getKey())
                         && old.stream().allMatch(record -> lost.contains(record.value())))

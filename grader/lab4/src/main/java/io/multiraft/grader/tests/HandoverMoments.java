@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests;
 
+import static io.multiraft.grader.check.shard.HandoverMessages.CONFIG_METHOD;
+
 import com.google.protobuf.ByteString;
 import io.multiraft.config.rpc.ConfigReply;
-import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.GroupRequests;
 import io.multiraft.grader.check.shard.HandoverMessages;
 import io.multiraft.grader.lab4.campaign.SimulatedShardSystem;
@@ -33,8 +34,6 @@ import java.util.Set;
  * entry, or a server applies one. A server that has just handled a message has not synced its writes yet.
  */
 final class HandoverMoments implements Observer {
-    private static final String CONFIG_METHOD =
-            ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
     private final SimulatedShardSystem system;
     private final boolean includesDeletion;

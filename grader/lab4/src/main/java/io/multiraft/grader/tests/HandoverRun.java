@@ -116,7 +116,10 @@ final class HandoverRun extends SimulatedTest<Void> {
         awaitServing(PREVIOUS_GID);
     }
 
-    /** The previous owner hears of the version last, so that every run has the moments in which it is asked too early. */
+    /**
+     * Makes the previous owner leave. It hears of the version last, so that every run has the moments in which it is
+     * asked too early.
+     */
     private void beginHandover() {
         record(Text.of("handover.begins", PREVIOUS_GID, BUCKET, NEW_GID));
         delayConfigs(NEW_GID, Duration.ofMillis(20));
@@ -207,7 +210,10 @@ final class HandoverRun extends SimulatedTest<Void> {
                 Text.of("shard-tests.deletes-never-end", CONFIRMATION_TIME.amount(), why));
     }
 
-    /** A leader in a minority cannot record the confirmation, so its requests do not count. */
+    /**
+     * Whether no Delete request was sent recently. A leader in a minority cannot record the confirmation, so its
+     * requests do not count.
+     */
     private boolean haveDeleteRequestsEnded() {
         long sinceMicros = cluster.now().minus(QUIET_TIME).toNanos() / 1_000;
         return cluster.requestsMatching(request -> request.methodName().equals("Delete")

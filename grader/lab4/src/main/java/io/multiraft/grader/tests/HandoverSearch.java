@@ -31,7 +31,10 @@ record HandoverSearch(Implementations code, long seed, HandoverFault fault, bool
                 .toList();
     }
 
-    /** The deletion meets a lasting fault of these moments as it meets one of the first moment or of the last chunk. */
+    /**
+     * Whether a search that includes the deletion leaves a lasting fault at {@code moment} to the tests of step 4B. For
+     * the deletion, such a fault is the same as one at the first moment or at the last chunk.
+     */
     private boolean isLeftToStep4B(int moment, HandoverRun undisturbed) {
         return includesDeletion && moment > 0 && moment < undisturbed.momentOfLastChunk();
     }

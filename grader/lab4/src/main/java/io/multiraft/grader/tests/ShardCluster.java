@@ -80,7 +80,8 @@ public final class ShardCluster extends SystemUnderTest {
             SimulatedShardSystem.Topology topology,
             ShardOptions options) {
         super(simulation);
-        system = new SimulatedShardSystem(simulation, implementations, topology, options);
+        system = new SimulatedShardSystem(
+                simulation, implementations, topology, options, SimulatedShardSystem.CONFIG_SERVERS);
         configServers = ServerGroup.oneOfSeveral(simulation, system.configServers());
         system.groups().forEach((gid, group) -> groups.put(gid, ServerGroup.oneOfSeveral(simulation, group)));
         simulation.addObserver(new Observer() {
@@ -261,7 +262,12 @@ public final class ShardCluster extends SystemUnderTest {
 
     /** A key that belongs to {@code bucket}: the first of {@link #keysOf}. */
     public String keyOf(int bucket) {
-        return keysOf(bucket).findFirst().orElseThrow();
+        return keyOf(bucket, 0);
+    }
+
+    /** The key at this {@code position} of {@link #keysOf}, counted from 0. */
+    public String keyOf(int bucket, int position) {
+        return keysOf(bucket).skip(position).findFirst().orElseThrow();
     }
 
     // ---- data -------------------------------------------------------------------------------------------------------
@@ -293,7 +299,7 @@ public final class ShardCluster extends SystemUnderTest {
      * reply.
      */
     public void fill(StoreClient client, int bucket, int bytes) {
-        String key = keysOf(bucket).skip(1).findFirst().orElseThrow();
+        String key = keyOf(bucket, 1);
         String value = uniqueValue(key) + SimRandom.of(valueCount).nextLetters(bytes);
         client.put(key, value);
         unreadValues.put(key, value);

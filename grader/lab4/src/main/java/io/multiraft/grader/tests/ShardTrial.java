@@ -6,6 +6,7 @@ import io.multiraft.grader.course.Warning;
 import io.multiraft.grader.diagnosis.ShardAnalyzer;
 import io.multiraft.grader.lab2.spec.ClientStage;
 import io.multiraft.grader.lab2.spec.ClientStep;
+import io.multiraft.grader.lab2.spec.RepeatedReplyTest;
 import io.multiraft.grader.lab4.campaign.ShardProfile;
 import io.multiraft.grader.lab4.campaign.ShardRun;
 import io.multiraft.grader.lab4.campaign.ShardSchedules;
@@ -19,7 +20,6 @@ import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.RandomSteps;
-import io.multiraft.shard.ShardClientFactory;
 import io.multiraft.shard.ShardOptions;
 import java.util.List;
 import java.util.Map;
@@ -113,23 +113,23 @@ public final class ShardTrial extends Trial {
 
     /** The same for the client. */
     public void checkRules(ClientStage stage) {
-        executeAll(ShardClientInputs.of(stage, implementations().shardClient(), seed()));
+        executeAll(clientInputs().of(stage));
     }
 
     /** Tests the client with scripted groups and these {@code steps}, which need only the tasks up to {@code stage}. */
     public void checkClient(ClientStage stage, ClientStep... steps) {
-        execute(ShardClientInputs.of(stage, List.of(steps), implementations().shardClient(), seed()));
+        execute(clientInputs().of(stage, List.of(steps)));
     }
 
     /** Checks that the client causes no more requests or queries when it has given up its only command. */
     public void checkThatClientBecomesIdle() {
-        execute(ShardClientInputs.withoutCommand(implementations().shardClient(), seed()));
+        execute(clientInputs().withoutCommand());
     }
 
     /** Like {@link #runRandomEvents}, but tests the client with scripted groups and config servers. */
     public void runRandomClientSteps() {
         execute(ShardModelTest.randomForClient(implementations().shardClient(), seed()));
-        ShardClientInputs.ofRun(implementations().shardClient(), seed()).forEach(this::execute);
+        clientInputs().ofRun().forEach(this::execute);
         for (int sequence = 1; sequence < CLIENT_SEQUENCES; sequence++) {
             execute(ShardModelTest.randomForClient(implementations().shardClient(), random.nextLong(Long.MAX_VALUE)));
         }
@@ -154,11 +154,16 @@ public final class ShardTrial extends Trial {
      * wait for a slow reply.
      */
     public void checkClientInEachPartition() {
-        ShardClientFactory clients = implementations().shardClient();
-        executeAll(ShardClientInputs.partitions(clients, seed()));
-        warnIfAnyFails(Warning.ROUTING_HELD_BY_SERVERS, ShardClientInputs.ofMinority(clients, seed()));
-        warnIfAnyFails(Warning.ROUTING_HELD_BY_GROUP, ShardClientInputs.ofFormerOwner(clients, seed()));
-        warnIfAnyFails(Warning.ROUTING_RETRIES_EARLY, ShardClientInputs.ofSlowGroup(clients, seed()));
+        RepeatedReplyTest.Inputs oneGroup = clientInputs().withOneGroup();
+        executeAll(oneGroup.partitions());
+        warnIfAnyFails(Warning.ROUTING_HELD_BY_SERVERS, oneGroup.failingServers());
+        warnIfAnyFails(
+                Warning.ROUTING_HELD_BY_GROUP, clientInputs().withFormerOwner().failingServers());
+        warnIfAnyFails(Warning.ROUTING_RETRIES_EARLY, oneGroup.slowServers());
+    }
+
+    private ShardClientInputs clientInputs() {
+        return new ShardClientInputs(implementations().shardClient(), seed());
     }
 
     /**

@@ -114,7 +114,10 @@ public final class TxnTrial extends Trial {
                 schedule -> new TxnRun(schedule, implementations(), spansBuckets, profile() == TxnProfile.FAILURES));
     }
 
-    /** A random run may not reach the methods of its step, and a cluster tolerates unwritten ones. */
+    /**
+     * Runs one transaction to find out whether the methods of this step are still unwritten. A random run may not reach
+     * them, and a cluster tolerates unwritten ones.
+     */
     private void requireStepWritten() {
         Transaction write = Transaction.EMPTY.put("d0", "1").put(profile() == TxnProfile.ONE_BUCKET ? "k0" : "d1", "1");
         try {

@@ -221,7 +221,10 @@ public abstract class StoreRun extends ReplicatedRun {
         awaitClients();
     }
 
-    /** A client that chooses servers at random may give up now and then. */
+    /**
+     * Repeats {@code get} until it has a result, because a client that chooses servers at random may give up now and
+     * then.
+     */
     private void repeatUntilExecuted(RandomClient client, KvCommand get) {
         client.execute(get, () -> {});
         awaitWhileProgressing(Text.of("kv.client-misses-majority", client.address), () -> {

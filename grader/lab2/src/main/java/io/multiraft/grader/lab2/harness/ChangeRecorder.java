@@ -33,6 +33,7 @@ public final class ChangeRecorder {
     private final List<WriteBatch.Operation> writes = new ArrayList<>();
 
     private final Map<EntryChanges.SessionKey, Optional<ByteString>> sessions = new LinkedHashMap<>();
+    private Consumer<WriteBatch.Operation> onWrite = _ -> {};
     private RecordingState recording;
     private boolean wasExecuted;
 
@@ -44,6 +45,11 @@ public final class ChangeRecorder {
     /** Creates the recorder of a server that is booting. */
     public ChangeRecorder(Consumer<NodeEffect> report) {
         this.report = report;
+    }
+
+    /** Also shows each write of the application to {@code listener}, as it happens. Call this before the server starts. */
+    public void onWrite(Consumer<WriteBatch.Operation> listener) {
+        onWrite = listener;
     }
 
     /** The application to pass to the service instead of {@code application}. */
@@ -89,7 +95,7 @@ public final class ChangeRecorder {
     public static <C> ByteString probe(Application<C> application, C query, StateReader state) {
         List<WriteBatch.Operation> discarded = new ArrayList<>();
         ByteString reply = application
-                .execute(query, new RecordingState(new ReadOnlyState(state), discarded))
+                .execute(query, new RecordingState(new ReadOnlyState(state), discarded::add))
                 .reply();
         if (!discarded.isEmpty()) {
             application.stateReplaced(state);
@@ -99,7 +105,7 @@ public final class ChangeRecorder {
 
     private RecordingState recordingOf(State state) {
         if (recording == null || !recording.wraps(state)) {
-            recording = new RecordingState(state, writes);
+            recording = new RecordingState(state, onWrite.andThen(writes::add));
         }
         return recording;
     }

@@ -8,22 +8,22 @@ import io.multiraft.storage.Cursor;
 import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Passes all calls on to a state, and lists the writes of records. Only the service knows what merging or dropping
+ * Passes all calls on to a state, and reports the writes of records. Only the service knows what merging or dropping
  * sessions changes, so the affected sessions are read before and afterwards.
  */
 final class RecordingState implements State {
     private final State state;
-    private final List<WriteBatch.Operation> writes;
+    private final Consumer<WriteBatch.Operation> onWrite;
     private final Map<EntryChanges.SessionKey, Optional<ByteString>> sessionsBefore = new LinkedHashMap<>();
 
-    RecordingState(State state, List<WriteBatch.Operation> writes) {
+    RecordingState(State state, Consumer<WriteBatch.Operation> onWrite) {
         this.state = state;
-        this.writes = writes;
+        this.onWrite = onWrite;
     }
 
     @SuppressWarnings("ReferenceEquality") // equals would be code under test
@@ -78,19 +78,19 @@ final class RecordingState implements State {
     @Override
     public void put(ByteString key, ByteString value) {
         state.put(key, value);
-        writes.add(new WriteBatch.Put(EntryChanges.RECORDS, key, value));
+        onWrite.accept(new WriteBatch.Put(EntryChanges.RECORDS, key, value));
     }
 
     @Override
     public void delete(ByteString key) {
         state.delete(key);
-        writes.add(new WriteBatch.Delete(EntryChanges.RECORDS, key));
+        onWrite.accept(new WriteBatch.Delete(EntryChanges.RECORDS, key));
     }
 
     @Override
     public void deleteRange(ByteString from, ByteString to) {
         state.deleteRange(from, to);
-        writes.add(new WriteBatch.DeleteRange(EntryChanges.RECORDS, from, to));
+        onWrite.accept(new WriteBatch.DeleteRange(EntryChanges.RECORDS, from, to));
     }
 
     @Override

@@ -307,7 +307,7 @@ final class ClientJudge implements Observer {
                 .flatMap(last -> last.reply().filter(reply -> reactionTo(last, reply) == Reaction.RETRY))
                 .map(KvReply::getError)
                 .filter(error -> error == ErrorCode.NOT_LEADER
-                        || (error == ErrorCode.TIMEOUT && cluster.requiresNextServerAfterTimeout()));
+                        || (error == ErrorCode.TIMEOUT && client == TestedClient.OF_LAB_4));
         require(
                 uselessReply.isEmpty()
                         || isNamedAsLeader(command, attempt.server())
@@ -591,12 +591,13 @@ final class ClientJudge implements Observer {
                 () -> Text.of("kv-spec.client-misses-deadline", name, deadline / MILLI, age / MILLI, beginEvent));
         long idle = now - lastActivity;
         long immediately = client.resultDelay().value();
+        long maxPause = client.maxPause().value() + immediately;
         Attempt last = command.lastAttempt().orElse(null);
         if (last == null) {
             // 4A 14: a client that has waited for a configuration may first finish its pause
             boolean hasWaited = groupKnownSince > command.startMicros() + backoff;
             // 2B 14: a client may also keep the backoff between two commands
-            long limit = hasWaited ? cluster.maxPauseMicros() + immediately : backoff + cluster.startDelayMicros();
+            long limit = hasWaited ? maxPause : backoff + client.startDelay().value();
             require(
                     idle <= limit,
                     LIVENESS,
@@ -622,9 +623,8 @@ final class ClientJudge implements Observer {
             lastActivity = now; // waiting for the config servers does not count as idle time
             return;
         }
-        // 2B 17: the pauses may grow, but not without a limit
-        long pause =
-                attemptsWithoutResult > 1 || cluster.mayPauseLongAtFirst() ? cluster.maxPauseMicros() + immediately : 0;
+        // 2B 17: the pauses may grow up to a limit; in lab 4, waiting for a configuration makes even the first one grow
+        long pause = attemptsWithoutResult > 1 || client == TestedClient.OF_LAB_4 ? maxPause : 0;
         require(
                 idle <= attemptTimeout + Math.max(attemptTimeout, pause),
                 LIVENESS,

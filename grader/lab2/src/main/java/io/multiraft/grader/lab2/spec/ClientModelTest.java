@@ -134,8 +134,8 @@ public final class ClientModelTest extends SimulatedTest<ClientStep> {
 
     /** The {@link Cases} for a client of lab 2 that belong to the run with this seed. They include those of the checks. */
     public static Stream<RandomSteps<?>> cases(KvClientFactory factory, long seed) {
-        List<RandomSteps<?>> all = ClientStageInputs.cases(
-                ClientStage.COMPLETE, ClientCases.OF_ONE_GROUP, seed, ignored -> new SingleGroup(factory, 3));
+        List<RandomSteps<?>> all = ClientStageInputs.of(ClientStage.COMPLETE, seed, factory, /* servers= */ 3)
+                .cases(ClientCases.OF_ONE_GROUP);
         return Cases.ofRun(all, ClientCases.RUNS, seed);
     }
 
@@ -364,7 +364,7 @@ public final class ClientModelTest extends SimulatedTest<ClientStep> {
                 cluster.client().handlingOfErrors().run(() -> reply(error));
             }
         }
-        advanceAndCheck(cluster.maxPauseMicros() + MILLI);
+        advanceAndCheck(cluster.client().maxPause().value() + MILLI);
     }
 
     /** Checks only that the client does not take {@code error} for a result. The rest belongs to a later task. */

@@ -5,6 +5,7 @@ import static io.multiraft.grader.lab2.spec.ClientCases.AWAIT_RESULT;
 import static io.multiraft.grader.lab2.spec.ClientCases.EXECUTE;
 import static io.multiraft.grader.lab2.spec.ClientCases.FIRST_ATTEMPT;
 import static io.multiraft.grader.lab2.spec.ClientCases.UNASSIGN;
+import static io.multiraft.grader.lab2.spec.ClientModelTest.USUAL_OPTIONS;
 
 import io.multiraft.grader.lab2.spec.ClientStep.Execute;
 import io.multiraft.grader.lab2.spec.ClientStep.Traffic;
@@ -24,7 +25,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** The inputs of the {@link ClientModelTest} with which a task is checked: cases first, and then random steps. */
-public final class ClientStageInputs {
+public record ClientStageInputs(ClientStage stage, long seed, Function<Simulation, ScriptedCluster> newCluster) {
     private static final int RANDOM_INPUTS = 48;
     private static final ClientStep PAUSE = new Wait(10);
 
@@ -41,65 +42,53 @@ public final class ClientStageInputs {
                     new ClientStep.MoveBucket(Pick.FIRST, Pick.FIRST),
                     AWAIT_RESULT));
 
-    private ClientStageInputs() {}
+    /** The inputs for a client of lab 2, with one group of so many {@code servers}. */
+    public static ClientStageInputs of(ClientStage stage, long seed, KvClientFactory factory, int servers) {
+        return new ClientStageInputs(stage, seed, _ -> new SingleGroup(factory, servers));
+    }
 
-    /** For a client of lab 2. */
+    /** All inputs with which the task of lab 2 that leads to {@code stage} is checked. */
     public static List<RandomSteps<?>> ofOneGroup(ClientStage stage, KvClientFactory factory, long seed) {
+        List<RandomSteps<?>> inputs = of(stage, seed, factory, /* servers= */ 3).cases(ClientCases.OF_ONE_GROUP);
+        if (stage == ClientStage.RETRIES) {
+            ClientStageInputs complete = of(ClientStage.COMPLETE, seed, factory, /* servers= */ 3);
+            // two deadlines, because one might coincide with the end of a pause
+            inputs.add(complete.endingInPause(ErrorCode.TIMEOUT, Duration.ofMillis(75)));
+            inputs.add(complete.endingInPause(ErrorCode.NOT_LEADER, Duration.ofMillis(110)));
+            inputs.addAll(RepeatedReplyTest.Inputs.of(TestedClient.OF_LAB_2, factory, seed)
+                    .partitions(RepeatedReplyTest.Answer.NO_HINT));
+        }
         Function<Simulation, ScriptedCluster> oneToFive =
                 run -> new SingleGroup(factory, 1 + Math.floorMod(run.seed(), 5));
-        Function<Simulation, ScriptedCluster> three = ignored -> new SingleGroup(factory, 3);
-        List<RandomSteps<?>> inputs = cases(stage, ClientCases.OF_ONE_GROUP, seed, three);
-        if (stage == ClientStage.RETRIES) {
-            // two deadlines, because one might coincide with the end of a pause
-            inputs.add(endingInPause(ErrorCode.TIMEOUT, Duration.ofMillis(75), factory, seed));
-            inputs.add(endingInPause(ErrorCode.NOT_LEADER, Duration.ofMillis(110), factory, seed));
-            inputs.addAll(RepeatedReplyTest.ofPartitions(
-                    TestedClient.OF_LAB_2, factory, List.of(RepeatedReplyTest.Answer.NO_HINT), seed));
-        }
-        inputs.addAll(random(stage, ClientStepGenerator.KINDS, seed, oneToFive));
+        inputs.addAll(new ClientStageInputs(stage, seed, oneToFive).random(ClientStepGenerator.KINDS));
         return inputs;
     }
 
     /** A command that ends during a pause. No attempt times out, because each is answered at once. */
-    private static RandomSteps<?> endingInPause(
-            ErrorCode error, Duration deadline, KvClientFactory factory, long seed) {
-        List<ClientStep> steps = List.of(EXECUTE, new ClientStep.RepeatedError(ClientCases.reply(error)));
-        KvClientOptions options = ClientModelTest.USUAL_OPTIONS.withDeadline(deadline);
-        return ofSteps(ClientStage.COMPLETE, /* servers= */ 3, options, steps, factory, seed);
-    }
-
-    /** Fixed {@code steps} for a client of lab 2. */
-    public static RandomSteps<?> ofSteps(
-            ClientStage stage,
-            int servers,
-            KvClientOptions options,
-            List<ClientStep> steps,
-            KvClientFactory factory,
-            long seed) {
-        return ClientModelTest.ofStage(stage, steps, options, seed, ignored -> new SingleGroup(factory, servers));
-    }
-
-    /** For lab 4 with several buckets: commands on one without an owner let the client learn of a group's new server. */
-    public static RandomSteps<?> withNewServer(
-            ClientStage stage, long seed, Function<Simulation, ScriptedCluster> newCluster) {
-        List<ClientStep> commands = Cases.concat(Collections.nCopies(8, EXECUTE), Collections.nCopies(8, AWAIT_RESULT));
-        List<ClientStep> steps =
-                Cases.concat(List.of(UNASSIGN), commands, List.of(new ClientStep.ReplaceServers()), commands);
-        return ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster);
+    private RandomSteps<?> endingInPause(ErrorCode error, Duration deadline) {
+        return single(
+                List.of(EXECUTE, new ClientStep.RepeatedError(ClientCases.reply(error))),
+                USUAL_OPTIONS.withDeadline(deadline));
     }
 
     /** Only these {@code steps}. */
-    public static RandomSteps<?> single(
-            ClientStage stage, List<ClientStep> steps, long seed, Function<Simulation, ScriptedCluster> newCluster) {
-        return ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster);
+    public RandomSteps<?> single(List<ClientStep> steps) {
+        return single(steps, USUAL_OPTIONS);
+    }
+
+    /** The same for a client with other {@code options}. */
+    public RandomSteps<?> single(List<ClientStep> steps, KvClientOptions options) {
+        return ClientModelTest.ofStage(stage, steps, options, seed, newCluster);
+    }
+
+    /** For lab 4 with several buckets: commands on one without an owner let the client learn of a group's new server. */
+    public RandomSteps<?> withNewServer() {
+        List<ClientStep> commands = Cases.concat(Collections.nCopies(8, EXECUTE), Collections.nCopies(8, AWAIT_RESULT));
+        return single(Cases.concat(List.of(UNASSIGN), commands, List.of(new ClientStep.ReplaceServers()), commands));
     }
 
     /** The {@code given} cases, and those that suit every client. */
-    public static List<RandomSteps<?>> cases(
-            ClientStage stage,
-            List<List<ClientStep>> given,
-            long seed,
-            Function<Simulation, ScriptedCluster> newCluster) {
+    public List<RandomSteps<?>> cases(List<List<ClientStep>> given) {
         List<List<ClientStep>> cases = new ArrayList<>(List.of(
                 List.of(EXECUTE, AWAIT_RESULT),
                 List.of(new Execute(1), EXECUTE, AWAIT_RESULT, AWAIT_RESULT, AWAIT_RESULT),
@@ -116,25 +105,18 @@ public final class ClientStageInputs {
         cases.stream()
                 .map(steps -> steps.stream().filter(stage::permits).toList())
                 .distinct()
-                .forEach(steps -> inputs.add(
-                        ClientModelTest.ofStage(stage, steps, ClientModelTest.USUAL_OPTIONS, seed, newCluster)));
-        KvClientOptions patient = ClientModelTest.USUAL_OPTIONS.withDeadline(Duration.ofSeconds(20));
-        inputs.add(ClientModelTest.ofStage(stage, List.of(EXECUTE, AWAIT_RESULT), patient, seed, newCluster));
+                .forEach(steps -> inputs.add(single(steps)));
+        inputs.add(single(List.of(EXECUTE, AWAIT_RESULT), USUAL_OPTIONS.withDeadline(Duration.ofSeconds(20))));
         return inputs;
     }
 
-    public static List<RandomSteps<?>> random(
-            ClientStage stage,
-            List<ClientStepGenerator.Kind> kinds,
-            long seed,
-            Function<Simulation, ScriptedCluster> newCluster) {
+    public List<RandomSteps<?>> random(List<ClientStepGenerator.Kind> kinds) {
         List<RandomSteps<?>> inputs = new ArrayList<>();
         for (int i = 0; i < RANDOM_INPUTS; i++) {
             List<ClientStep> steps = Cases.concat(
                     List.of(EXECUTE, PAUSE, FIRST_ATTEMPT),
                     ClientStepGenerator.drawSteps(kinds, KvDimensions.PLAIN, seed + i));
-            KvClientOptions options =
-                    i % 4 == 3 ? ClientModelTest.SHORT_TIMEOUT_OPTIONS : ClientModelTest.USUAL_OPTIONS;
+            KvClientOptions options = i % 4 == 3 ? ClientModelTest.SHORT_TIMEOUT_OPTIONS : USUAL_OPTIONS;
             inputs.add(ClientModelTest.ofStage(stage, steps, options, seed + i, newCluster));
         }
         return inputs;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.harness.RaftHarness;
@@ -374,11 +375,7 @@ public final class GroupMember implements Raft {
 
     private static List<StoredRecord> recordsOf(Snapshot snapshot) {
         try (Cursor cursor = snapshot.view().scan(StateMachine.KEYSPACE)) {
-            List<StoredRecord> records = new ArrayList<>();
-            while (cursor.hasNext()) {
-                records.add(cursor.next());
-            }
-            return records;
+            return ImmutableList.copyOf(cursor);
         }
     }
 

@@ -9,7 +9,6 @@ import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.spec.SimulatedTest;
 import io.multiraft.grader.text.Text;
-import io.multiraft.kv.KvClient;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvClientOptions;
 import io.multiraft.kv.KvCommands;
@@ -21,13 +20,12 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Scripted servers keep giving the same replies, and a client must still get its result. Unlike a {@link
@@ -50,7 +48,7 @@ public final class RepeatedReplyTest extends SimulatedTest<Void> {
     public static final List<Address> FAILING = SERVERS.subList(0, 2);
 
     /** What a failing server keeps replying. */
-    public enum Answer {
+    enum Answer {
         NOTHING,
         NO_HINT,
         HINT_TO_ITSELF,
@@ -58,11 +56,6 @@ public final class RepeatedReplyTest extends SimulatedTest<Void> {
         HINT_TO_EACH_OTHER,
         TIMEOUT,
         WRONG_GROUP
-    }
-
-    /** Creates the client under test. {@code hasFailed} tells a scripted config client which version is the latest. */
-    public interface ClientFactory {
-        KvClient create(KvClientOptions options, BooleanSupplier hasFailed);
     }
 
     /**
@@ -97,48 +90,67 @@ public final class RepeatedReplyTest extends SimulatedTest<Void> {
     }
 
     private final TestedClient tested;
-    private final ClientFactory factory;
+    private final KvClientFactory factory;
     private final Consumer<RepeatedReplyTest> script;
     private final List<Address> asked = new ArrayList<>();
     private ClientNode<KvCommand, KvResult> client;
     private Function<Address, Optional<KvReply>> replies;
     private boolean hasFailed;
 
-    private RepeatedReplyTest(
-            TestedClient tested, ClientFactory factory, Consumer<RepeatedReplyTest> script, long seed) {
-        super(seed);
-        this.tested = tested;
-        this.factory = factory;
+    private RepeatedReplyTest(Inputs inputs, Consumer<RepeatedReplyTest> script) {
+        super(inputs.seed());
+        this.tested = inputs.tested();
+        this.factory = inputs.factory().apply(() -> hasFailed);
         this.script = script;
     }
 
-    private static RandomSteps<?> test(
-            TestedClient tested, ClientFactory factory, Consumer<RepeatedReplyTest> script, long seed) {
-        return new RandomSteps<Void>(List.of(), () -> new RepeatedReplyTest(tested, factory, script, seed));
-    }
-
     /**
-     * A test for every minority of three and of five servers, with every old and every new leader. The old leader's
-     * follower still names it. Only a client of lab 2 may stay with an old leader that replies {@code TIMEOUT}.
+     * Creates these tests for one client.
+     *
+     * @param factory gets a condition that holds once the servers have failed, for a scripted config client
      */
-    public static List<RandomSteps<?>> ofPartitions(TestedClient tested, KvClientFactory factory, long seed) {
-        List<Answer> answers = tested == TestedClient.OF_LAB_2
-                ? List.of(Answer.NOTHING, Answer.NO_HINT)
-                : List.of(Answer.NOTHING, Answer.NO_HINT, Answer.TIMEOUT);
-        return ofPartitions(tested, factory, answers, seed);
-    }
-
-    /** Only the partitions in which the old leader gives one of these {@code answers}. */
-    static List<RandomSteps<?>> ofPartitions(
-            TestedClient tested, KvClientFactory factory, List<Answer> answers, long seed) {
-        List<RandomSteps<?>> tests = new ArrayList<>();
-        for (Answer answer : answers) {
-            for (Outage outage : Cases.concat(partitionsOf(3, answer), partitionsOf(5, answer))) {
-                ClientFactory clients = (options, hasFailed) -> factory.create(outage.servers(), options);
-                tests.add(test(tested, clients, test -> test.overcome(outage), seed));
-            }
+    public record Inputs(TestedClient tested, Function<BooleanSupplier, KvClientFactory> factory, long seed) {
+        /** For a client whose servers never change. */
+        public static Inputs of(TestedClient tested, KvClientFactory factory, long seed) {
+            return new Inputs(tested, _ -> factory, seed);
         }
-        return tests;
+
+        /**
+         * A test for every minority of three and of five servers, with every old and every new leader. The old leader's
+         * follower still names it. Only a client of lab 2 may stay with an old leader that replies {@code TIMEOUT}.
+         */
+        public List<RandomSteps<?>> partitions() {
+            return Cases.concat(
+                    partitions(Answer.NOTHING),
+                    partitions(Answer.NO_HINT),
+                    tested == TestedClient.OF_LAB_2 ? List.of() : partitions(Answer.TIMEOUT));
+        }
+
+        List<RandomSteps<?>> partitions(Answer ofOldLeader) {
+            return overcoming(Stream.of(3, 5).flatMap(size -> partitionsOf(size, ofOldLeader).stream()));
+        }
+
+        /** A test for each reply that the client can get, which both {@link #FAILING} servers give. */
+        public List<RandomSteps<?>> failingServers() {
+            return overcoming(Stream.of(Answer.values())
+                    .filter(answer -> answer != Answer.WRONG_GROUP || tested == TestedClient.OF_LAB_4)
+                    .map(answer -> new Outage(
+                            SERVERS, FAILING, answer, answer, SERVERS.getLast(), /* isNewLeaderKnown= */ true)));
+        }
+
+        /** A test in which each server executes a command, but replies only shortly before the attempt times out. */
+        public List<RandomSteps<?>> slowServers() {
+            return List.of(following(RepeatedReplyTest::awaitSlowReply));
+        }
+
+        private List<RandomSteps<?>> overcoming(Stream<Outage> outages) {
+            return outages.<RandomSteps<?>>map(outage -> following(test -> test.overcome(outage)))
+                    .toList();
+        }
+
+        private RandomSteps<?> following(Consumer<RepeatedReplyTest> script) {
+            return new RandomSteps<Void>(List.of(), () -> new RepeatedReplyTest(this, script));
+        }
     }
 
     private static List<Outage> partitionsOf(int size, Answer ofOldLeader) {
@@ -158,33 +170,6 @@ public final class RepeatedReplyTest extends SimulatedTest<Void> {
         return partitions;
     }
 
-    /** A test for each reply that a server of lab 2 can give. */
-    public static List<RandomSteps<?>> ofOneGroup(KvClientFactory factory, long seed) {
-        return of(
-                TestedClient.OF_LAB_2,
-                (options, hasFailed) -> factory.create(SERVERS, options),
-                EnumSet.complementOf(EnumSet.of(Answer.WRONG_GROUP)),
-                seed);
-    }
-
-    /** A test for each of the {@code answers}, which both {@link #FAILING} servers give. */
-    public static List<RandomSteps<?>> of(TestedClient tested, ClientFactory factory, Set<Answer> answers, long seed) {
-        Address newLeader = SERVERS.getLast();
-        return answers.stream()
-                .map(answer -> new Outage(SERVERS, FAILING, answer, answer, newLeader, /* isNewLeaderKnown= */ true))
-                .<RandomSteps<?>>map(outage -> test(tested, factory, test -> test.overcome(outage), seed))
-                .toList();
-    }
-
-    /** A test in which each server executes a command, but replies only shortly before the attempt times out. */
-    public static RandomSteps<?> ofSlowServers(TestedClient tested, KvClientFactory factory, long seed) {
-        return test(
-                tested,
-                (options, hasFailed) -> factory.create(SERVERS, options),
-                RepeatedReplyTest::awaitSlowReply,
-                seed);
-    }
-
     @Override
     public void execute(List<Void> none) {
         script.accept(this);
@@ -195,7 +180,7 @@ public final class RepeatedReplyTest extends SimulatedTest<Void> {
             asked.add(request.to());
             return replies.apply(request.to());
         });
-        client = ClientNode.ofStore(simulation, CLIENT, () -> factory.create(OPTIONS, () -> hasFailed));
+        client = ClientNode.ofStore(simulation, CLIENT, () -> factory.create(servers, OPTIONS));
     }
 
     private void awaitSlowReply() {

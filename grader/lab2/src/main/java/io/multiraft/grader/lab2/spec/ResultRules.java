@@ -109,7 +109,10 @@ final class ResultRules {
         return member.installedSnapshot().isPresent() || member.hasCrashed();
     }
 
-    /** The receiver of a snapshot does not show whether it was taken or installed wrongly. */
+    /**
+     * The rules for a state that was restored wrongly. The receiver of a snapshot does not show whether taking or
+     * installing it went wrong, so both rules apply to it.
+     */
     private String[] ofRestoration() {
         return member.installedSnapshot().isPresent() ? new String[] {"2C.6", "2C.5"} : new String[] {"2C.1"};
     }

@@ -85,29 +85,6 @@ public interface ScriptedCluster {
         return false;
     }
 
-    /** Whether the client must try another server after the reply {@code TIMEOUT}. */
-    default boolean requiresNextServerAfterTimeout() {
-        return false;
-    }
-
-    /**
-     * How long the client may wait after an attempt has failed, if an earlier one has failed too. It may always wait
-     * for one attempt timeout.
-     */
-    default long maxPauseMicros() {
-        return TestedClient.MAX_PAUSE.value();
-    }
-
-    /** Whether even the first pause may be that long, because waiting for a configuration has made it grow. */
-    default boolean mayPauseLongAtFirst() {
-        return false;
-    }
-
-    /** How long a client may take, beyond one backoff, until it sends a new command for the first time. */
-    default long startDelayMicros() {
-        return TestedClient.START_DELAY.value();
-    }
-
     /**
      * Moves a bucket to another group, or lets the config servers crash or restart. Returns a description; empty if
      * there is only one group, in which nothing changes.

@@ -311,7 +311,7 @@ final class ServiceJudge {
             throw earlyRead(request, outcome, facts.asSentence());
         }
         Text explained =
-                Text.sentences(facts.asSentence(), logOf(request.member()).replacementOf(request));
+                Text.sentences(facts.asSentence(), request.member().group().replacementOf(request));
         throw profile.hasDuplicates() && request.method() != Method.READ
                 ? new Violation(EXACTLY_ONCE, LINEARIZABILITY, explained)
                 : new Violation(LINEARIZABILITY, EXACTLY_ONCE, explained);
@@ -386,11 +386,10 @@ final class ServiceJudge {
         return rule.startsWith("2B") ? rules.ofDuplicate() : rules.ofResult(rule, "2A.5");
     }
 
-    private LogFacts logOf(GroupMember member) {
-        return new LogFacts(member.group(), specification);
-    }
-
-    /** A read that has not waited for all committed entries may still have the right result. */
+    /**
+     * The violation for a read that has not waited for all committed entries. If its result is right nevertheless, it
+     * only violates the protocol.
+     */
     private Violation earlyRead(ServiceRequest request, Outcome outcome, Text facts) {
         ServiceState committed =
                 request.member().group().state(request.arrival().commitIndex());
@@ -500,7 +499,7 @@ final class ServiceJudge {
             KvReply correct = decode(((Outcome.Replied) specification.read(expected, get)).reply());
             require(actual.equals(correct), property, property == EXACTLY_ONCE ? LINEARIZABILITY : EXACTLY_ONCE, () -> {
                 String key = FieldText.ofData(get.getKey());
-                Text duplicate = logOf(member).duplicateWrite(get.getKey(), member.appliedIndex());
+                Text duplicate = member.group().duplicateWrite(get.getKey(), member.appliedIndex());
                 Text facts = Text.of(
                                 "kv-spec.wrong-state",
                                 server,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab2.spec;
 
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.lab2.harness.NodeActions;
 import io.multiraft.grader.lab2.harness.ReadOnlyState;
@@ -118,13 +119,9 @@ final class ServiceNode implements Node {
 
     /** Number of stored client sessions in {@code scope}. */
     long countSessions(long scope) {
-        long count = 0;
         try (Cursor sessions = service.state().sessions(scope, ByteString.EMPTY)) {
-            for (; sessions.hasNext(); sessions.next()) {
-                count++;
-            }
+            return Iterators.size(sessions);
         }
-        return count;
     }
 
     /** The reply of the application to a Get, without a request. */

@@ -16,12 +16,12 @@ public enum TestedClient {
     /** The longest pause of a client of lab 2 between two attempts. */
     public static final Limit MAX_PAUSE = new Limit("2B.17", 1, SECONDS);
 
-    /** How long a client of lab 2 may take, beyond one backoff, until it sends a new command. */
-    static final Limit START_DELAY = new Limit("2B.14", 20, MILLIS);
-
+    private static final Limit START_DELAY = new Limit("2B.14", 20, MILLIS);
     private static final Limit HINT_DELAY = new Limit("2B.16", 20, MILLIS);
     private static final Limit RESULT_DELAY = new Limit("2B.19", 20, MILLIS);
     private static final Limit DEADLINE_TOLERANCE = new Limit("2B.19", 500, MILLIS);
+    private static final Limit ROUTING_MAX_PAUSE = new Limit("4A.14", 1, SECONDS);
+    private static final Limit ROUTING_START_DELAY = new Limit("4A.14", 600, MILLIS);
     private static final Limit ROUTING_HINT_DELAY = new Limit("4A.14", 20, MILLIS);
     private static final Limit ROUTING_RESULT_DELAY = new Limit("4A.17", 20, MILLIS);
     private static final Limit ROUTING_DEADLINE_TOLERANCE = new Limit("4A.15", 500, MILLIS);
@@ -42,6 +42,16 @@ public enum TestedClient {
     /** The rule that says what the client does after each error. */
     Demand handlingOfErrors() {
         return Demand.by(this == OF_LAB_2 ? "2B.client" : "4A.shard-client");
+    }
+
+    /** How long the client may wait after an attempt has failed, if an earlier one has failed too. */
+    Limit maxPause() {
+        return this == OF_LAB_2 ? MAX_PAUSE : ROUTING_MAX_PAUSE;
+    }
+
+    /** How long the client may take, beyond one backoff, until it sends a new command for the first time. */
+    Limit startDelay() {
+        return this == OF_LAB_2 ? START_DELAY : ROUTING_START_DELAY;
     }
 
     /** How long the client may take to follow a leader hint. */

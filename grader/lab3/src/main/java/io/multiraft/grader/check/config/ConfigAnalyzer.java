@@ -45,7 +45,10 @@ public final class ConfigAnalyzer implements CallAnalyzer<ConfigCommand> {
             return call.command().getNBuckets();
         }
 
-        /** Otherwise, the code that reads a version may be at fault if it is not found. */
+        /**
+         * Whether the command seems not to have stored its version. If it has stored it and the version is not found,
+         * the code that reads it may be at fault.
+         */
         boolean seemsUnsaved() {
             return before.sameAs(after)
                     || call.command().getJoin().getGroupsList().stream()

@@ -8,6 +8,7 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.PROTOCOL;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Violation.require;
+import static io.multiraft.grader.check.shard.HandoverMessages.COMMAND_METHOD;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
@@ -29,7 +30,6 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeEffect;
 import io.multiraft.shard.rpc.Chunk;
-import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -117,9 +117,6 @@ public final class BucketOracle implements Observer {
 
     private record CommandId(long clientId, long sequence) {}
 
-    private static final String DO_COMMAND =
-            ShardKvServiceGrpc.getDoCommandMethod().getFullMethodName();
-
     private final KnownConfigs configs;
     private final TrackedKeys keys;
     private final Function<Address, Optional<Long>> groupOf;
@@ -183,14 +180,14 @@ public final class BucketOracle implements Observer {
     @Override
     public void onSend(Message message) {
         HandoverMessages.validChunkIn(message).ifPresent(chunk -> recordSentChunk(message.from(), chunk));
-        if (message.method().equals(DO_COMMAND) && message.isReply()) {
+        if (message.method().equals(COMMAND_METHOD) && message.isReply()) {
             groupOf.apply(message.from()).ifPresent(gid -> checkReply(message, gid));
         }
     }
 
     @Override
     public void onDeliver(Message message) {
-        if (message.method().equals(DO_COMMAND) && !message.isReply()) {
+        if (message.method().equals(COMMAND_METHOD) && !message.isReply()) {
             ShardRequest request = message.parse(ShardRequest.parser());
             if (hasUniqueValue(request.getCommand())) {
                 idsOfWrites.put(
@@ -208,7 +205,10 @@ public final class BucketOracle implements Observer {
                         .allMatch(id -> id.sequence() > 0 && Collections.frequency(idsOfWrites.values(), id) == 1);
     }
 
-    /** A group may acknowledge a write that it has executed, or a duplicate that it knows from a received session. */
+    /**
+     * Checks the reply OK to a write. A group may acknowledge a write that it has executed, or a duplicate that it
+     * knows from a received session.
+     */
     private void checkReply(Message reply, long gid) {
         KvCommand command = reply.request().parse(ShardRequest.parser()).getCommand();
         if (!hasUniqueValue(command) || reply.parse(KvReply.parser()).getError() != ErrorCode.OK) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.Awaited;
 import io.multiraft.grader.check.GroupRequests;
 import io.multiraft.grader.sim.Message;
@@ -10,11 +11,20 @@ import io.multiraft.shard.rpc.DeleteReply;
 import io.multiraft.shard.rpc.PullReply;
 import io.multiraft.shard.rpc.PushReply;
 import io.multiraft.shard.rpc.PushRequest;
+import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.TransferError;
 import java.util.Optional;
 
-/** Reads the Pull, Push and Delete messages that groups exchange. */
+/** Reads the Pull, Push and Delete messages that groups exchange, and names the methods that clients call. */
 public final class HandoverMessages {
+    /** The full name of the method with which a client sends a command to a group. */
+    public static final String COMMAND_METHOD =
+            ShardKvServiceGrpc.getDoCommandMethod().getFullMethodName();
+
+    /** The same for the config servers. */
+    public static final String CONFIG_METHOD =
+            ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
+
     private HandoverMessages() {}
 
     /** The handover that a Pull, Push or Delete request is about. */

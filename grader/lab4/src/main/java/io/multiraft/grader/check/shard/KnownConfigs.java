@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import static io.multiraft.grader.check.shard.HandoverMessages.CONFIG_METHOD;
+
 import com.google.common.collect.Streams;
 import io.multiraft.config.Config;
 import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
-import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.check.config.CommandRules;
@@ -33,8 +34,6 @@ public final class KnownConfigs implements Observer {
     /** A bucket moves from the group {@code fromGid} to another group, {@code toGid}. */
     public record Transfer(Handover handover, long fromGid, long toGid) {}
 
-    private static final String METHOD = ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
-
     private static final int MAX_LISTED_OWNERS = 8;
 
     private final TreeMap<Long, Config> versions = new TreeMap<>();
@@ -49,7 +48,7 @@ public final class KnownConfigs implements Observer {
 
     @Override
     public void onSend(Message message) {
-        if (!message.method().equals(METHOD)) {
+        if (!message.method().equals(CONFIG_METHOD)) {
             return;
         }
         if (message.isReply()) {

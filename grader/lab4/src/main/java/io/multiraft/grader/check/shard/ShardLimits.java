@@ -26,12 +26,6 @@ public final class ShardLimits {
     /** How long a client may use a configuration after it has received a newer one. */
     public static final Limit OLD_CONFIG_TIME = new Limit("4A.12", 100, Unit.MILLIS);
 
-    /** Until the first attempt of a command whose owner is known. */
-    public static final Limit FIRST_ATTEMPT_DELAY = new Limit("4A.14", 600, Unit.MILLIS);
-
-    /** Between two attempts. */
-    public static final Limit LONGEST_PAUSE = new Limit("4A.14", 1, Unit.SECONDS);
-
     /** Until the result of a command that a group has become able to execute. */
     public static final Limit RESULT_AFTER_OUTAGE = new Limit("4A.14", 3, Unit.SECONDS);
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.check.shard;
 
+import static io.multiraft.grader.check.shard.HandoverMessages.CONFIG_METHOD;
 import static io.multiraft.grader.check.shard.HandoverMessages.isOkReply;
 import static io.multiraft.grader.check.shard.HandoverMessages.isRequest;
 import static io.multiraft.grader.check.shard.HandoverMessages.validChunkIn;
 
 import io.multiraft.config.rpc.ConfigReply;
-import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.Simulation;
@@ -56,8 +56,6 @@ public final class ShardTriggerEvents implements Observer {
             DELETE_REQUESTED,
             DELETE_CONFIRMED);
 
-    private static final String CONFIG = ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
-
     private final Simulation simulation;
     private final Predicate<Address> isShardServer;
     private final Map<Address, Long> latestVersions = new HashMap<>();
@@ -89,7 +87,7 @@ public final class ShardTriggerEvents implements Observer {
 
     @Override
     public void onDeliver(Message message) {
-        if (message.method().equals(CONFIG) && message.isReply()) {
+        if (message.method().equals(CONFIG_METHOD) && message.isReply()) {
             handleConfigReply(message);
         } else if (isRequest(message, "Pull") || isOkReply(message, "Push")) {
             announce(CHUNK_REQUESTED_OR_CONFIRMED, message.to());

@@ -37,7 +37,10 @@ public final class HandoverLoops implements Observer {
         }
     }
 
-    /** A group that cannot commit has a reason to ask again. */
+    /**
+     * Counts a Pull, unless the group has committed nothing since it last sent the same one. A group that cannot commit
+     * has a reason to ask again.
+     */
     private void count(long gid, Message pull) {
         long committed = system.groups().get(gid).monitor().committedIndex();
         if (!Objects.equals(committedIndices.put(pull.payload(), committed), committed)) {

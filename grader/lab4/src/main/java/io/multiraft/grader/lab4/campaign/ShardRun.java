@@ -27,7 +27,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -195,11 +194,9 @@ public final class ShardRun extends StoreRun {
     }
 
     private void awaitMigration(Text problem) {
-        BooleanSupplier isComplete = () -> {
-            system.queryStatus();
-            return system.isMigrationComplete();
-        };
-        awaitWhileProgressing(problem, system.loops().guard(isComplete, () -> despiteRecovery(problem)));
+
+        awaitWhileProgressing(
+                problem, system.loops().guard(system::queryIsMigrationComplete, () -> despiteRecovery(problem)));
     }
 
     @Override
@@ -226,8 +223,8 @@ public final class ShardRun extends StoreRun {
     }
 
     /**
-     * A group without buckets gets no command. So its leader may have no entry of its own term, without which it need
-     * not know which entries are committed (rule 1B.10).
+     * Demands less of a group without buckets, which gets no command. Its leader may have no entry of its own term,
+     * without which it need not know which entries are committed (rule 1B.10).
      */
     @Override
     protected boolean isCaughtUp(ReplicaGroup group) {

@@ -87,7 +87,10 @@ public record ShardStalls(SimulatedShardSystem system, KnownConfigs configs, Del
                 .orElse(facts);
     }
 
-    /** A missing configuration comes first, because a group that lacks a bucket may wait for that. */
+    /**
+     * The rules that explain the stall, if any. A missing configuration comes first, because a group that lacks a
+     * bucket may be waiting for a group that lacks the configuration.
+     */
     private Optional<String[]> rulesOfStall() {
         return system.groups().keySet().stream()
                 .filter(gid -> hasLeader(gid)
@@ -104,7 +107,7 @@ public record ShardStalls(SimulatedShardSystem system, KnownConfigs configs, Del
                         .map(this::rulesOfMissingBucket));
     }
 
-    /** Without a leader, the fault can be in a lower layer. */
+    /** Whether a majority of the group has a leader. Without one, the cause of a stall can be in a lower layer. */
     private boolean hasLeader(long gid) {
         return Optional.ofNullable(system.groups().get(gid))
                 .flatMap(ReplicaGroup::leaderOfMajority)
@@ -173,7 +176,10 @@ public record ShardStalls(SimulatedShardSystem system, KnownConfigs configs, Del
                                 .isPresent());
     }
 
-    /** A bucket that is PULLING again may have a frozen copy, too. Then only the reply GONE shows that it has none. */
+    /**
+     * Whether the previous owner has no frozen copy for {@code transfer}. A bucket that is PULLING again may have one,
+     * too. Then only the reply GONE shows that it has none.
+     */
     private boolean lacksCopy(StatusReply status, Transfer transfer) {
         boolean isGone = delays.lastReply(transfer).equals(Optional.of(TransferError.GONE));
         return status.getConfigVersion() >= transfer.handover().version()

@@ -81,7 +81,9 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
      */
     public record Topology(List<Long> gids, int groupSize, int nBuckets) {}
 
-    static final int CONFIG_SERVERS = 3;
+    /** The usual number of config servers. */
+    public static final int CONFIG_SERVERS = 3;
+
     private static final Address ADMIN = new Address("admin");
 
     private final Simulation simulation;
@@ -105,12 +107,6 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
     private final Map<Address, StatusReply> statuses = new HashMap<>();
 
     /** Creates a system whose nodes are not booted yet. */
-    public SimulatedShardSystem(
-            Simulation simulation, Implementations implementations, Topology topology, ShardOptions options) {
-        this(simulation, implementations, topology, options, CONFIG_SERVERS);
-    }
-
-    /** Creates a system with another number of config servers. */
     public SimulatedShardSystem(
             Simulation simulation,
             Implementations implementations,
@@ -451,6 +447,12 @@ public final class SimulatedShardSystem implements GraderClient.StoreServers<Sha
                         .filter(gid -> latest.groups().containsKey(gid))
                         .allMatch(gid -> isMigrationComplete(gid, latest)))
                 .isPresent();
+    }
+
+    /** Like {@link #isMigrationComplete()}, after a {@link #queryStatus}. */
+    boolean queryIsMigrationComplete() {
+        queryStatus();
+        return isMigrationComplete();
     }
 
     /** Whether a group has adopted {@code config} or a newer one, and serves all buckets that it owns in it. */

@@ -257,7 +257,10 @@ public final class TxnRun extends ReplicatedRun {
 
     // ---- while faults last ----------------------------------------------------------------------------------------
 
-    /** Transactions use the client of step 4A, which has a test of its own with a minority that replies. */
+    /**
+     * Only the failures that silence a server. Transactions use the client of step 4A, which has its own test with a
+     * minority that still replies.
+     */
     @Override
     protected List<Failure> toleratedFailures() {
         return List.of(Failure.CRASH, Failure.ISOLATION);
@@ -311,10 +314,7 @@ public final class TxnRun extends ReplicatedRun {
     protected void awaitRecovery() {
         awaitWhileProgressing(Text.of("shard.config-command-pending"), changes::isIdle);
         changes.assignAllBuckets();
-        awaitWhileProgressing(ShardStalls.migrationIncomplete(), () -> {
-            system.queryStatus();
-            return system.isMigrationComplete();
-        });
+        awaitWhileProgressing(ShardStalls.migrationIncomplete(), system::queryIsMigrationComplete);
     }
 
     @Override

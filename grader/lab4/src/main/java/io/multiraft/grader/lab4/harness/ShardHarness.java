@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.harness;
 
-import io.multiraft.grader.lab2.harness.ChangeRecorder;
-import io.multiraft.grader.lab2.harness.InstrumentedRaftFactory;
 import io.multiraft.grader.lab2.harness.KvHarness;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.node.Address;
 import io.multiraft.node.port.NodeRuntime;
-import io.multiraft.shard.ShardLayers;
 import io.multiraft.shard.ShardOptions;
-import io.multiraft.shard.ShardServer;
-import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import java.util.List;
 
 /**
@@ -43,29 +38,6 @@ public record ShardHarness(
      * @param members addresses of the group
      */
     public NodeRuntime.NodeFactory serverFactory(long gid, List<Address> members) {
-        return report -> {
-            InstrumentedShardFactory shard =
-                    new InstrumentedShardFactory(implementations.shard(), report, keys, records, data);
-            ChangeRecorder changes = new ChangeRecorder(report);
-            ShardLayers layers = new ShardLayers(
-                    new InstrumentedRaftFactory(
-                            implementations.raft(),
-                            ShardKvServiceGrpc.SERVICE_NAME,
-                            report,
-                            changes,
-                            shard::afterChange,
-                            data::observeRaft),
-                    (raft, group, application, serviceOptions) -> changes.observe(implementations
-                            .service()
-                            .create(raft, group, changes.observe(application), serviceOptions)),
-                    implementations.kvStore(),
-                    shard);
-            ShardServer server = new ShardServer(layers, gid, members, configServers, options);
-            return (context, services) -> {
-                server.start(data.observeServer(context), services);
-                shard.registerTask(services);
-                KvHarness.showStore(implementations, shard::state);
-            };
-        };
+        return report -> new InstrumentedShardServer(this, gid, members, report);
     }
 }

@@ -195,7 +195,10 @@ final class CoordinatorModel {
                 : Text.of("txn.mistake.no-promise").breaking(known.unansweredBuckets.isEmpty() ? "4F.1" : "4G.4");
     }
 
-    /** Until its client has asked for the commit, an attempt cannot commit. So the client may abort it by itself. */
+    /**
+     * Why the request to finish an attempt is wrong, or an empty text if it is not. An attempt cannot commit until its
+     * client has asked for the commit, so the client may abort it by itself before that.
+     */
     private Text objectionToFinish(Exchange exchange, Knowledge known) {
         boolean commits = exchange.request.getCommit();
         if (known.decision == (commits ? Status.COMMITTED : Status.ABORTED)) {

@@ -66,7 +66,10 @@ final class FormerAddresses {
                         HandoverMessages.handoverOf(request).bucket());
     }
 
-    /** No rule demands that a transfer in progress switches to the new addresses, so this only leads to a warning. */
+    /**
+     * Whether the group still has time to switch to the new addresses. No rule demands that a transfer in progress
+     * switches, so exceeding the time only leads to a warning.
+     */
     private boolean isWithinSwitchTime() {
         firstLossMicros = Math.min(firstLossMicros, test.nowMicros());
         if (test.nowMicros() - firstLossMicros < SWITCH_TIME) {

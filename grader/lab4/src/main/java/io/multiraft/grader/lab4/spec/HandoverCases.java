@@ -89,7 +89,7 @@ final class HandoverCases {
     private static final Situation SMALL =
             ShardCases.SITUATION.with(ShardDimensions.BUCKETS, 3).with(ShardDimensions.CHUNK_BYTES, 1);
 
-    /** Followers would only make the long cases slower. */
+    /** The group has only one server, because followers would only make the long cases slower. */
     static final Situation ONE_SERVER = SMALL.with(ShardDimensions.SERVERS, 1).with(ShardDimensions.BUCKETS, 6);
 
     private static final ShardStep FILL = new Fill(/* bucket= */ 1, /* records= */ 2, /* valueBytes= */ 0);
@@ -127,8 +127,8 @@ final class HandoverCases {
     }
 
     /**
-     * A Get that does not go through the log has its own check of the owner. The write to another bucket comes first,
-     * because the Get could otherwise count as one from before the loss of the bucket.
+     * Reads a bucket that the group has just lost, because a Get that bypasses the log has its own check of the owner.
+     * A write to another bucket comes first. Otherwise, the Get could count as one from before the loss.
      */
     private static ShardCase aFrozenCopyAnswersNoGet(ShardTestProfile profile) {
         Script script = outgoing(profile);
@@ -220,7 +220,10 @@ final class HandoverCases {
                 steps(start, ALL_LEAVE, ADOPT));
     }
 
-    /** The pause ends a timeout that reads the clock, and the outage after it one that counts attempts or polls. */
+    /**
+     * Interrupts each kind of unfinished handover for a long time. A pause of the group expires a timeout that reads
+     * the clock, and the outage after it one that counts attempts or polls.
+     */
     private static List<ShardCase> handoversOutlastLongOutages(ShardTestProfile profile) {
         List<ShardCase> cases = new ArrayList<>();
         for (ShardStep state : unfinishedHandovers()) {

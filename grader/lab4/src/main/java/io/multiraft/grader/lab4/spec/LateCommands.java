@@ -77,7 +77,10 @@ record LateCommands(boolean storesKey) implements ShardStep.Script {
         return ModelBasedTest.runUpToGap(command);
     }
 
-    /** A report shows only the run of {@code test}, so a failure of the separate run is repeated there. */
+    /**
+     * Calls {@link #accept} in a separate run. A report shows only the run of {@code test}, so a failure is repeated
+     * there.
+     */
     private Accepted acceptInSeparateRun(ShardModelTest test) {
         try {
             return accept(test.bootTwin());

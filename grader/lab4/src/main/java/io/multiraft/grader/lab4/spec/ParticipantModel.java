@@ -67,7 +67,7 @@ final class ParticipantModel {
         return execution::check;
     }
 
-    private static boolean writes(TxnOperation operation) {
+    static boolean writes(TxnOperation operation) {
         return operation.getKind() != Kind.GET && operation.getKind() != Kind.EXPECT;
     }
 
@@ -119,7 +119,10 @@ final class ParticipantModel {
             }
         }
 
-        /** Readers may share a key in other protocols, so only a write makes a conflict. */
+        /**
+         * Reports a request that conflicts with the locks of another transaction. Readers may share a key in other
+         * protocols, so only a write makes a conflict.
+         */
         private void checkLocks(TxnRequest request) {
             promises.row(bucket)
                     .forEach((holder, promise) -> request.getOperationsList().stream()

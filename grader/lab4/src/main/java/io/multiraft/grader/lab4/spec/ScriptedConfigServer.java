@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.check.shard.HandoverMessages.CONFIG_METHOD;
+
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigEncoding;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.config.rpc.ConfigRequest;
-import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.config.rpc.ErrorCode;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
@@ -47,8 +48,7 @@ final class ScriptedConfigServer implements Observer {
     public void onSend(Message message) {
         if (message.to().equals(ADDRESS) && !isDown) {
             Violation.require(
-                    message.method()
-                            .equals(ConfigServiceGrpc.getDoCommandMethod().getFullMethodName()),
+                    message.method().equals(CONFIG_METHOD),
                     Property.PROTOCOL,
                     () -> Text.of("shard-spec.unknown-receiver", message.from(), ADDRESS)
                             .breaking("4A.one-query"));

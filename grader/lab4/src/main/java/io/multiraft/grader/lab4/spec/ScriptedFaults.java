@@ -26,8 +26,8 @@ record ScriptedFaults(ShardModelTest test, GroupUnderTest group, ScriptedNeighbo
     }
 
     /**
-     * A new leader has all committed entries, but it need not have applied them. So it can propose commands based on
-     * an outdated state, and the group must check them again when it executes them.
+     * Makes a lagging server the leader, if there is one. It has all committed entries, but has not applied them. So it
+     * can propose commands based on an outdated state, and the group must check them again when it executes them.
      */
     void electLaggingServer(boolean mayPull) {
         if (test.isFixed && !group.areCommitsDelayed()) {

@@ -197,7 +197,10 @@ final class ScriptedNeighbours implements Observer {
         }
     }
 
-    /** The test decides when a request of a handover gets its reply. No test is about the other requests. */
+    /**
+     * Receives a request for a neighbour. A request of a handover waits until a step replies to it. A Status request is
+     * answered at once, because no test is about it.
+     */
     private void accept(NeighbourGroup neighbour, Message request) {
         switch (request.methodName()) {
             case "Pull", "Push", "Delete" -> {
@@ -224,7 +227,7 @@ final class ScriptedNeighbours implements Observer {
         test.simulation.sendScriptedReply(request, reply.toByteString());
     }
 
-    /** A leader that has received OK must record this, and not repeat the request. */
+    /** Fails if the group keeps sending a Delete that was confirmed. A leader that has received OK must record this. */
     private void checkRepeatedDelete(Message message) {
         int confirmed = isRequest(message, "Delete")
                 ? confirmations.get(message.payload()).size()
@@ -291,7 +294,10 @@ final class ScriptedNeighbours implements Observer {
         });
     }
 
-    /** The receiver is often a lagging server, which must not confirm a deletion of which it knows nothing. */
+    /**
+     * Sends the Delete request of a neighbour. The receiver is often a lagging server, which must not confirm a
+     * deletion of which it knows nothing.
+     */
     void delete(Delete step) {
         Server receiver = group.servers().stream()
                 .filter(server -> server.isLagging() && step.prefersLaggingServer())

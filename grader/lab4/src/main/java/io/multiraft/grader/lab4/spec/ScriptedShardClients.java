@@ -242,7 +242,9 @@ final class ScriptedShardClients {
 
     // ==== After the last step ========================================================================================
 
-    /** The first write to a bucket shows its whole content to the judge. */
+    /**
+     * Reads and writes a key in each served bucket. The first write to a bucket shows its whole content to the judge.
+     */
     void useAllBuckets() {
         if (!judge.state().servedBuckets().isEmpty()) {
             test.record(Text.of("shard-spec.all-buckets-used"));

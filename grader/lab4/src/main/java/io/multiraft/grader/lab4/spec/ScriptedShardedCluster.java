@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
-import static io.multiraft.grader.check.shard.ShardLimits.FIRST_ATTEMPT_DELAY;
-import static io.multiraft.grader.check.shard.ShardLimits.LONGEST_PAUSE;
 import static io.multiraft.grader.check.shard.ShardLimits.OLD_CONFIG_TIME;
 import static io.multiraft.grader.spec.SimulatedTest.MILLI;
 
@@ -210,26 +208,6 @@ final class ScriptedShardedCluster implements ScriptedCluster {
     @Override
     public boolean areConfigServersDown() {
         return configServersAreDown;
-    }
-
-    @Override
-    public boolean requiresNextServerAfterTimeout() {
-        return true;
-    }
-
-    @Override
-    public long maxPauseMicros() {
-        return LONGEST_PAUSE.value();
-    }
-
-    @Override
-    public boolean mayPauseLongAtFirst() {
-        return true;
-    }
-
-    @Override
-    public long startDelayMicros() {
-        return FIRST_ATTEMPT_DELAY.value();
     }
 
     @Override

@@ -287,7 +287,7 @@ final class ShardCommandJudge {
         return ShardSpecification.wasReceived(state, history, bucket);
     }
 
-    /** Before step 4C, a group may refuse all commands while it is waiting for a bucket. */
+    /** Whether the group may refuse all commands. Before step 4C, it may while it is waiting for a bucket. */
     private boolean mayRefuse(GroupModel state) {
         return !profile.hasAvailability() && !state.awaitedHandovers().isEmpty();
     }
@@ -386,7 +386,7 @@ final class ShardCommandJudge {
                 () -> Text.of("shard-spec.reply-differs-from-store", server, reply.getError(), command.text(), result));
     }
 
-    /** A read must see all writes that were acknowledged before it arrived. */
+    /** Checks the result of a Get, which must see all writes that were acknowledged before it arrived. */
     private void checkRead(Server server, BucketCommand get, int bucket, KvReply reply, Arrival arrival) {
         boolean wasServed = states.stream()
                 .skip(arrival.acknowledgedIndex())

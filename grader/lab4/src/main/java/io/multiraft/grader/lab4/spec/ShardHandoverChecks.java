@@ -59,7 +59,10 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
                 && judge.state().awaitedHandovers().isEmpty();
     }
 
-    /** In a fixed case, a step that answers or loses a request would do nothing if the group has not sent it yet. */
+    /**
+     * In a fixed case, waits for the Pull or Delete that the group has to send next. A step that answers or loses the
+     * request would do nothing if it came earlier.
+     */
     void awaitDueRequest() {
         if (!test.isFixed || !group.log().isCommitted()) {
             return;
@@ -246,8 +249,8 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
     }
 
     /**
-     * A group that waits for the handovers of its lost buckets breaks rule 4B.2, but does no harm. The tests of the later
-     * steps let it continue, so that they can check their own rules.
+     * Lets the neighbours take the buckets that the group has lost. A group that waits for these handovers breaks rule
+     * 4B.2, but does no harm. The tests of the later steps let it continue, so that they can check their own rules.
      */
     private void finishOutgoingHandovers() {
         if (test.profile.hasAvailability() && judge.state().awaitedHandovers().isEmpty()) {
@@ -335,7 +338,10 @@ record ShardHandoverChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
         return isFirst || test.delays.hasStoppedPolling(group.addresses()) ? "4A.one-query" : "4B.1";
     }
 
-    /** If the bucket was unassigned, its requests may be missing because the group has the wrong previous owner. */
+    /**
+     * The rules that a group may have broken if it does not get {@code bucket}. If the bucket was unassigned, the group
+     * may have asked the wrong previous owner.
+     */
     private String[] rulesOfMissingBucket(int bucket) {
         Handover handover = judge.state().awaitedHandovers().get(bucket);
         // a group that pulls has refused the chunks that were pushed to it

@@ -317,7 +317,10 @@ final class ShardJudge implements Observer {
 
     // ---- configurations ---------------------------------------------------------------------------------------------
 
-    /** One entry may adopt several versions, if the result is the same as with one after the other. */
+    /**
+     * Checks that the group may adopt the version in {@code status}, and returns its state afterwards. One entry may
+     * adopt several versions, if the result is the same as with one after the other.
+     */
     private GroupModel checkAdoption(Server server, GroupModel before, Status status) {
         long version = status.version();
         Supplier<Text> outOfOrder = () -> Text.sentences(
@@ -346,7 +349,10 @@ final class ShardJudge implements Observer {
         return next;
     }
 
-    /** Before step 4B, a server need not report the version in which its group has gained a bucket. */
+    /**
+     * Whether a server in {@code state} may report {@code status}. Before step 4B, it need not report the version in
+     * which its group has gained a bucket.
+     */
     private boolean isPossible(Status status, GroupModel state) {
         return status.serving().stream().allMatch(bucket -> transfers.mayServe(state, bucket))
                 && (!profile.hasMigration()

@@ -91,7 +91,10 @@ record ShardRoutingChecks(ShardModelTest test, GroupUnderTest group, ShardJudge 
                 () -> Text.of("shard-tests.not-rejected", group.leader(), bucket, operation, reply));
     }
 
-    /** The leader can commit, so it has no reason for the errors that the judge accepts at any time. */
+    /**
+     * Requires that the leader passes {@code operation} to its store. The leader can commit, so it must not reply
+     * NOT_LEADER or TIMEOUT, which the judge accepts at any time.
+     */
     void useOwnBucket(Operation operation) {
         int earlier = clients.replies().size();
         require(

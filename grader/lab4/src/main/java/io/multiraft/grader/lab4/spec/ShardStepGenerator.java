@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab4.spec;
 
+import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_2;
+import static io.multiraft.grader.lab4.spec.ShardCases.GROUP_3;
+
 import io.multiraft.grader.campaign.Situation;
 import io.multiraft.grader.lab4.campaign.ShardDimensions;
 import io.multiraft.grader.lab4.campaign.ShardDimensions.Length;
@@ -69,11 +72,6 @@ final class ShardStepGenerator {
     private static final int ROUND_TRIP_PERMILLE = 30;
     private static final int LAGGING_LEADER_PERMILLE = 200;
     private static final int LOST_DELETION_PERMILLE = 150;
-
-    /** The neighbours. */
-    private static final Pick GROUP_2 = new Pick(0);
-
-    private static final Pick GROUP_3 = new Pick(1);
 
     private static final Answer ONE_ITEM = Answer.chunksOf(1);
     private static final Answer THREE_ITEMS_OR_REFUSAL = new Answer(3, true);

@@ -89,7 +89,9 @@ record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
         }
     }
 
-    /** A group that answers a Pull may push as well, but need not. */
+    /**
+     * Whether the group has to push a bucket to {@code neighbour}. A group that answers a Pull may push, but need not.
+     */
     private boolean mustPush(NeighbourGroup neighbour) {
         neighbours.pull(neighbour, group.leader());
         return neighbours.pushes().groupRefusesPulls() && !outgoing(neighbour).isEmpty();
@@ -145,7 +147,10 @@ record ShardTransferChecks(ShardModelTest test, GroupUnderTest group, ShardJudge
 
     // ==== Retries in either direction ================================================================================
 
-    /** Nobody replies. The group may work on one of the {@code open} handovers at a time. */
+    /**
+     * Waits until the group has sent {@code method} to {@code count} servers of {@code neighbour}, none of which
+     * replies. The group may work on one of the {@code open} handovers at a time.
+     */
     private void awaitServers(NeighbourGroup neighbour, int count, String method, Supplier<List<Handover>> open) {
         Supplier<List<Address>> asked = () -> neighbour.requests().stream()
                 .filter(request ->

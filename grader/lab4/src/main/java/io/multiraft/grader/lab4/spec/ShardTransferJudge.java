@@ -307,7 +307,10 @@ final class ShardTransferJudge {
         return new String[] {ShardSpecification.wasReceived(state, history, handover.bucket()) ? "4B.11" : "4B.7"};
     }
 
-    /** A chunk cannot be installed before the group has committed an entry after its arrival. */
+    /**
+     * Fails if a Push is confirmed too early. Its chunk cannot be installed before the group has committed an entry
+     * after its arrival.
+     */
     void checkPushReply(Server server, Message message, GroupModel state) {
         PushRequest request = message.request().parse(PushRequest.parser());
         Handover handover = handoverOf(request.getChunk());

@@ -158,7 +158,10 @@ final class TxnCalls {
         });
     }
 
-    /** No history objects to a transaction that gives up, so it needs a reason. */
+    /**
+     * Checks that the client has a reason for the kind of its result. The check of the history cannot do this, because
+     * it accepts any transaction that gives up.
+     */
     private void judge(Call call, TxnResult result) {
         Address client = call.client.node.address();
         if (call.limitBytes > 0) {
@@ -168,12 +171,8 @@ final class TxnCalls {
                     () -> Text.of("txn.limit-ignored", client, call.name, call.limitBytes >> 10));
         } else if (result instanceof TxnResult.Aborted || result instanceof TxnResult.Unknown) {
             // a client need not begin a pause that would end after the deadline
-            boolean isLate = simulation.nowMicros() - call.startMicros
-                    >= TxnSender.OPTIONS
-                                    .deadline()
-                                    .minus(DEADLINE_TOLERANCE.duration())
-                                    .toNanos()
-                            / 1_000;
+            long earliest = TxnSender.DEADLINE_MICROS - DEADLINE_TOLERANCE.value();
+            boolean isLate = simulation.nowMicros() - call.startMicros >= earliest;
             require(
                     call.client.hasMissedReply() || isLate,
                     Property.LIVENESS,
@@ -222,7 +221,7 @@ final class TxnCalls {
                         .breaking(rule));
     }
 
-    /** Called when the deadline has passed. */
+    /** Called after the deadline. Requires that the clients have paused between their requests and have given up. */
     void requirePatientEnd(long seconds) {
         for (Call call : calls) {
             Address client = call.client.node.address();
@@ -246,9 +245,7 @@ final class TxnCalls {
     }
 
     private static Stream<TxnOperation> writesOf(Call call) {
-        return call.transaction.operations().stream()
-                .filter(operation -> operation.getKind() != TxnOperation.Kind.GET
-                        && operation.getKind() != TxnOperation.Kind.EXPECT);
+        return call.transaction.operations().stream().filter(ParticipantModel::writes);
     }
 
     /** The keys of all calls. */
@@ -264,7 +261,10 @@ final class TxnCalls {
         history.check();
     }
 
-    /** Exports read the store of lab 2, and would see such a value even if no client does. */
+    /**
+     * Fails if a store has ever held a value of a transaction whose condition failed. Exports read the store of lab 2,
+     * and would see such a value even if no client does.
+     */
     void requireOnlyCommittedValuesStored() {
         for (Call call : calls) {
             if (call.result.orElse(null) instanceof TxnResult.ConditionFailed) {

@@ -97,7 +97,10 @@ abstract class TxnExecution<S> extends SimulatedTest<S> {
         }
     }
 
-    /** The story leaves out the requests of an undisturbed transaction, but the failure may name their receiver. */
+    /**
+     * Records the last request to each server that only {@code failure} names. The report leaves out the requests of an
+     * undisturbed transaction, so the server would appear without an introduction.
+     */
     private void tellLastRequestsTo(Text failure) {
         buckets.lastRequests.forEach((bucket, request) -> {
             String server = ScriptedBuckets.addressOf(bucket).text();
@@ -198,15 +201,13 @@ abstract class TxnExecution<S> extends SimulatedTest<S> {
     final void settle() {
         boolean recovers = profile.hasRecovery() || buckets.needsRecovery();
         long seconds = recovers ? RECOVERY_TIME.amount() : UNLOCK_TIME.amount();
-        await(
+        awaitWhileRecovering(
                 seconds,
                 recovers,
                 () -> calls.waitingCount() == 0 && firstBucketWithLock().isEmpty());
         calls.checkHistory();
         calls.requireResults(seconds, profile == TxnProfile.ONE_BUCKET ? "4E.5" : profile.since4G("4G.3", "4F.4"));
-        Optional<Integer> locked = firstBucketWithLock();
-        if (locked.isPresent()) {
-            int bucket = locked.get();
+        firstBucketWithLock().ifPresent(bucket -> {
             Text key = FieldText.describe(buckets.leftovers(bucket).getLockedKeys(0));
             throw new Violation(
                     Property.LIVENESS,
@@ -215,11 +216,11 @@ abstract class TxnExecution<S> extends SimulatedTest<S> {
                             ScriptedBuckets.addressOf(bucket),
                             key,
                             seconds));
-        }
+        });
     }
 
     /** Waits up to so many {@code seconds} for {@code condition}, while leaders recover the records that stay. */
-    final void await(long seconds, boolean recovers, BooleanSupplier condition) {
+    final void awaitWhileRecovering(long seconds, boolean recovers, BooleanSupplier condition) {
         Set<Recovery> begun = new HashSet<>();
         for (long waited = 0; waited < seconds * SECOND && !condition.getAsBoolean(); waited += RECOVERY_MICROS) {
             List<List<TxnRecord>> before =
@@ -290,7 +291,7 @@ abstract class TxnExecution<S> extends SimulatedTest<S> {
     }
 
     private void requireNoRecords() {
-        await(
+        awaitWhileRecovering(
                 RECOVERY_TIME.amount(),
                 /* recovers= */ true,
                 () -> firstBucketWithRecord().isEmpty());

@@ -76,12 +76,7 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
                 begin(KvCommands.command(
                         plain.operation(), Keys.ofText(plain.key()), hasValue ? newValue() : ByteString.EMPTY));
             }
-            default -> disturb(step);
-        }
-    }
 
-    private void disturb(TxnStep step) {
-        switch (step) {
             case TxnStep.Resume resume -> {
                 List<TxnSender> held = senders().filter(TxnSender::isHeld).toList();
                 if (!held.isEmpty()) {
@@ -99,11 +94,8 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
             case TxnStep.PassMinutes time -> passMinutes(time.minutes());
             case TxnStep.PassSeconds time -> recordWait(time.seconds() * 1_000L, () -> pass(time.seconds() * SECOND));
             case TxnStep.OneLeader _ -> buckets.useOneLeader();
-            default -> {
-                long seconds = TxnSender.OPTIONS
-                        .deadline()
-                        .plus(DEADLINE_TOLERANCE.duration())
-                        .toSeconds();
+            case TxnStep.PassDeadline _ -> {
+                long seconds = (TxnSender.DEADLINE_MICROS + DEADLINE_TOLERANCE.value()) / SECOND;
                 record(Text.of("txn.deadline-passes", seconds));
                 pass(seconds * SECOND);
                 calls.requirePatientEnd(seconds);
@@ -130,7 +122,7 @@ public final class TxnModelTest extends TxnExecution<TxnStep> {
     private void passMinutes(int minutes) {
         record(Text.of("txn.minutes-pass", minutes));
         buckets.setGiveUpTime(TxnCoordinator.RECOVERY_DELAY.plusSeconds(1)); // so that recoveries of a record overlap
-        await(minutes * 60L, profile.hasRecovery(), () -> false);
+        awaitWhileRecovering(minutes * 60L, profile.hasRecovery(), () -> false);
         buckets.setGiveUpTime(ScriptedBuckets.GIVE_UP_TIME);
     }
 

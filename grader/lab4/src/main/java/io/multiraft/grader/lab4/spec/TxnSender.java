@@ -35,6 +35,8 @@ import java.util.function.Consumer;
 final class TxnSender implements Buckets {
     static final KvClientOptions OPTIONS = KvClientOptions.DEFAULT.withDeadline(Duration.ofSeconds(30));
 
+    static final long DEADLINE_MICROS = OPTIONS.deadline().toNanos() / 1_000;
+
     private static final TxnReply NO_REPLY = TxnCommands.noReply("timeout");
     private static final int MAX_LISTED_EVENTS = 6;
 
@@ -84,8 +86,7 @@ final class TxnSender implements Buckets {
         wasAborted = false;
         attemptCount = 0;
         lateAttemptCount = 0;
-        lateFromMicros = buckets.simulation.nowMicros()
-                + OPTIONS.deadline().plus(DEADLINE_TOLERANCE.duration()).toNanos() / 1_000;
+        lateFromMicros = buckets.simulation.nowMicros() + DEADLINE_MICROS + DEADLINE_TOLERANCE.value();
     }
 
     /** Begins to count requests. */

@@ -130,7 +130,7 @@ final class Lab4CrashTests {
      */
     private static void checkRejectedCommandCanBeRetried(ShardCluster cluster, int bucket) {
         GraderClient<ShardRequest> graderClient = cluster.graderClient(901);
-        String key = cluster.keysOf(bucket).skip(3).findFirst().orElseThrow();
+        String key = cluster.keyOf(bucket, 3);
         ShardRequest put = graderClient.request(1, command(Operation.PUT, key, "again;"));
         expectWrongGroup(cluster, graderClient, cluster.awaitLeader(2), put);
         cluster.move(bucket, 2);
@@ -150,8 +150,8 @@ final class Lab4CrashTests {
     private static void checkOlderSessionsDoNotReplaceNewerOnes(
             ShardCluster cluster, int olderBucket, int newerBucket) {
         GraderClient<ShardRequest> graderClient = cluster.graderClient(902);
-        String olderKey = cluster.keysOf(olderBucket).skip(3).findFirst().orElseThrow();
-        String newerKey = cluster.keysOf(newerBucket).skip(3).findFirst().orElseThrow();
+        String olderKey = cluster.keyOf(olderBucket, 3);
+        String newerKey = cluster.keyOf(newerBucket, 3);
         cluster.move(newerBucket, 2);
         cluster.awaitSettled();
         ShardRequest first = graderClient.request(1, command(Operation.APPEND, olderKey, "first;"));
@@ -206,8 +206,7 @@ final class Lab4CrashTests {
 
     private static PendingResult<KvResult> submitRandomAppend(
             ShardCluster cluster, StoreClient client, ShardTrial trial) {
-        String key =
-                cluster.keysOf(trial.random().nextInt(4)).skip(1).findFirst().orElseThrow();
+        String key = cluster.keyOf(trial.random().nextInt(4), 1);
         return client.submit(command(Operation.APPEND, key, cluster.uniqueValue(key)));
     }
 

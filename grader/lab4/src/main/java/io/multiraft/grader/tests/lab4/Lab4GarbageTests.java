@@ -51,10 +51,7 @@ final class Lab4GarbageTests {
         cluster.join(1);
         StoreClient client = cluster.client();
         for (int number = 0; number < keys; number++) {
-            cluster.write(
-                    client,
-                    cluster.keysOf(number % 10).skip(number / 10).findFirst().orElseThrow(),
-                    valueBytes);
+            cluster.write(client, cluster.keyOf(number % 10, number / 10), valueBytes);
         }
         cluster.join(2, 3);
         cluster.awaitSettled();
@@ -87,7 +84,7 @@ final class Lab4GarbageTests {
             GraderClient<ShardRequest> graderClient = cluster.graderClient(5_000 + number);
             long sequence = 0;
             for (int bucket : cluster.bucketsOf(1)) {
-                String key = cluster.keysOf(bucket).skip(5).findFirst().orElseThrow();
+                String key = cluster.keyOf(bucket, 5);
                 cluster.call(
                         graderClient, leader, graderClient.request(++sequence, command(Operation.DELETE, key, "")));
             }

@@ -7,6 +7,7 @@ import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
 import static io.multiraft.grader.check.Property.SIZE_BUDGET;
+import static io.multiraft.grader.check.shard.HandoverMessages.CONFIG_METHOD;
 import static io.multiraft.grader.check.shard.ShardLimits.AWAITED_BUCKETS;
 import static io.multiraft.grader.check.shard.ShardLimits.CATCH_UP_TIME;
 import static io.multiraft.grader.check.shard.ShardLimits.IDLE_ENTRIES;
@@ -31,7 +32,6 @@ import static io.multiraft.grader.tests.lab4.Lab4Steps.withBucketsInGroup1;
 import static io.multiraft.kv.KvCommands.command;
 
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.shard.ChunkTraffic;
 import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.sim.Effect;
@@ -56,9 +56,6 @@ import java.util.TreeSet;
 
 /** Tests that buckets move between groups with all of their data, for different sequences of configurations. */
 final class Lab4MigrationTests {
-
-    private static final String CONFIG_METHOD =
-            ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
     @Graded(step = "4B", points = 1, runs = 3)
     void aJoiningGroupReceivesBucketsAndALeavingGroupHandsThemOver(ShardTrial trial) {
@@ -173,7 +170,7 @@ final class Lab4MigrationTests {
             // commits are slow, so that many commands follow the configuration in the log before it is applied
             cluster.group(1).setDiskSyncTime(node, Duration.ofMillis(110));
         }
-        String key = cluster.keysOf(5).skip(2).findFirst().orElseThrow();
+        String key = cluster.keyOf(5, 2);
         Set<String> acknowledged = new TreeSet<>();
         cluster.submit(ConfigCommands.move(5, 2));
         for (int number = 0; number < 150; number++) {
@@ -224,7 +221,7 @@ final class Lab4MigrationTests {
             cluster.append(client, key);
         }
         StoreClient other = cluster.retryingClient();
-        String deletedKey = cluster.keysOf(5).skip(1).findFirst().orElseThrow();
+        String deletedKey = cluster.keyOf(5, 1);
         for (int round = 0; round < 4; round++) {
             other.put(deletedKey, cluster.uniqueValue(deletedKey));
             cluster.move(5, 2);
@@ -415,8 +412,7 @@ final class Lab4MigrationTests {
      * says so.
      */
     static Text moveWithSlowReplies(ShardCluster cluster, String... methods) {
-        cluster.join(1);
-        cluster.joinWithoutRebalance(2);
+        withBucketsInGroup1(cluster);
         cluster.write(cluster.client(), cluster.keyOf(0), /* paddingBytes= */ 0);
         List<String> groups = List.of("groups");
         for (String method : methods) {

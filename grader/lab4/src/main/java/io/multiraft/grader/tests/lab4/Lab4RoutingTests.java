@@ -6,6 +6,8 @@ import static io.multiraft.grader.check.Property.LINEARIZABILITY;
 import static io.multiraft.grader.check.Property.LIVENESS;
 import static io.multiraft.grader.check.Property.RPC_BUDGET;
 import static io.multiraft.grader.check.Property.SINGLE_OWNER;
+import static io.multiraft.grader.check.shard.HandoverMessages.COMMAND_METHOD;
+import static io.multiraft.grader.check.shard.HandoverMessages.CONFIG_METHOD;
 import static io.multiraft.grader.check.shard.ShardLimits.EXTRA_REQUESTS;
 import static io.multiraft.grader.check.shard.ShardLimits.RESULT_AFTER_OUTAGE;
 import static io.multiraft.grader.check.shard.ShardLimits.RETRIES;
@@ -21,7 +23,6 @@ import static io.multiraft.kv.KvCommands.command;
 import com.google.common.collect.Iterables;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import io.multiraft.config.rpc.ConfigServiceGrpc;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.lab2.campaign.GraderClient;
 import io.multiraft.grader.lab2.spec.TestedClient;
@@ -40,7 +41,6 @@ import io.multiraft.kv.rpc.Operation;
 import io.multiraft.node.Address;
 import io.multiraft.shard.Key2BucketID;
 import io.multiraft.shard.ShardOptions;
-import io.multiraft.shard.rpc.ShardKvServiceGrpc;
 import io.multiraft.shard.rpc.ShardRequest;
 import java.time.Duration;
 import java.util.HashSet;
@@ -53,10 +53,6 @@ import java.util.function.Predicate;
 
 /** Tests buckets and the routing of commands. In each test, the configuration is created by a single Join. */
 final class Lab4RoutingTests {
-    private static final String COMMAND_METHOD =
-            ShardKvServiceGrpc.getDoCommandMethod().getFullMethodName();
-    private static final String CONFIG_METHOD =
-            ConfigServiceGrpc.getDoCommandMethod().getFullMethodName();
 
     /** Three groups that have joined; in some runs, their gids are large. */
     private static ShardCluster threeJoinedGroups(ShardTrial trial) {
@@ -86,7 +82,7 @@ final class Lab4RoutingTests {
         }
         cluster.writeToAllBuckets(client);
         cluster.appendToAllBuckets(client);
-        client.delete(cluster.keysOf(3).skip(1).findFirst().orElseThrow());
+        client.delete(cluster.keyOf(3, 1));
         cluster.expectAllWrites(cluster.client(), Text.of("shard-tests.config-unchanged"));
     }
 

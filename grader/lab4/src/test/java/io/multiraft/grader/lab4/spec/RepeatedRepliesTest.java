@@ -11,26 +11,29 @@ import org.junit.jupiter.api.Test;
 
 /** No kind of reply holds a client of the reference. A grading would only make a remark, and still pass. */
 class RepeatedRepliesTest {
+    private final RepeatedReplyTest.Inputs ofLab2 =
+            RepeatedReplyTest.Inputs.of(TestedClient.OF_LAB_2, PairTable.REFERENCE.kvClient(), 1);
+    private final ShardClientInputs ofLab4 = new ShardClientInputs(PairTable.REFERENCE.shardClient(), 1);
+
     @Test
     void theClientOfLab2ReachesTheOtherServers() {
-        assertAllPass(RepeatedReplyTest.ofOneGroup(PairTable.REFERENCE.kvClient(), 1));
+        assertAllPass(ofLab2.failingServers());
     }
 
     @Test
     void theClientOfLab4ReachesTheOtherServers() {
-        assertAllPass(ShardClientInputs.ofMinority(PairTable.REFERENCE.shardClient(), 1));
+        assertAllPass(ofLab4.withOneGroup().failingServers());
     }
 
     @Test
     void theClientOfLab4ReachesANewerConfiguration() {
-        assertAllPass(ShardClientInputs.ofFormerOwner(PairTable.REFERENCE.shardClient(), 1));
+        assertAllPass(ofLab4.withFormerOwner().failingServers());
     }
 
     @Test
     void bothClientsWaitForASlowReply() {
-        assertAllPass(
-                List.of(RepeatedReplyTest.ofSlowServers(TestedClient.OF_LAB_2, PairTable.REFERENCE.kvClient(), 1)));
-        assertAllPass(ShardClientInputs.ofSlowGroup(PairTable.REFERENCE.shardClient(), 1));
+        assertAllPass(ofLab2.slowServers());
+        assertAllPass(ofLab4.withOneGroup().slowServers());
     }
 
     private static void assertAllPass(List<RandomSteps<?>> inputs) {
