@@ -22,7 +22,6 @@ import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,10 +57,8 @@ public final class OptionalStepsRun extends ReplicatedRun {
     private final List<ByteString> accepted = new ArrayList<>();
     private final Multiset<String> counters = HashMultiset.create();
 
-    /** For each command that was accepted after the faults: the servers that must apply it. */
-    private final Map<ByteString, List<Address>> finalCommands = new LinkedHashMap<>();
-
-    private final Map<ByteString, List<Address>> votersAtFinalCommands = new HashMap<>();
+    /** For each command that was accepted after the faults: the members, which must apply it. */
+    private final Map<ByteString, Members> finalCommands = new LinkedHashMap<>();
 
     private long commandCount;
     private long finalTerm;
@@ -104,12 +101,6 @@ public final class OptionalStepsRun extends ReplicatedRun {
         harness.requireWritten(step, group.servers().get(0));
     }
 
-    /** There are no clients: the run itself calls the servers. */
-    @Override
-    protected List<Client> createClients() {
-        return List.of();
-    }
-
     @Override
     protected void startOtherWorkload() {
         repeat(RaftRun.PROPOSAL_INTERVAL, server -> propose(server, false));
@@ -146,9 +137,7 @@ public final class OptionalStepsRun extends ReplicatedRun {
             if (raft.propose(command) instanceof Proposal.Accepted entry) {
                 proposals.recordAccepted(command, entry.index());
                 if (isFinal) {
-                    finalCommands.put(command, raft.members().map(Members::all).orElse(group.servers()));
-                    votersAtFinalCommands.put(
-                            command, raft.members().map(Members::voters).orElse(group.servers()));
+                    finalCommands.put(command, raft.members().orElseGet(() -> Members.initial(group.servers())));
                 } else {
                     accepted.add(command);
                 }
@@ -187,7 +176,8 @@ public final class OptionalStepsRun extends ReplicatedRun {
             return super.splitGroups(faults);
         }
         awaitRecovery(); // until the last change is committed or lost, nobody knows which servers are a majority
-        List<Address> voters = votersAtFinalCommands.get(committedFinalCommand().orElseThrow());
+        List<Address> voters =
+                finalCommands.get(committedFinalCommand().orElseThrow()).voters();
         if (voters.size() < LastingFaults.MIN_SERVERS) {
             return false;
         }
@@ -221,7 +211,7 @@ public final class OptionalStepsRun extends ReplicatedRun {
                 return false;
             }
             long index = proposals.indexOf(committed.get());
-            if (working(finalCommands.get(committed.get())).stream()
+            if (working(finalCommands.get(committed.get()).all()).stream()
                     .allMatch(server -> group.monitor().appliedIndex(server) >= index)) {
                 return true;
             }

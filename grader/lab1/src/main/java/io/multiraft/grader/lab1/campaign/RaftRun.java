@@ -132,12 +132,6 @@ public final class RaftRun extends ReplicatedRun {
         }
     }
 
-    /** There are no clients: the run itself proposes commands to the servers. */
-    @Override
-    protected List<Client> createClients() {
-        return List.of();
-    }
-
     @Override
     protected void startOtherWorkload() {
         if (schedule.workload(PROPOSAL_INTERVAL) > 0) {

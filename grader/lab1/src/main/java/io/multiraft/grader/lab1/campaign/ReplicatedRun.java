@@ -67,8 +67,10 @@ public abstract class ReplicatedRun extends ScheduledRun {
     /** Boots all servers. */
     protected abstract void bootServers();
 
-    /** Creates the clients, which have not sent any commands yet. */
-    protected abstract List<Client> createClients();
+    /** Creates the clients, which have not sent any commands yet. A run that calls the servers itself has none. */
+    protected List<Client> createClients() {
+        return List.of();
+    }
 
     /** Creates as many clients as the schedule says. */
     protected final List<Client> createClients(IntFunction<Client> newClient) {

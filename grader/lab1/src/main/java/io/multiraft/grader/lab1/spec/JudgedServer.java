@@ -96,7 +96,7 @@ public final class JudgedServer {
 
     /** Adds to {@code facts} about a restart which writes the crash has lost. */
     Text withLostWrites(Text facts) {
-        return Text.sentences(facts.asSentence(), RelaxedWrites.lostBy(simulation.node(RaftModelTest.SERVER)));
+        return Text.sentences(facts.asSentence(), RelaxedWrites.lostBy(simulation.node(ScriptedServer.SELF)));
     }
 
     InspectedServer server() {

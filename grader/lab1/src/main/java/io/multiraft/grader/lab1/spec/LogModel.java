@@ -1,18 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.lab1.spec;
 
+import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.LogEntry;
-import java.util.ArrayList;
 import java.util.List;
 
-/** A complete log, from index 1 on, whether or not a server has compacted a part of it. Immutable. */
-public record LogModel(List<LogEntry> entries) {
-    static final LogModel EMPTY = new LogModel(List.of());
+/**
+ * A log, whether or not a server has compacted a part of it. Immutable.
+ *
+ * @param snapshotIndex the {@code entries} follow this index; 0 unless the test knows the earlier ones only as a snapshot
+ */
+public record LogModel(long snapshotIndex, long snapshotTerm, List<LogEntry> entries) {
+    public static final LogModel EMPTY = of();
+
+    /** A log with these entries, from index 1 on. */
+    public static LogModel of(LogEntry... entries) {
+        return new LogModel(0, 0, List.of(entries));
+    }
 
     /** Index of the last entry; 0 if the log is empty. */
     public long lastIndex() {
-        return entries.size();
+        return snapshotIndex + entries.size();
     }
 
     /** Term of the last entry; 0 if the log is empty. */
@@ -21,26 +30,31 @@ public record LogModel(List<LogEntry> entries) {
     }
 
     /** Term of the entry at {@code index}, which must exist; 0 for index 0. */
-    long term(long index) {
-        return index == 0 ? 0 : get(index).getTerm();
+    public long term(long index) {
+        return index == snapshotIndex ? snapshotTerm : get(index).getTerm();
     }
 
-    LogEntry get(long index) {
-        return entries.get((int) index - 1);
+    public LogEntry get(long index) {
+        return entries.get((int) (index - snapshotIndex) - 1);
+    }
+
+    /** The entries after {@code prev}, up to and including {@code last}. */
+    List<LogEntry> between(long prev, long last) {
+        return entries.subList((int) (prev - snapshotIndex), (int) (last - snapshotIndex));
     }
 
     /** Index of the first entry that has the same term as the entry at {@code index}. */
     long firstIndexWithSameTerm(long index) {
         long first = index;
-        while (first > 1 && term(first - 1) == term(index)) {
+        while (first > snapshotIndex + 1 && term(first - 1) == term(index)) {
             first--;
         }
         return first;
     }
 
-    /** Whether there is an entry at {@code index} with this term. There is nothing to compare at index 0. */
-    boolean matches(long index, long term) {
-        return index == 0 || (index > 0 && index <= lastIndex() && term(index) == term);
+    /** Whether there is an entry at {@code index} with this term. There is nothing to compare inside the snapshot. */
+    public boolean matches(long index, long term) {
+        return index >= 0 && (index < snapshotIndex || (index <= lastIndex() && term(index) == term));
     }
 
     /** Whether this log has all entries of {@code other}. */
@@ -48,22 +62,24 @@ public record LogModel(List<LogEntry> entries) {
         return matches(other.lastIndex(), other.lastTerm());
     }
 
-    /** The first {@code count} entries. */
-    LogModel prefix(long count) {
-        return count == lastIndex() ? this : new LogModel(List.copyOf(entries.subList(0, (int) count)));
+    /** The log up to and including {@code index}. */
+    LogModel prefix(long index) {
+        return index == lastIndex() ? this : new LogModel(snapshotIndex, snapshotTerm, between(snapshotIndex, index));
+    }
+
+    LogModel plus(LogEntry.Builder entry) {
+        return plus(List.of(entry.build()));
     }
 
     LogModel plus(List<LogEntry> newEntries) {
-        List<LogEntry> all = new ArrayList<>(entries);
-        all.addAll(newEntries);
-        return new LogModel(List.copyOf(all));
+        return new LogModel(snapshotIndex, snapshotTerm, List.copyOf(Cases.concat(entries, newEntries)));
     }
 
     /**
      * Length of the longest common prefix of both logs. By the Log Matching property, it is enough to find the last
      * index at which the terms are equal.
      */
-    long commonPrefix(LogModel other) {
+    public long commonPrefix(LogModel other) {
         long index = Math.min(lastIndex(), other.lastIndex());
         while (index > 0 && term(index) != other.term(index)) {
             index--;

@@ -79,7 +79,7 @@ final class MembershipRules implements Observer {
 
     /** Whether the group may need n1 as its leader. If n1 has removed itself, nobody else may have that entry. */
     boolean mustCampaign() {
-        return n1.isVoter() || (mayCampaign() && n1.termAt(n1.members().index()) == n1.ledTerm);
+        return n1.isVoter() || (mayCampaign() && n1.log.term(n1.members().index()) == n1.ledTerm);
     }
 
     // ---- requests of the service ------------------------------------------------------------------------------------
@@ -104,16 +104,14 @@ final class MembershipRules implements Observer {
         }
         if (wasLeader
                 && change.kind() == MemberChange.Kind.PROMOTE
-                && n1.confirmed.getOrDefault(change.server(), 0L) < n1.log.size()) {
+                && n1.confirmed.getOrDefault(change.server(), 0L) < n1.log.lastIndex()) {
             allowed.add(ChangeResult.NOT_CAUGHT_UP);
         }
         ChangeResult result = call.get();
         if (result == ChangeResult.ACCEPTED) {
-            before.after(change, n1.log.size() + 1L)
-                    .ifPresent(members -> n1.log.add(LogEntry.newBuilder()
-                            .setTerm(n1.ledTerm)
-                            .setMembers(members.toMessage())
-                            .build()));
+            before.after(change, n1.log.lastIndex() + 1)
+                    .ifPresent(members -> n1.log = n1.log.plus(
+                            LogEntry.newBuilder().setTerm(n1.ledTerm).setMembers(members.toMessage())));
             if (!objections.isEmpty()) {
                 return () -> require(
                         false,
@@ -124,7 +122,7 @@ final class MembershipRules implements Observer {
         }
         n1.addNoOpsUpTo(n1.status().lastIndex());
         boolean isStuck = result == ChangeResult.BUSY
-                && n1.termAt(n1.log.size()) < n1.ledTerm
+                && n1.log.lastTerm() < n1.ledTerm
                 && objections.keySet().equals(Set.of(ChangeResult.BUSY))
                 && !transfer.mayBeInProgress();
         return () -> {
@@ -137,7 +135,7 @@ final class MembershipRules implements Observer {
                                     Text.join("text.join.or", allowed))
                             .breaking(ruleOfRefusal(result, objections)));
             require(
-                    !isStuck || n1.termAt(n1.log.size()) == n1.ledTerm || !n1.isLeader(),
+                    !isStuck || n1.log.lastTerm() == n1.ledTerm || !n1.isLeader(),
                     Property.LIVENESS,
                     () -> Text.of("raft-optional.no-entry-of-term", name, n1.ledTerm));
         };
@@ -147,7 +145,7 @@ final class MembershipRules implements Observer {
     private Map<ChangeResult, Text> objections(MemberChange change, TransferRules transfer) {
         Map<ChangeResult, Text> objections = new EnumMap<>(ChangeResult.class);
         Members members = n1.members();
-        long commitIndex = Math.min(n1.status().commitIndex(), n1.log.size());
+        long commitIndex = Math.min(n1.status().commitIndex(), n1.log.lastIndex());
         if (!n1.isLeader()) {
             objections.put(ChangeResult.NOT_LEADER, Text.of("raft-optional.is-not-leader"));
         }
@@ -162,7 +160,7 @@ final class MembershipRules implements Observer {
         if (!isCommitted()) {
             objections.put(
                     ChangeResult.BUSY, Text.of("raft-optional.earlier-change-pending", members.index(), commitIndex));
-        } else if (n1.termAt(commitIndex) < n1.ledTerm) {
+        } else if (n1.log.term(commitIndex) < n1.ledTerm) {
             objections.put(ChangeResult.BUSY, Text.of("raft-optional.no-commit-in-term", n1.ledTerm));
         } else if (transfer.isInProgress()) {
             objections.put(ChangeResult.BUSY, Text.of("raft-optional.is-handing-over"));
@@ -201,7 +199,7 @@ final class MembershipRules implements Observer {
 
     @Override
     public void onSend(Message message) {
-        if (message.isReply() || !message.from().equals(SELF)) {
+        if (message.isReply()) {
             return;
         }
         switch (message.methodName()) {
@@ -308,7 +306,7 @@ final class MembershipRules implements Observer {
         Set<Address> holders =
                 ScriptedServer.selfAnd(follower -> confirmedBefore.getOrDefault(follower, 0L) >= lastIndexBefore);
         boolean isDue = members.isMajority(holders)
-                && n1.termAt(lastIndexBefore) == n1.ledTerm
+                && n1.log.term(lastIndexBefore) == n1.ledTerm
                 && (n1.isSoleVoter() || members.votersExcept(SELF).stream().anyMatch(replies));
         require(
                 !isDue || n1.status().commitIndex() >= lastIndexBefore,

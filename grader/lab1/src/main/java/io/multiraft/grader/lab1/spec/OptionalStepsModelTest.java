@@ -9,15 +9,11 @@ import io.multiraft.grader.check.Demand;
 import io.multiraft.grader.check.raft.RaftMonitor;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
-import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
-import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Folding;
-import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.ChangeResult;
@@ -37,8 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** One execution of a {@link Script}. After each event, the rules of the optional steps judge the server n1. */
-public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> implements Observer {
-    private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
+public final class OptionalStepsModelTest extends SingleServerTest<ScriptStep> implements Observer {
 
     /** Enough for a request and its reply, and for a sync of the disk. */
     static final long MOMENT = 6_000;
@@ -48,7 +43,6 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
 
     private final Script script;
     private final String step;
-    private final Simulation simulation;
     private final RaftConfig config;
     private final RaftMonitor monitor;
     private final OptionalStepsHarness harness;
@@ -57,10 +51,8 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     public final TransferRules transfer;
     private final MembershipRules membership;
     private final ReadRules reads;
-    private final RoleEvents roleEvents = new RoleEvents(this);
-    private ScriptedPeers peers;
-    private ScriptedReplies replies;
-    private ScriptedRequests requests;
+    private final ScriptedReplies replies;
+    private final ScriptedRequests requests;
 
     /** The highest index that n1 has ever known to be committed. */
     private long committedIndex;
@@ -68,9 +60,9 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     private int commandCount;
 
     OptionalStepsModelTest(Script script, String step, RaftFactory factory, long seed) {
+        super(seed);
         this.script = script;
         this.step = step;
-        simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
         RaftOptions options = RaftOptions.DEFAULT.withHeartbeatInterval(Duration.ofMillis(script.heartbeatMillis));
         config = new RaftConfig(script.voters, options.withPreVote());
         monitor = new RaftMonitor(simulation, hasChanges() ? Script.SERVERS : script.voters.size(), false);
@@ -82,6 +74,8 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
         transfer = new TransferRules(n1);
         membership = new MembershipRules(n1);
         reads = new ReadRules(n1);
+        replies = new ScriptedReplies(this, preVote);
+        requests = new ScriptedRequests(this, replies, preVote);
     }
 
     private boolean hasChanges() {
@@ -91,21 +85,14 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     @Override
     protected Folding folding() {
         return Folding.NONE
-                .withResults("raft-optional.grants", RoleEvents.NEW_ROLE)
+                .withResults("raft-optional.grants", NEW_ROLE)
                 .withIntroductions("raft-optional.group-begins");
-    }
-
-    @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
     }
 
     @Override
     public void execute(List<ScriptStep> steps) {
         List.of(n1, membership, reads, this, preVote, transfer, monitor).forEach(simulation::addObserver);
-        peers = new ScriptedPeers(simulation);
-        replies = new ScriptedReplies(this, n1, peers, preVote, membership);
-        requests = new ScriptedRequests(this, simulation, n1, peers, preVote, transfer);
+        addPeers(Script.SERVERS);
         simulation.addNode(SELF, harness.nodeFactory(config, script.entriesPerCompaction));
         attach();
         harness.requireWritten(step, SELF);
@@ -151,24 +138,19 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
                 record(Text.of("raft-optional.awaits-pre-vote"));
                 replies.awaitCampaign();
             }
-            case ScriptStep.Answer answer -> {
-                Address peer = RaftHarness.address(answer.peer());
-                peers.takeVoteRequest(peer, answer.oldest())
-                        .ifPresent(request -> replies.answer(request, answer.reply()));
-            }
-            case ScriptStep.Elect _ -> replies.elect();
-            case ScriptStep.Connect connect -> replies.connect(connect);
-            case ScriptStep.LateReply late -> {
-                if (n1.isLeader() && peers.replyLate(RaftHarness.address(late.peer()))) {
-                    record(Text.of("raft-optional.replies-late", RaftHarness.address(late.peer())));
+            case ScriptStep.Answer answer ->
+                replies.answer(RaftHarness.address(answer.peer()), answer.reply(), answer.oldest());
+            case ScriptStep.Elect _ -> {
+                if (!n1.isLeader() && membership.mustCampaign()) {
+                    replies.elect();
                 }
             }
+            case ScriptStep.Connect connect -> replies.connect(connect);
+            case ScriptStep.LateReply late -> replies.replyLate(RaftHarness.address(late.peer()));
             case ScriptStep.TimeoutNow timeoutNow -> requests.timeoutNow(timeoutNow.stale());
             case ScriptStep.Restart _ -> {
                 record(Text.of("raft-optional.restarts"));
-                simulation.powerOff(simulation.node(SELF), 0);
-                roleEvents.onCrash();
-                simulation.powerOn(simulation.node(SELF));
+                crashAndRestart(/* survivingWritesPermille= */ 0);
                 attach();
             }
             default -> serve(next);
@@ -182,11 +164,6 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     /** The peer with this number; before step 1G, another one if it is not a member. */
     Address sender(int number) {
         return RaftHarness.address(hasChanges() ? number : 2 + (number - 2) % (script.voters.size() - 1));
-    }
-
-    void silencePeers() {
-        peers.addresses().forEach(peer -> peers.connect(peer, Script.Link.SILENT));
-        run(MOMENT);
     }
 
     // ---- time -------------------------------------------------------------------------------------------------------
@@ -207,15 +184,15 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     boolean run(long micros, BooleanSupplier isDone) {
         return simulation.runUntil(n1.now() + micros, () -> {
             RaftStatus status = n1.status();
-            roleEvents.observe(status);
+            recordRole(status);
             n1.addNoOpsUpTo(status.lastIndex());
             committedIndex = Math.max(committedIndex, Math.max(status.commitIndex(), monitor.committedIndex()));
-            peers.handleRequests();
+            replies.handleRequests();
             n1.stepDown.ifPresent(this::checkStepDown);
             membership.checkDeadlines();
             reads.checkResults();
             preVote.checkDeadlines(membership.mustCampaign());
-            transfer.checkDeadlines(peers::replies);
+            transfer.checkDeadlines(replies::answersAll);
             return isDone.getAsBoolean();
         });
     }
@@ -235,15 +212,15 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
     /** Checks what n1 achieves during {@code wait}, which takes at least {@code micros}. */
     private void checkProgress(long micros, Runnable wait) {
         Map<Address, Long> confirmed = Map.copyOf(n1.confirmed);
-        long lastIndex = n1.log.size();
+        long lastIndex = n1.log.lastIndex();
         wait.run();
         if (n1.members().index() > lastIndex) {
             return; // the new members have had less time
         }
         if (hasChanges()) {
-            membership.checkAfterWait(micros, confirmed, lastIndex, peers::replies);
+            membership.checkAfterWait(micros, confirmed, lastIndex, replies::answersAll);
         }
-        reads.checkAfterWait(micros, peers::replies);
+        reads.checkAfterWait(micros, replies::answersAll);
     }
 
     // ---- rules that concern several steps ---------------------------------------------------------------------------
@@ -263,9 +240,7 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
 
     @Override
     public void onSend(Message message) {
-        if (message.isReply()
-                || !message.from().equals(SELF)
-                || !message.methodName().equals("RequestVote")) {
+        if (message.isReply() || !message.methodName().equals("RequestVote")) {
             return;
         }
         RequestVoteRequest request = message.parse(RequestVoteRequest.parser());
@@ -315,7 +290,7 @@ public final class OptionalStepsModelTest extends ModelBasedTest<ScriptStep> imp
         if (result == ChangeResult.ACCEPTED
                 && change.kind() == MemberChange.Kind.ADD_LEARNER
                 && !change.server().equals(SELF)) {
-            peers.wipe(change.server());
+            replies.wipe(change.server());
             n1.forget(change.server());
         }
         return result;

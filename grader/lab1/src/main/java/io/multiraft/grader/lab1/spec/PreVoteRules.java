@@ -212,7 +212,7 @@ final class PreVoteRules implements Observer {
 
     @Override
     public void onSend(Message message) {
-        if (message.isReply() || !message.from().equals(SELF)) {
+        if (message.isReply()) {
             return;
         }
         if (message.methodName().equals("PreVote")) {
@@ -221,10 +221,10 @@ final class PreVoteRules implements Observer {
             askedTerm = request.getTerm();
             lastAskedAt.put(message.to(), message.sentMicros());
             long term = n1.status().term();
-            long lastIndex = n1.log.size();
+            long lastIndex = n1.log.lastIndex();
             boolean isRight = request.getTerm() == term + 1
                     && request.getLastLogIndex() == lastIndex
-                    && request.getLastLogTerm() == n1.termAt(lastIndex)
+                    && request.getLastLogTerm() == n1.log.term(lastIndex)
                     && request.getCandidate().equals(SELF.text());
             // a request that waited for the disk may be older than the status
             boolean isOutdated = n1.now() - Math.max(n1.roleChangedAt, leaderAnsweredAt) < SLACK
@@ -236,7 +236,7 @@ final class PreVoteRules implements Observer {
                             FieldText.of(request),
                             term + 1,
                             lastIndex,
-                            n1.termAt(lastIndex)));
+                            n1.log.term(lastIndex)));
         } else if (message.methodName().equals("RequestVote")) {
             campaignedAt = n1.now();
             electionTerm = message.parse(RequestVoteRequest.parser()).getTerm();
@@ -247,9 +247,8 @@ final class PreVoteRules implements Observer {
 
     @Override
     public void onDeliver(Message message) {
-        if (!message.isReply()
-                || !message.to().equals(SELF)
-                || !message.methodName().equals("PreVote")) {
+        if (!message.isReply() || !message.methodName().equals("PreVote")) {
+
             return;
         }
         replyReceivedAt = n1.now();

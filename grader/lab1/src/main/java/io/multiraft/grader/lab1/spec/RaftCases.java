@@ -35,10 +35,8 @@ public final class RaftCases {
     /** The first peer lacks more entries than a compacted log may keep. */
     private static final RaftStep FILL_LOG = new FillLog(RaftDimensions.TRAILING_ENTRIES + 4, /* lags= */ true);
 
-    private static final RaftStep ALL_REPLY =
-            new AllReply(/* firstSilentPeer= */ 0, /* silentPeers= */ 0, /* losesOlderRequests= */ false);
-    private static final RaftStep OTHERS_REPLY =
-            new AllReply(/* firstSilentPeer= */ 0, /* silentPeers= */ 1, /* losesOlderRequests= */ false);
+    private static final RaftStep ALL_REPLY = AllReply.exceptFirst(0);
+    private static final RaftStep OTHERS_REPLY = AllReply.exceptFirst(1);
     private static final RaftStep PROPOSE = new Propose(CommandSize.SHORT);
     private static final RaftStep READ = new Read(/* hasFollowUp= */ false);
     private static final Reply REPLY = new Reply(PEER, QueuePosition.LATEST, RaftStep.ALL, /* isLate= */ false);
@@ -51,7 +49,11 @@ public final class RaftCases {
             Maps.toMap(List.of(RaftTestProfile.values()), RaftCases::of);
 
     /** {@code needs} has the values that differ from the usual {@link #situation}. */
-    record Case(List<RaftStep> steps, Situation needs) {}
+    record Case(List<RaftStep> steps, Situation needs) {
+        Case(List<RaftStep> steps) {
+            this(steps, Situation.EMPTY);
+        }
+    }
 
     private RaftCases() {}
 
@@ -78,38 +80,29 @@ public final class RaftCases {
     }
 
     private static List<Case> of(RaftTestProfile profile) {
-        List<Case> cases = new ArrayList<>();
-        inUsualSituation(profile).forEach(steps -> cases.add(new Case(steps, Situation.EMPTY)));
-        switch (profile) {
-            case ELECTION -> cases.addAll(aVoteArrivesAfterTheDefeat());
-            case REPLICATION -> cases.addAll(aConflictHintArrivesLate());
-            case COMPACTION -> {
-                cases.addAll(aReplyToAChunkArrivesInEachRole());
-                cases.addAll(chunksAreLostForALongTime());
-                cases.addAll(aReplyToAnOlderSnapshotArrives());
-            }
-            case READS -> cases.addAll(aCallbackBeginsTheNextRead());
-            default -> {}
-        }
-        return cases;
-    }
 
-    private static List<List<RaftStep>> inUsualSituation(RaftTestProfile profile) {
         List<List<RaftStep>> traffic = List.of(
                 List.of(),
                 List.of(PROPOSE),
                 List.of(new RepeatRequest(/* back= */ 0)),
                 List.of(RequestVoteAndLose.withSameLog(PEER, /* termOffset= */ 0)));
         return switch (profile) {
-            case ELECTION, PERSISTENCE -> List.of();
-            case REPLICATION -> aLeaderFinishesItsWorkUnderTraffic(List.of(FILL_LOG), List.of(PROPOSE), traffic);
+            case ELECTION -> aVoteArrivesAfterTheDefeat();
+            case PERSISTENCE -> List.of();
+            case REPLICATION ->
+                Cases.concat(
+                        aLeaderFinishesItsWorkUnderTraffic(List.of(FILL_LOG), List.of(PROPOSE), traffic),
+                        aConflictHintArrivesLate());
             case COMPACTION ->
                 Cases.concat(
                         theServiceCompactsTwice(),
                         aLeaderFinishesItsWorkUnderTraffic(
                                 List.of(FILL_LOG, new Compact()),
                                 List.of(PROPOSE),
-                                List.of(List.of(), List.of(PROPOSE), List.of(PROPOSE, new Compact()))));
+                                List.of(List.of(), List.of(PROPOSE), List.of(PROPOSE, new Compact()))),
+                        aReplyToAChunkArrivesInEachRole(),
+                        chunksAreLostForALongTime(),
+                        aReplyToAnOlderSnapshotArrives());
             case READS ->
                 Cases.concat(
                         aLeaderFinishesItsWorkUnderTraffic(
@@ -119,23 +112,21 @@ public final class RaftCases {
                                 List.of(PROPOSE, OTHERS_REPLY, READ, PROPOSE),
                                 List.of(List.of(), List.of(PROPOSE), List.of(READ))),
                         aLeaderFinishesItsWorkUnderTraffic(
-                                List.of(FILL_LOG, new Compact()), List.of(READ), List.of(List.of(READ))));
+                                List.of(FILL_LOG, new Compact()), List.of(READ), List.of(List.of(READ))),
+                        aCallbackBeginsTheNextRead());
         };
     }
 
     /** A new leader gets {@code work}. Its requests are lost in different phases of repairing the first peer's log. */
-    private static List<List<RaftStep>> aLeaderFinishesItsWorkUnderTraffic(
+    private static List<Case> aLeaderFinishesItsWorkUnderTraffic(
             List<RaftStep> start, List<RaftStep> work, List<List<RaftStep>> kinds) {
-        List<List<RaftStep>> cases = new ArrayList<>();
+        List<Case> cases = new ArrayList<>();
         for (List<RaftStep> traffic : kinds) {
             for (int rounds : List.of(1, 3)) {
                 for (boolean hasBareMajority : List.of(false, true)) {
-                    cases.add(Cases.concat(
-                            start,
-                            ELECTION,
-                            Collections.nCopies(rounds, ALL_REPLY),
-                            work,
-                            List.of(new FinishWork(traffic, hasBareMajority))));
+                    RaftStep finish = new FinishWork(traffic, hasBareMajority);
+                    cases.add(new Case(Cases.concat(
+                            start, ELECTION, Collections.nCopies(rounds, ALL_REPLY), work, List.of(finish))));
                 }
             }
         }
@@ -165,12 +156,8 @@ public final class RaftCases {
     private static List<Case> aVoteArrivesAfterTheDefeat() {
         List<Case> cases = new ArrayList<>();
         for (int winner = 1; winner <= 3; winner++) {
-            RaftStep heartbeat = new RaftStep.AppendEntries(
-                    new RaftStep.Leader(/* isNew= */ false, new Pick(winner), /* isOldest= */ false),
-                    /* newEntries= */ 0,
-                    /* commits= */ false,
-                    RaftStep.PrevEntry.NONE,
-                    RaftStep.Portion.NOTHING);
+            RaftStep heartbeat = RaftStep.AppendEntries.emptyFrom(
+                    new RaftStep.Leader(/* isNew= */ false, new Pick(winner), /* isOldest= */ false));
             RaftStep rival = new RaftStep.RequestVote(
                     new Pick(winner), /* termOffset= */ 0, /* missingEntries= */ 0, /* reachesPeers= */ true);
             cases.add(new Case(
@@ -207,12 +194,10 @@ public final class RaftCases {
     /** Only heartbeats arrive for a long time. If its pauses grow without a limit, the leader then continues too late. */
     private static List<Case> chunksAreLostForALongTime() {
         return Stream.of(30, 40)
-                .map(seconds -> new Case(
-                        Cases.concat(
-                                List.of(FILL_LOG, new Compact()),
-                                ELECTION,
-                                List.of(ALL_REPLY, new RaftStep.LongWait(seconds, /* answersHeartbeats= */ true))),
-                        Situation.EMPTY))
+                .map(seconds -> new Case(Cases.concat(
+                        List.of(FILL_LOG, new Compact()),
+                        ELECTION,
+                        List.of(ALL_REPLY, new RaftStep.LongWait(seconds, /* answersHeartbeats= */ true)))))
                 .toList();
     }
 
@@ -230,7 +215,7 @@ public final class RaftCases {
     }
 
     /** The service compacts twice. The second index is higher than the first, the same, lower, or 0. */
-    private static List<List<RaftStep>> theServiceCompactsTwice() {
+    private static List<Case> theServiceCompactsTwice() {
         List<RaftStep> sendsSnapshot =
                 Cases.concat(ELECTION, List.of(ALL_REPLY, PROPOSE, OTHERS_REPLY, PROPOSE, OTHERS_REPLY));
         List<List<RaftStep>> changes = List.of(
@@ -239,11 +224,11 @@ public final class RaftCases {
                 List.of(RaftStepGenerator.WHOLE_SNAPSHOT),
                 sendsSnapshot,
                 Cases.concat(sendsSnapshot, List.of(new Compact())));
-        List<List<RaftStep>> cases = new ArrayList<>();
+        List<Case> cases = new ArrayList<>();
         for (List<RaftStep> change : changes) {
             for (int back : List.of(1, 2, 5, RaftStep.ALL)) {
-                cases.add(Cases.concat(
-                        List.of(FILL_LOG, new CompactEarlier(2)), change, List.of(new CompactEarlier(back))));
+                cases.add(new Case(Cases.concat(
+                        List.of(FILL_LOG, new CompactEarlier(2)), change, List.of(new CompactEarlier(back)))));
             }
         }
         return cases;

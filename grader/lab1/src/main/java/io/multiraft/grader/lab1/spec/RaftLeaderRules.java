@@ -172,9 +172,7 @@ final class RaftLeaderRules {
         long last = prev + request.getEntriesCount();
         long prevTerm = request.getPrevLogTerm();
         boolean matches = log.matches(prev, prevTerm);
-        if (last > log.lastIndex()
-                || !matches
-                || !log.entries().subList((int) prev, (int) last).equals(request.getEntriesList())) {
+        if (last > log.lastIndex() || !matches || !log.between(prev, last).equals(request.getEntriesList())) {
             Text difference = prev < 0 || last > log.lastIndex()
                     ? Text.of("raft-spec.its-log", log.describeEnd())
                     : matches

@@ -177,11 +177,7 @@ final class RaftLogRules {
         long written = n1.server().takeBytesWritten();
         if (checksWrites && !isExempt && !n1.isRestarting() && written > 0) {
             long known = n1.log().commonPrefix(savedLog);
-            long appended = n1
-                    .log()
-                    .entries()
-                    .subList((int) known, (int) n1.log().lastIndex())
-                    .stream()
+            long appended = n1.log().between(known, n1.log().lastIndex()).stream()
                     .mapToLong(LogEntry::getSerializedSize)
                     .sum();
             Supplier<Text> facts =

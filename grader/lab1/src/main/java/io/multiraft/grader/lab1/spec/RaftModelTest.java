@@ -2,6 +2,7 @@
 package io.multiraft.grader.lab1.spec;
 
 import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
+import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.campaign.Situation;
@@ -10,27 +11,22 @@ import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
 import io.multiraft.grader.lab1.spec.RaftStep.CommandSize;
-import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
 import io.multiraft.grader.sim.NodeFailure;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.spec.Cases;
 import io.multiraft.grader.spec.Folding;
-import io.multiraft.grader.spec.ModelBasedTest;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.spec.PlainValues;
 import io.multiraft.grader.spec.RandomSteps;
 import io.multiraft.grader.text.Text;
-import io.multiraft.node.Address;
 import io.multiraft.raft.RaftConfig;
 import io.multiraft.raft.RaftFactory;
 import io.multiraft.raft.RaftOptions;
 import io.multiraft.raft.RaftStatus;
 import io.multiraft.storage.Keys;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -45,8 +41,7 @@ import java.util.stream.Stream;
  * replies, timeouts and restarts. This class plays the service above the server. {@link ScriptedRaftLeaders} and
  * {@link ScriptedRaftFollowers} play the peers, and {@link RaftFinalChecks} follow the last step.
  */
-public final class RaftModelTest extends ModelBasedTest<RaftStep> {
-    static final Address SERVER = RaftHarness.address(1);
+public final class RaftModelTest extends SingleServerTest<RaftStep> {
     static final long REPLY_TIMEOUT = 500 * MILLI;
 
     /** {@code PROPOSAL_INTERVAL <= heartbeat interval < REGULAR_PROPOSALS * PROPOSAL_INTERVAL}. */
@@ -62,7 +57,12 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private static final int NARROW_RANGE_HEARTBEAT_MILLIS = 100;
 
     private static final int MAX_COMMAND_BYTES = 2_000;
-    private static final NetworkModel IN_ORDER = new NetworkModel(500, 500, 0, 0, 0, 0);
+    /**
+     * After rejections at more indices than this, every peer gives conflict hints. A leader must be able to decrement
+     * nextIndex without them, but may need them to repair a long log in time. Some leaders start over after each
+     * heartbeat, so this many round trips must fit into the shortest heartbeat interval.
+     */
+    private static final int MAX_REJECTIONS_WITHOUT_HINT = 5;
 
     private static final List<PlainValues<?>> PLAIN_VALUES = List.of(
             PlainValues.of(RaftDimensions.SERVERS, 3),
@@ -75,7 +75,6 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             PlainValues.of(RaftDimensions.CALLBACKS, false));
 
     private final RaftFactory factory;
-    private final Simulation simulation;
     private final RaftConfig config;
     private final Situation situation;
     private final int commandBytes;
@@ -83,8 +82,6 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     public final JudgedServer n1;
     private final RaftJudge judge;
     private final ReadJudge readJudge;
-    private final RoleEvents roleEvents = new RoleEvents(this);
-    private final List<ScriptedRaftPeer> peers = new ArrayList<>();
     private final ScriptedRaftLeaders leaders;
     private final ScriptedRaftFollowers followers;
     private final RaftTestProfile profile;
@@ -93,10 +90,10 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     private int commandCount;
 
     private RaftModelTest(RaftTestProfile profile, RaftFactory factory, long seed, Situation situation) {
+        super(seed);
         this.profile = profile;
         this.factory = factory;
         this.situation = situation;
-        this.simulation = new Simulation(seed, IN_ORDER, DiskModel.FAST);
         this.commandBytes = situation.get(RaftDimensions.COMMAND_BYTES);
         int heartbeatMillis = situation.get(RaftDimensions.HEARTBEAT_MILLIS);
         RaftOptions times = RaftOptions.DEFAULT.withHeartbeatInterval(Duration.ofMillis(heartbeatMillis));
@@ -123,8 +120,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
                 random.chancePermille(300),
                 profile == RaftTestProfile.READS && random.chancePermille(250),
                 situation.get(RaftDimensions.SILENCE));
-        this.leaders = new ScriptedRaftLeaders(this, n1, judge, profile, peers);
-        this.followers = new ScriptedRaftFollowers(this, n1, peers);
+        this.leaders = new ScriptedRaftLeaders(this, judge, profile);
+        this.followers = new ScriptedRaftFollowers(this);
     }
 
     /** The random steps that belong to {@code seed}. */
@@ -179,7 +176,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     @Override
     protected Folding folding() {
         return Folding.NONE
-                .withResults(RoleEvents.NEW_ROLE, "raft-spec.proposes-in-listener", "raft-spec.proposes-in-apply")
+                .withResults(NEW_ROLE, "raft-spec.proposes-in-listener", "raft-spec.proposes-in-apply")
                 .withIntroductions(
                         "spec.group-size",
                         "raft-spec.all-reply",
@@ -189,20 +186,11 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     @Override
-    public Optional<Simulation> simulation() {
-        return Optional.of(simulation);
-    }
-
-    @Override
     public void execute(List<RaftStep> steps) {
-        simulation.addObserver(judge);
-        simulation.addObserver(readJudge);
-        simulation.addObserver(followers);
-        for (String peer : n1.peers()) {
-            peers.add(new ScriptedRaftPeer(
-                    simulation.addScriptedPeer(new Address(peer)), situation.get(RaftDimensions.HINTS)));
-        }
-        simulation.addNode(SERVER, report -> {
+        List.of(judge, readJudge, followers).forEach(simulation::addObserver);
+        addPeers(config.members().size());
+        peers.forEach(peer -> peer.omitHints(situation.get(RaftDimensions.HINTS) ? 0 : MAX_REJECTIONS_WITHOUT_HINT));
+        simulation.addNode(SELF, report -> {
             server = new InspectedServer(
                     factory,
                     config,
@@ -227,7 +215,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     private void recordReactions(RaftStatus status) {
-        roleEvents.observe(status);
+        recordRole(status);
         server.takeCallbackEvents().forEach(this::record);
     }
 
@@ -270,37 +258,24 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     void execute(RaftStep step) {
         announce(step, n1);
 
-        if (step instanceof RaftStep.Wait wait) {
-            waitFor(wait);
-        } else if (step instanceof RaftStep.LongWait wait) {
-            waitLong(wait);
-        } else if (step instanceof RaftStep.FillLog fill && peers.size() < 2) {
-            proposeMany(fill.entries()); // without a majority of peers, only the server itself can create a long log
-        } else if (step instanceof RaftStep.Propose proposal) {
-            propose(proposal.size());
-        } else if (step instanceof RaftStep.ProposeAtOnce proposals) {
-            proposeAtOnce(proposals.each().size());
-        } else if (step instanceof RaftStep.ProposeRegularly) {
-            proposeRegularly();
-        } else if (step instanceof RaftStep.ProposeBeforeElection proposal) {
-            proposeJustBeforeElection(proposal);
-        } else if (step instanceof RaftStep.Restart restart) {
-            restart(restart.keepsRelaxedWrites());
-        } else if (step instanceof RaftStep.Compact) {
-            compact();
-        } else if (step instanceof RaftStep.CompactEarlier earlier) {
-            compactUpTo(Math.max(0, server.appliedCommands().size() - earlier.back()));
-        } else if (step instanceof RaftStep.FinishWork work) {
-            new RaftProgressCheck(this, n1, judge.snapshotRules(), readJudge, peers, followers).execute(work);
-        } else if (step instanceof RaftStep.Read read) {
-            read(read.hasFollowUp());
-        } else if (!peers.isEmpty()) {
-            letPeersAct(step);
-        }
-    }
-
-    private void letPeersAct(RaftStep step) {
         switch (step) {
+            case RaftStep.Wait wait -> waitFor(wait);
+            case RaftStep.LongWait wait -> waitLong(wait);
+            // without a majority of peers, only the server itself can create a long log
+            case RaftStep.FillLog fill when peers.size() < 2 -> proposeMany(fill.entries());
+            case RaftStep.Propose proposal -> propose(proposal.size());
+            case RaftStep.ProposeAtOnce proposals ->
+                proposeAtOnce(proposals.each().size());
+            case RaftStep.ProposeRegularly _ -> proposeRegularly();
+            case RaftStep.ProposeBeforeElection proposal -> proposeJustBeforeElection(proposal);
+            case RaftStep.Restart restart -> restart(restart.keepsRelaxedWrites());
+            case RaftStep.Compact _ -> compact();
+            case RaftStep.CompactEarlier earlier ->
+                compactUpTo(Math.max(0, server.appliedCommands().size() - earlier.back()));
+            case RaftStep.FinishWork work ->
+                new RaftProgressCheck(this, n1, judge.snapshotRules(), readJudge, peers, followers).execute(work);
+            case RaftStep.Read read -> read(read.hasFollowUp());
+            case RaftStep _ when peers.isEmpty() -> {} // all other steps are those of the peers
             case RaftStep.RequestVote request -> leaders.requestVote(request);
             case RaftStep.RequestVoteAndLose request -> leaders.requestVoteAndLose(request);
             case RaftStep.AppendEntries request -> leaders.appendEntries(request);
@@ -317,7 +292,6 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             case RaftStep.ReplaceChunkReply replacement ->
                 lagging(replacement.peer()).replaceReply(replacement.reply());
             case RaftStep.DeliverLateReply late -> followers.deliverLateReply(late.reply());
-            default -> throw new IllegalArgumentException("no step of the peers: " + step);
         }
     }
 
@@ -364,7 +338,7 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     // ---- the service, and restarts ----------------------------------------------------------------------------------
 
     void submit(String task, ByteString argument) {
-        simulation.submit(SERVER, task, argument, result -> {});
+        simulation.submit(SELF, task, argument, result -> {});
     }
 
     ByteString newCommand(CommandSize size) {
@@ -378,10 +352,14 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
     }
 
     void propose(CommandSize size) {
+        submitProposal(size);
+        run(MILLI);
+    }
+
+    private void submitProposal(CommandSize size) {
         ByteString command = newCommand(size);
         record(Text.of("raft-spec.proposes", command.size()));
         submit(InspectedServer.PROPOSE, command);
-        run(MILLI);
     }
 
     private void proposeAtOnce(CommandSize size) {
@@ -389,12 +367,10 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             propose(size);
             return;
         }
-        SimNode node = simulation.node(SERVER);
+        SimNode node = simulation.node(SELF);
         simulation.setPaused(node, true);
         for (int i = 0; i < PROPOSALS_AT_ONCE; i++) {
-            ByteString command = newCommand(size);
-            record(Text.of("raft-spec.proposes", command.size()));
-            submit(InspectedServer.PROPOSE, command);
+            submitProposal(size);
         }
         simulation.after(1, () -> simulation.setPaused(node, false));
         run(MILLI);
@@ -435,18 +411,18 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
             propose(step.otherwise().size());
             return;
         }
-        SimNode node = simulation.node(SERVER);
+        SimNode node = simulation.node(SELF);
         simulation.setPaused(node, true);
         record(Text.of("raft-spec.proposes-with-next-event", commandBytes));
         submit(InspectedServer.PROPOSE, newCommand(CommandSize.USUAL));
-        simulation.after(IN_ORDER.delayMaxMicros() + 1, () -> simulation.setPaused(node, false));
+        simulation.after(NetworkModel.IN_ORDER.delayMaxMicros() + 1, () -> simulation.setPaused(node, false));
         leaders.requestVoteAndLose(RaftStep.RequestVoteAndLose.withSameLog(step.candidate(), /* termOffset= */ 1));
     }
 
     private void read(boolean hasFollowUp) {
         if (peers.isEmpty()) {
             // a lone server may just have elected itself, which the judge learns only when its vote is on the disk
-            runUntil(REPLY_TIMEOUT, simulation.node(SERVER)::isReady);
+            runUntil(REPLY_TIMEOUT, simulation.node(SELF)::isReady);
         }
         record(hasFollowUp ? Text.of("raft-spec.two-reads-arrive") : Text.of("raft-spec.read-arrives"));
         server.addRead(
@@ -469,11 +445,8 @@ public final class RaftModelTest extends ModelBasedTest<RaftStep> {
 
     void restart(boolean keepsRelaxedWrites) {
         record(Text.of("raft-spec.restarts"));
-        SimNode node = simulation.node(SERVER);
-        runUntil(REPLY_TIMEOUT, node::isReady); // so that it is certain what is on the disk
-        simulation.powerOff(node, keepsRelaxedWrites ? 1_000 : 0);
-        roleEvents.onCrash();
-        simulation.powerOn(node);
+        runUntil(REPLY_TIMEOUT, simulation.node(SELF)::isReady); // so that it is certain what is on the disk
+        crashAndRestart(keepsRelaxedWrites ? 1_000 : 0);
         judge.afterBoot();
         run(MILLI);
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * has happened, and returns the next state or the reply. There is no time, no network and no disk here:
  * {@link RaftElectionRules} checks, for example, when a server may start an election.
  *
- * <p>The scripted peers of a model-based test follow these functions, and {@link RaftJudge} compares the server under
+ * <p>The scripted peers of all tests follow these functions, and {@link RaftJudge} compares the server under
  * test with them. A comment such as "Candidates 2" refers to the second rule under that heading in the figures.
  */
 final class RaftSpecification {
@@ -103,7 +103,7 @@ final class RaftSpecification {
 
     /** 1B 5: the hint of a follower with {@code log}, which has no matching entry at {@code prevLogIndex}. */
     static Hint hint(LogModel log, long prevLogIndex) {
-        return prevLogIndex > log.lastIndex()
+        return prevLogIndex < 0 || prevLogIndex > log.lastIndex()
                 ? new Hint(0, log.lastIndex() + 1)
                 : new Hint(log.term(prevLogIndex), log.firstIndexWithSameTerm(prevLogIndex));
     }
@@ -129,7 +129,7 @@ final class RaftSpecification {
         long index = request.getPrevLogIndex();
         for (LogEntry entry : request.getEntriesList()) {
             index++;
-            if (index > log.lastIndex() || log.term(index) != entry.getTerm()) {
+            if (index > log.snapshotIndex() && !log.matches(index, entry.getTerm())) {
                 int known = (int) (index - 1 - request.getPrevLogIndex());
                 log = log.prefix(index - 1).plus(request.getEntriesList().subList(known, request.getEntriesCount()));
                 break;
@@ -184,11 +184,7 @@ final class RaftSpecification {
      * @param matchIndices matchIndex of each follower
      */
     static long storedEverywhere(ServerState leader, Collection<Long> matchIndices) {
-        long lowest = leader.log().lastIndex();
-        for (long match : matchIndices) {
-            lowest = Math.min(lowest, match);
-        }
-        return lowest;
+        return matchIndices.stream().reduce(leader.log().lastIndex(), Math::min);
     }
 
     /**

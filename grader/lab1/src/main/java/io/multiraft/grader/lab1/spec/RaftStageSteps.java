@@ -22,10 +22,8 @@ final class RaftStageSteps {
     /** A candidate with a higher term and the same log. */
     private static final RaftStep RIVAL = RequestVoteAndLose.withSameLog(Pick.FIRST, /* termOffset= */ 1);
 
-    private static final RaftStep ALL_REPLY =
-            new RaftStep.AllReply(0, /* silentPeers= */ 0, /* losesOlderRequests= */ false);
-    private static final RaftStep MAJORITY_REPLIES =
-            new RaftStep.AllReply(0, /* silentPeers= */ RaftStep.ALL, /* losesOlderRequests= */ false);
+    private static final RaftStep ALL_REPLY = RaftStep.AllReply.exceptFirst(0);
+    private static final RaftStep MAJORITY_REPLIES = RaftStep.AllReply.exceptFirst(RaftStep.ALL);
     private static final RaftStep PROPOSE = new RaftStep.Propose(RaftStep.CommandSize.USUAL);
     private static final RaftStep NEXT_HEARTBEAT = new RaftStep.Wait(60);
 
@@ -133,12 +131,7 @@ final class RaftStageSteps {
     private RaftStep drawStep(Kind kind) {
         RaftStep step = generator.drawStep(kind);
         if (step instanceof RaftStep.AppendEntries request && !stage.receivesEntries()) {
-            return new RaftStep.AppendEntries(
-                    request.leader(),
-                    /* newEntries= */ 0,
-                    /* commits= */ false,
-                    RaftStep.PrevEntry.NONE,
-                    RaftStep.Portion.NOTHING);
+            return RaftStep.AppendEntries.emptyFrom(request.leader());
         } else if (kind == Kind.COMPACT && random.nextBoolean()) {
             return new RaftStep.CompactEarlier(random.nextInt(1, 4));
         } else if (step instanceof RaftStep.Propose proposal && random.chancePermille(200)) {

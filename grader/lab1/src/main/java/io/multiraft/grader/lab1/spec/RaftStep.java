@@ -42,7 +42,13 @@ sealed interface RaftStep {
     /** A leader appends entries to its log, perhaps commits them without the server, and sends AppendEntries. */
     record AppendEntries(
             Leader leader, @Plain({"0", "1"}) int newEntries, boolean commits, PrevEntry prev, Portion portion)
-            implements RaftStep {}
+            implements RaftStep {
+        /** A heartbeat that matches every log. */
+        static AppendEntries emptyFrom(Leader leader) {
+            return new AppendEntries(
+                    leader, /* newEntries= */ 0, /* commits= */ false, PrevEntry.NONE, Portion.NOTHING);
+        }
+    }
 
     /** A leader commits new entries, and sends a chunk of a snapshot that ends {@code lag} entries before them. */
     record InstallSnapshot(
@@ -70,7 +76,12 @@ sealed interface RaftStep {
     record AllReply(
             int firstSilentPeer,
             int silentPeers,
-            @Plain("true") boolean losesOlderRequests) implements RaftStep {}
+            @Plain("true") boolean losesOlderRequests) implements RaftStep {
+        /** The first {@code silentPeers} do not reply, and no request to the others is lost. */
+        static AllReply exceptFirst(int silentPeers) {
+            return new AllReply(/* firstSilentPeer= */ 0, silentPeers, /* losesOlderRequests= */ false);
+        }
+    }
 
     /** The peers reply to those heartbeats that match their logs. Some leaders send no entries before such a reply. */
     record AcceptHeartbeats() implements RaftStep {}

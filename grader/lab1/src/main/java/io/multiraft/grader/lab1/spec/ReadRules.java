@@ -3,7 +3,6 @@ package io.multiraft.grader.lab1.spec;
 
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.NEVER;
-import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 import static io.multiraft.grader.lab1.spec.ScriptedServer.SLACK;
 
 import io.multiraft.grader.check.Property;
@@ -47,7 +46,7 @@ final class ReadRules implements Observer {
     /** Asks n1 for a read index in its event. A majority of the voters must confirm that it still leads. */
     void read(Raft raft) {
         long askedAt = n1.now();
-        long firstIndex = n1.log.size();
+        long firstIndex = n1.log.lastIndex();
         pendingSince.add(askedAt);
         try {
             raft.readIndex(result -> {
@@ -57,7 +56,7 @@ final class ReadRules implements Observer {
                         ScriptedServer.selfAnd(follower -> answeredRequestAt.getOrDefault(follower, NEVER) >= askedAt);
                 // members() may be ahead of the log that is known here, if this runs during a change
                 boolean isConfirmed = Stream.concat(
-                                LongStream.rangeClosed(firstIndex, n1.log.size())
+                                LongStream.rangeClosed(firstIndex, n1.log.lastIndex())
                                         .mapToObj(n1::membersAt),
                                 n1.reportedMembers().stream())
                         .anyMatch(members -> members.isMajority(confirming));
@@ -78,9 +77,8 @@ final class ReadRules implements Observer {
 
     @Override
     public void onDeliver(Message message) {
-        if (message.isReply()
-                && message.to().equals(SELF)
-                && !message.methodName().endsWith("Vote")) {
+        if (message.isReply() && !message.methodName().endsWith("Vote")) {
+
             answeredRequestAt.merge(message.from(), message.request().sentMicros(), Math::max);
         }
     }

@@ -2,7 +2,6 @@
 package io.multiraft.grader.lab1.spec;
 
 import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
-import static io.multiraft.grader.lab1.spec.RaftModelTest.SERVER;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -13,12 +12,10 @@ import io.multiraft.grader.lab1.spec.RaftStep.AllReply;
 import io.multiraft.grader.lab1.spec.RaftStep.Reply;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
-import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.rpc.AppendEntriesReply;
-import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.RequestVoteReply;
@@ -57,26 +54,23 @@ final class ScriptedRaftFollowers implements Observer {
 
     private Address lastSender;
 
-    ScriptedRaftFollowers(RaftModelTest test, JudgedServer n1, List<ScriptedRaftPeer> peers) {
+    ScriptedRaftFollowers(RaftModelTest test) {
         this.test = test;
-        this.n1 = n1;
-        this.peers = peers;
+        this.n1 = test.n1;
+        this.peers = test.peers;
     }
 
     @Override
     public void onDeliver(Message message) {
-        if (message.to().equals(SERVER)) {
-            ReplyInFlight reply = message.isReply() ? repliesInFlight.remove(message.request()) : null;
-            lastOmittedReplies.remove(message.from());
-            if (reply != null && reply.omittedSentence().isPresent()) {
-                Text sentence = reply.omittedSentence().get();
-                lastOmittedReplies.put(
-                        message.from(),
-                        new OmittedReply(sentence, test.sentences().size()));
-                test.simulation().orElseThrow().recordSentence(sentence);
-            }
-            lastSender = message.from();
+        ReplyInFlight reply = message.isReply() ? repliesInFlight.remove(message.request()) : null;
+        lastOmittedReplies.remove(message.from());
+        if (reply != null && reply.omittedSentence().isPresent()) {
+            Text sentence = reply.omittedSentence().get();
+            lastOmittedReplies.put(
+                    message.from(), new OmittedReply(sentence, test.sentences().size()));
+            test.simulation.recordSentence(sentence);
         }
+        lastSender = message.from();
     }
 
     /** Hands each request of the server to the peer that will reply to it. */
@@ -90,7 +84,7 @@ final class ScriptedRaftFollowers implements Observer {
     private ScriptedRaftPeer receiverOf(Message request) {
         String rule = request.methodName().equals("RequestVote") ? "1A.2" : "1A.12";
         return peers.stream()
-                .filter(peer -> peer.endpoint().address().equals(request.to()))
+                .filter(peer -> peer.address().equals(request.to()))
                 .findFirst()
                 .orElseThrow(() -> new Violation(
                         Property.PROTOCOL,
@@ -137,8 +131,7 @@ final class ScriptedRaftFollowers implements Observer {
             if (i >= step.firstSilentPeer() && i < endOfSilent) {
                 continue;
             }
-            List<Message> requests = new ArrayList<>(peer.requests());
-            peer.requests().clear();
+            List<Message> requests = peer.takeRequests(any -> true);
             int first = step.losesOlderRequests() ? Math.max(0, requests.size() - 1) : 0;
             reply(peer, requests.subList(first, requests.size()), true);
         }
@@ -147,10 +140,10 @@ final class ScriptedRaftFollowers implements Observer {
 
     void acceptHeartbeats() {
         for (ScriptedRaftPeer peer : peers) {
-            List<Message> matching =
-                    peer.requests().stream().filter(peer::isMatchingHeartbeat).toList();
-            peer.requests().removeAll(matching);
-            reply(peer, matching, true);
+            reply(
+                    peer,
+                    peer.takeRequests(request -> ScriptedRaftPeer.isHeartbeat(request) && peer.wouldAccept(request)),
+                    true);
         }
         test.run(2 * MILLI);
     }
@@ -158,24 +151,18 @@ final class ScriptedRaftFollowers implements Observer {
     /** Some peers reply to all requests of the server, except to those of the methods {@code ignored}. */
     void replyToPendingRequests(List<ScriptedRaftPeer> replying, Set<String> ignored) {
         for (ScriptedRaftPeer peer : replying) {
-            List<Message> requests = peer.requests().stream()
-                    .filter(request -> !ignored.contains(request.methodName()))
-                    .toList();
-            peer.requests().removeAll(requests);
-            reply(peer, requests, false);
+            reply(peer, peer.takeRequests(request -> !ignored.contains(request.methodName())), false);
         }
     }
 
     /** The requests of the server are lost, except for its heartbeats if the peers answer them. */
     void loseRequests(boolean answersHeartbeats) {
         for (ScriptedRaftPeer peer : peers) {
-            List<Message> heartbeats = peer.requests().stream()
-                    .filter(request -> answersHeartbeats
-                            && request.methodName().equals("AppendEntries")
-                            && request.parse(AppendEntriesRequest.parser()).getEntriesCount() == 0)
-                    .toList();
+            reply(
+                    peer,
+                    peer.takeRequests(request -> answersHeartbeats && ScriptedRaftPeer.isHeartbeat(request)),
+                    false);
             peer.requests().clear();
-            reply(peer, heartbeats, false);
         }
     }
 
@@ -212,7 +199,7 @@ final class ScriptedRaftFollowers implements Observer {
     private void deliver(LateReply late) {
         test.record(Text.of(
                 "raft-spec.late-reply", describe(late.request()), late.peer().name(), describe(late.reply())));
-        late.peer().endpoint().reply(new ScriptedPeer.Incoming<>(late.request(), null), late.reply());
+        test.sendReply(late.request(), late.reply());
         test.run(2 * MILLI);
     }
 
@@ -235,7 +222,7 @@ final class ScriptedRaftFollowers implements Observer {
         if (isLate) {
             lateReplies.add(new LateReply(peer, request, reply));
         } else {
-            peer.endpoint().reply(new ScriptedPeer.Incoming<>(request, null), reply);
+            test.sendReply(request, reply);
         }
     }
 

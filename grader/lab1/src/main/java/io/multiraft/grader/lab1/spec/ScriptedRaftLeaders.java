@@ -4,7 +4,7 @@ package io.multiraft.grader.lab1.spec;
 import static io.multiraft.grader.lab1.spec.JudgedServer.MILLI;
 import static io.multiraft.grader.lab1.spec.JudgedServer.require;
 import static io.multiraft.grader.lab1.spec.RaftModelTest.REPLY_TIMEOUT;
-import static io.multiraft.grader.lab1.spec.RaftModelTest.SERVER;
+import static io.multiraft.grader.lab1.spec.ScriptedServer.SELF;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -19,7 +19,6 @@ import io.multiraft.grader.lab1.spec.RaftStep.RequestVoteAndLose;
 import io.multiraft.grader.sim.ScriptedPeer;
 import io.multiraft.grader.spec.Pick;
 import io.multiraft.grader.text.Text;
-import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
@@ -48,27 +47,24 @@ final class ScriptedRaftLeaders {
     private final List<ScriptedRaftPeer> peers;
     private final List<Sent> sent = new ArrayList<>();
 
-    ScriptedRaftLeaders(
-            RaftModelTest test,
-            JudgedServer n1,
-            RaftJudge judge,
-            RaftTestProfile profile,
-            List<ScriptedRaftPeer> peers) {
+    ScriptedRaftLeaders(RaftModelTest test, RaftJudge judge, RaftTestProfile profile) {
         this.test = test;
-        this.n1 = n1;
+        this.n1 = test.n1;
         this.judge = judge;
         this.profile = profile;
-        this.peers = peers;
+        this.peers = test.peers;
     }
 
     private <Q extends MessageLite, R extends MessageLite> R send(
             ScriptedRaftPeer peer, MethodDescriptor<Q, R> rpc, Q request, Parser<R> parser, Text text) {
         test.record(text);
-        ScriptedPeer.Call call = peer.endpoint().send(SERVER, rpc, request);
+        Supplier<ScriptedPeer.Call> sending =
+                () -> test.endpoint(peer.address()).send(SELF, rpc, request);
+        ScriptedPeer.Call call = sending.get();
         Supplier<Text> facts = () -> Text.of("raft-spec.no-reply", rpc.getBareMethodName(), REPLY_TIMEOUT / MILLI);
         require(test.runUntil(REPLY_TIMEOUT, () -> judge.hasReplied(call.request())), facts);
         test.run(MILLI);
-        sent.add(new Sent(request, text, () -> peer.endpoint().send(SERVER, rpc, request)));
+        sent.add(new Sent(request, text, sending));
         return call.reply(parser).orElseThrow();
     }
 
@@ -82,19 +78,19 @@ final class ScriptedRaftLeaders {
         ScriptedRaftPeer candidate = step.candidate().from(peers);
         catchUp(candidate, step.missingEntries()); // it adopts the leader's term, so it must choose its own afterwards
         long term = termOf(candidate, step.termOffset());
-        RequestVoteRequest request = startElection(candidate, term);
+        RequestVoteRequest request = candidate.startElection(term);
         int votes = step.reachesPeers() ? 1 + votesOfPeers(candidate, request) : 1;
         RequestVoteReply reply = requestVote(candidate, request);
         if (votes + (reply.getVoteGranted() ? 1 : 0) >= n1.majority()) {
-            candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
+            candidate.becomeLeader();
             test.recordResult(Text.of("raft-spec.peer-elected", candidate.name(), term));
         }
-        observeTerm(candidate, reply.getTerm());
+        candidate.observeTerm(reply.getTerm());
     }
 
     void raiseTerms(long term) {
         requestVoteAndLose(peers.get(0), term);
-        peers.forEach(peer -> observeTerm(peer, term));
+        peers.forEach(peer -> peer.observeTerm(term));
     }
 
     void requestVoteAndLose(RequestVoteAndLose step) {
@@ -121,7 +117,7 @@ final class ScriptedRaftLeaders {
 
     /** The candidate does not win, because all replies to it are lost. */
     void requestVoteAndLose(ScriptedRaftPeer candidate, long term) {
-        requestVote(candidate, startElection(candidate, term));
+        requestVote(candidate, candidate.startElection(term));
     }
 
     /** Before its election, a peer may have received some entries of a leader. */
@@ -142,17 +138,6 @@ final class ScriptedRaftLeaders {
         return reply;
     }
 
-    /** Makes a peer a candidate in {@code term}; returns its request. */
-    private static RequestVoteRequest startElection(ScriptedRaftPeer candidate, long term) {
-        candidate.startElection(term);
-        return RequestVoteRequest.newBuilder()
-                .setTerm(candidate.term())
-                .setCandidate(candidate.name())
-                .setLastLogIndex(candidate.log().lastIndex())
-                .setLastLogTerm(candidate.log().lastTerm())
-                .build();
-    }
-
     private int votesOfPeers(ScriptedRaftPeer candidate, RequestVoteRequest request) {
         int votes = 0;
         for (ScriptedRaftPeer peer : peers) {
@@ -163,10 +148,6 @@ final class ScriptedRaftLeaders {
             }
         }
         return votes;
-    }
-
-    private static void observeTerm(ScriptedRaftPeer peer, long term) {
-        peer.become(RaftSpecification.adoptTerm(peer.state(), term));
     }
 
     /**
@@ -198,10 +179,10 @@ final class ScriptedRaftLeaders {
     /** Lets the peers elect {@code candidate} in a new term, if its log allows it. */
     private boolean elect(ScriptedRaftPeer candidate) {
         long term = 1 + peers.stream().mapToLong(ScriptedRaftPeer::term).max().orElse(0);
-        if (1 + votesOfPeers(candidate, startElection(candidate, term)) < n1.majority()) {
+        if (1 + votesOfPeers(candidate, candidate.startElection(term)) < n1.majority()) {
             return false;
         }
-        candidate.become(candidate.state().as(Role.LEADER, Optional.of(candidate.name())));
+        candidate.becomeLeader();
         return true;
     }
 
@@ -210,7 +191,7 @@ final class ScriptedRaftLeaders {
     void fillLog(RaftStep.FillLog step) {
         leader(new Leader(true, new Pick(1), false)).ifPresent(leader -> {
             for (int i = 0; i < step.entries(); i++) {
-                leader.become(leader.state().withNewEntry(test.newCommand(CommandSize.SHORT)));
+                leader.append(test.newCommand(CommandSize.SHORT));
             }
             // if the first peer lags, the server completes the majority
             peers.stream()
@@ -219,7 +200,7 @@ final class ScriptedRaftLeaders {
                     .forEach(peer -> replicate(leader, peer, leader.log().lastIndex()));
             long matching = leader.log().commonPrefix(n1.log());
             appendEntries(leader, matching, leader.log().lastIndex() - matching);
-            leader.become(leader.state().withCommitIndex(leader.log().lastIndex()));
+            leader.commitUpTo(leader.log().lastIndex());
             appendEntries(leader, leader.log().lastIndex(), 0);
         });
     }
@@ -257,7 +238,7 @@ final class ScriptedRaftLeaders {
     }
 
     private void appendEntries(ScriptedRaftPeer leader, long prev, long count) {
-        AppendEntriesRequest request = request(leader, prev, count);
+        AppendEntriesRequest request = leader.entriesRequest(prev, prev + count);
         Text entries =
                 count == 0 ? Text.of("raft-tests.heartbeat") : leader.log().describeEntries(prev + 1, prev + count);
         long prevTerm = request.getPrevLogTerm();
@@ -266,7 +247,7 @@ final class ScriptedRaftLeaders {
         AppendEntriesReply reply =
                 send(leader, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.parser(), text);
         test.recordResult(reply.getSuccess() ? Text.of("raft-spec.accepts-this") : Text.of("raft-spec.rejects-this"));
-        observeTerm(leader, reply.getTerm());
+        leader.observeTerm(reply.getTerm());
     }
 
     /**
@@ -282,7 +263,7 @@ final class ScriptedRaftLeaders {
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("the peers cannot elect a leader"));
         if (n1.term() > leader.term()) {
-            observeTerm(leader, n1.term());
+            leader.observeTerm(n1.term());
             elect(leader);
         }
         long matching = leader.log().commonPrefix(n1.log());
@@ -297,21 +278,9 @@ final class ScriptedRaftLeaders {
         }
     }
 
-    private static AppendEntriesRequest request(ScriptedRaftPeer leader, long prev, long count) {
-        LogModel log = leader.log();
-        return AppendEntriesRequest.newBuilder()
-                .setTerm(leader.term())
-                .setLeader(leader.name())
-                .setPrevLogIndex(prev)
-                .setPrevLogTerm(log.term(prev))
-                .addAllEntries(log.entries().subList((int) prev, (int) (prev + count)))
-                .setLeaderCommit(leader.state().commitIndex())
-                .build();
-    }
-
     private void appendNewEntries(ScriptedRaftPeer leader, int count) {
         for (int i = 0; i < count; i++) {
-            leader.become(leader.state().withNewEntry(test.newCommand(CommandSize.USUAL)));
+            leader.append(test.newCommand(CommandSize.USUAL));
         }
     }
 
@@ -329,14 +298,13 @@ final class ScriptedRaftLeaders {
             copies++; // in a group of two, there is no majority without n1
         }
         if (copies >= n1.majority() && state.log().lastTerm() == state.term()) {
-            leader.become(state.withCommitIndex(last));
+            leader.commitUpTo(last);
         }
     }
 
     /** A leader copies the first {@code count} entries of its log to another peer; false if the peer rejects them. */
     private static boolean replicate(ScriptedRaftPeer leader, ScriptedRaftPeer peer, long count) {
-        AppendEntriesRequest request = request(leader, 0, count);
-        return peer.adopt(RaftSpecification.appendEntries(peer.state(), request))
+        return peer.adopt(RaftSpecification.appendEntries(peer.state(), leader.entriesRequest(0, count)))
                 .getSuccess();
     }
 
@@ -364,15 +332,8 @@ final class ScriptedRaftLeaders {
                     case TOO_LOW -> next / 2;
                 };
         int end = offset + Math.min(records.size() - offset, step.maxRecords());
-        InstallSnapshotRequest chunk = InstallSnapshotRequest.newBuilder()
-                .setTerm(leader.term())
-                .setLeader(leader.name())
-                .setLastIncludedIndex(index)
-                .setLastIncludedTerm(log.lastTerm())
-                .setOffset(offset)
-                .addAllRecords(records.subList(offset, end))
-                .setDone(end == records.size())
-                .build();
+        InstallSnapshotRequest chunk =
+                leader.chunkRequest(index, records, offset, end).build();
         judge.chunkRules().learnCommittedLog(log);
         Text sentRecords = chunk.getDone()
                 ? Text.of("raft-spec.last-records", offset, end - 1)
@@ -382,7 +343,7 @@ final class ScriptedRaftLeaders {
         InstallSnapshotReply reply =
                 send(leader, RaftServiceGrpc.getInstallSnapshotMethod(), chunk, InstallSnapshotReply.parser(), text);
         test.recordResult(Text.of("raft-spec.replies-to-chunk", RaftChunkRules.describe(reply)));
-        observeTerm(leader, reply.getTerm());
+        leader.observeTerm(reply.getTerm());
     }
 
     void repeatRequest(RepeatRequest step) {

@@ -13,7 +13,6 @@ import io.multiraft.grader.harness.FieldText;
 import io.multiraft.grader.harness.RaftHarness;
 import io.multiraft.grader.lab1.harness.OptionalStepsHarness;
 import io.multiraft.grader.sim.ScriptedPeer;
-import io.multiraft.grader.sim.Simulation;
 import io.multiraft.grader.text.Text;
 import io.multiraft.node.Address;
 import io.multiraft.raft.MemberChange;
@@ -23,13 +22,11 @@ import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
-import io.multiraft.raft.rpc.LogEntry;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import io.multiraft.raft.rpc.RequestVoteReply;
 import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.raft.rpc.TimeoutNowReply;
 import io.multiraft.raft.rpc.TimeoutNowRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,17 +35,13 @@ final class ScriptedRequests {
     private static final Limit ELECTION_DELAY = new Limit("1F.6", 25, Limit.Unit.MILLIS);
 
     private final OptionalStepsModelTest test;
-    private final Simulation simulation;
     private final ScriptedServer n1;
-    private final ScriptedPeers peers;
+    private final ScriptedReplies replies;
     private final PreVoteRules preVote;
     private final TransferRules transfer;
 
-    /** The latest scripted leader, and how many entries of n1's log it has. */
-    private Address leader = SELF;
-
-    private long leaderTerm;
-    private int leaderLastIndex;
+    /** The latest scripted leader. Its log begins with a part of that of n1. Its term is 0 until there is one. */
+    private ScriptedRaftPeer leader = new ScriptedRaftPeer(SELF, LogModel.EMPTY);
 
     private boolean isAfterStaleTimeoutNow;
     private boolean hasLastSentSnapshot;
@@ -56,19 +49,12 @@ final class ScriptedRequests {
     /** A heartbeat of the first scripted leader; null until there is one. */
     private AppendEntriesRequest firstHeartbeat;
 
-    ScriptedRequests(
-            OptionalStepsModelTest test,
-            Simulation simulation,
-            ScriptedServer n1,
-            ScriptedPeers peers,
-            PreVoteRules preVote,
-            TransferRules transfer) {
+    ScriptedRequests(OptionalStepsModelTest test, ScriptedReplies replies, PreVoteRules preVote) {
         this.test = test;
-        this.simulation = simulation;
-        this.n1 = n1;
-        this.peers = peers;
+        this.replies = replies;
+        this.n1 = test.n1;
         this.preVote = preVote;
-        this.transfer = transfer;
+        this.transfer = test.transfer;
     }
 
     /** Whether n1 has just received a TimeoutNow of an earlier term. */
@@ -85,9 +71,9 @@ final class ScriptedRequests {
         RaftStatus before = n1.status();
         long term = before.term() + ask.candidate().termsAhead();
         // nobody has more entries of a term than its leader
-        boolean endsInOwnTerm = n1.ledTerm > 0 && n1.termAt(n1.log.size()) == n1.ledTerm;
-        long lastIndex = Math.max(0, n1.log.size() + Math.min(ask.entriesAhead(), endsInOwnTerm ? 0 : 1));
-        long lastTerm = Math.max(Math.min(lastIndex, 1), n1.termAt(Math.min(lastIndex, n1.log.size())));
+        boolean endsInOwnTerm = n1.ledTerm > 0 && n1.log.lastTerm() == n1.ledTerm;
+        long lastIndex = Math.max(0, n1.log.lastIndex() + Math.min(ask.entriesAhead(), endsInOwnTerm ? 0 : 1));
+        long lastTerm = Math.max(Math.min(lastIndex, 1), n1.log.term(Math.min(lastIndex, n1.log.lastIndex())));
         if (term < Math.max(1, lastTerm) || n1.isSoleVoter()) {
             return;
         }
@@ -109,68 +95,57 @@ final class ScriptedRequests {
     }
 
     void lead(Optional<MemberChange> missed, Peer.LeaderRequest lead) {
-        test.silencePeers();
+        replies.fallSilent();
         if (n1.isSoleVoter()) {
             return;
         }
-        if (lead.lacking() > 0 || leaderTerm != n1.status().term() || leaderTerm == 0) {
-            leader = test.sender(lead.sender());
-            leaderTerm = n1.status().term() + 1;
-            leaderLastIndex =
-                    (int) Math.min(n1.log.size(), Math.max(test.committedIndex(), n1.log.size() - lead.lacking()));
+        if (lead.lacking() > 0 || leader.term() != n1.status().term() || leader.term() == 0) {
+            electLeader(lead);
         }
-        if (firstHeartbeat == null) {
-            firstHeartbeat = AppendEntriesRequest.newBuilder()
-                    .setTerm(leaderTerm)
-                    .setLeader(leader.text())
-                    .build();
-        }
-        int prevIndex = leaderLastIndex;
-        List<LogEntry> entries = new ArrayList<>();
+        long prevIndex = leader.log().lastIndex();
         Members known = n1.membersAt(prevIndex);
-        Optional<Members> committed = missed.flatMap(change -> append(change, known, entries));
+        Optional<Members> committed = missed.flatMap(change -> append(change, known));
         Members before = committed.orElse(known);
-        Optional<Members> after = lead.change().flatMap(change -> append(change, before, entries));
+        Optional<Members> after = lead.change().flatMap(change -> append(change, before));
         for (int i = 0; i < lead.commands(); i++) {
-            entries.add(LogEntry.newBuilder()
-                    .setTerm(leaderTerm)
-                    .setCommand(test.newCommand())
-                    .build());
+            leader.append(test.newCommand());
         }
-        leaderLastIndex += entries.size();
-        long commitIndex = lead.commits() ? leaderLastIndex : after.isPresent() ? before.index() : 0;
+        long lastIndex = leader.log().lastIndex();
+        leader.commitUpTo(lead.commits() ? lastIndex : after.isPresent() ? before.index() : 0);
         Text news = Text.concat(describe(missed, committed), describe(lead.change(), after));
         long sentAt = n1.now();
-        hasLastSentSnapshot = lead.isSnapshot() && leaderLastIndex > test.committedIndex();
-        boolean isAccepted = hasLastSentSnapshot
-                ? sendSnapshot(entries.isEmpty() ? n1.termAt(prevIndex) : leaderTerm, after.orElse(before), news)
-                : sendEntries(prevIndex, entries, commitIndex, news);
+        hasLastSentSnapshot = lead.isSnapshot() && lastIndex > test.committedIndex();
+        boolean isAccepted =
+                hasLastSentSnapshot ? sendSnapshot(after.orElse(before), news) : sendEntries(prevIndex, news);
         require(
                 isAccepted,
-                () -> Text.of("raft-optional.leader-rejected", leader, leaderTerm)
-                        .breaking(rulesOfRequest(leader, hasLastSentSnapshot ? "1D.5" : "1B.4")));
-        if (!entries.isEmpty()) {
-            n1.log.subList(prevIndex, n1.log.size()).clear();
-            n1.log.addAll(entries);
+                () -> Text.of("raft-optional.leader-rejected", leader.address(), leader.term())
+                        .breaking(rulesOfRequest(leader.address(), hasLastSentSnapshot ? "1D.5" : "1B.4")));
+        if (lastIndex > prevIndex) {
+            n1.log = leader.log();
         }
-        preVote.recordTerm(leaderTerm);
-        preVote.recordLeader(leaderTerm, sentAt);
+        preVote.recordTerm(leader.term());
+        preVote.recordLeader(leader.term(), sentAt);
     }
 
-    /** Adds {@code change} to the new {@code entries} if the leader can make it, and returns the resulting members. */
-    private Optional<Members> append(MemberChange change, Members before, List<LogEntry> entries) {
-        Optional<Members> after = before.after(change, leaderLastIndex + 1L + entries.size());
-        if (after.isEmpty()) {
-            return after;
+    /** The new leader has all committed entries. */
+    private void electLeader(Peer.LeaderRequest lead) {
+        long lastIndex = Math.max(test.committedIndex(), n1.log.lastIndex() - lead.lacking());
+        leader = new ScriptedRaftPeer(
+                test.sender(lead.sender()), n1.log.prefix(Math.min(lastIndex, n1.log.lastIndex())));
+        leader.startElection(n1.status().term() + 1);
+        leader.becomeLeader();
+        if (firstHeartbeat == null) {
+            firstHeartbeat = leader.entriesRequest(0, 0);
         }
-        boolean hasOtherVoter = !after.get().votersExcept(SELF).isEmpty();
-        if (!hasOtherVoter && !before.voters().contains(leader)) {
-            return Optional.empty();
-        }
-        entries.add(LogEntry.newBuilder()
-                .setTerm(leaderTerm)
-                .setMembers(after.get().toMessage())
-                .build());
+    }
+
+    /** The leader appends {@code change} if it can make it; returns the resulting members. */
+    private Optional<Members> append(MemberChange change, Members before) {
+        Optional<Members> after = before.after(change, leader.log().lastIndex() + 1)
+                .filter(members ->
+                        !members.votersExcept(SELF).isEmpty() || before.voters().contains(leader.address()));
+        after.ifPresent(leader::append);
         return after;
     }
 
@@ -182,36 +157,37 @@ final class ScriptedRequests {
                 "raft-optional.with-change", result.get().index(), OptionalStepsHarness.nameOf(change.orElseThrow()));
     }
 
-    private boolean sendEntries(long prevIndex, List<LogEntry> entries, long commitIndex, Text news) {
-        AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
-                .setTerm(leaderTerm)
-                .setLeader(leader.text())
-                .setPrevLogIndex(prevIndex)
-                .setPrevLogTerm(n1.termAt(prevIndex))
-                .addAllEntries(entries)
-                .setLeaderCommit(commitIndex)
-                .build();
-        Text content =
-                Text.concat(Text.of("raft-optional.entries", leaderTerm, entries.size(), prevIndex, commitIndex), news);
-        return call(leader, RaftServiceGrpc.getAppendEntriesMethod(), request, AppendEntriesReply.parser(), content)
+    private boolean sendEntries(long prevIndex, Text news) {
+        AppendEntriesRequest request =
+                leader.entriesRequest(prevIndex, leader.log().lastIndex());
+        Text content = Text.concat(
+                Text.of(
+                        "raft-optional.entries",
+                        leader.term(),
+                        request.getEntriesCount(),
+                        prevIndex,
+                        request.getLeaderCommit()),
+                news);
+        return call(
+                        leader.address(),
+                        RaftServiceGrpc.getAppendEntriesMethod(),
+                        request,
+                        AppendEntriesReply.parser(),
+                        content)
                 .getSuccess();
     }
 
     /** The state is invented. No oracle can object, because n1 never applies the entries that it replaces. */
-    private boolean sendSnapshot(long lastTerm, Members members, Text news) {
-        InstallSnapshotRequest.Builder request = InstallSnapshotRequest.newBuilder()
-                .setTerm(leaderTerm)
-                .setLeader(leader.text())
-                .setLastIncludedIndex(leaderLastIndex)
-                .setLastIncludedTerm(lastTerm)
-                .addRecords(RaftHarness.inventedState(leaderLastIndex))
-                .setDone(true);
+    private boolean sendSnapshot(Members members, Text news) {
+        long index = leader.log().lastIndex();
+        InstallSnapshotRequest.Builder request =
+                leader.chunkRequest(index, List.of(RaftHarness.inventedState(index)), 0, 1);
         if (members.index() > 0) {
             request.setMembers(members.toMessage());
         }
-        Text content = Text.concat(Text.of("raft-optional.snapshot", leaderTerm, leaderLastIndex), news);
+        Text content = Text.concat(Text.of("raft-optional.snapshot", leader.term(), index), news);
         return call(
-                        leader,
+                        leader.address(),
                         RaftServiceGrpc.getInstallSnapshotMethod(),
                         request.build(),
                         InstallSnapshotReply.parser(),
@@ -233,10 +209,12 @@ final class ScriptedRequests {
 
     void timeoutNow(boolean isStale) {
         long term = n1.status().term() - (isStale ? 1 : 0);
-        if (term < 1 || (!isStale && (term != leaderTerm || leaderLastIndex < n1.log.size())) || n1.isSoleVoter()) {
+        if (term < 1
+                || (!isStale && (term != leader.term() || leader.log().lastIndex() < n1.log.lastIndex()))
+                || n1.isSoleVoter()) {
             return;
         }
-        Address sender = isStale ? test.sender(2) : leader;
+        Address sender = isStale ? test.sender(2) : leader.address();
         if (!isStale) {
             transfer.recordTimeoutNow(term);
         }
@@ -265,9 +243,9 @@ final class ScriptedRequests {
             Address peer, MethodDescriptor<Q, R> rpc, Q request, Parser<R> parser, Object content) {
         String method = rpc.getBareMethodName();
         test.record(Text.of("raft-optional.sends", peer, method, content));
-        ScriptedPeer.Call call = peers.endpoint(peer).send(SELF, rpc, request);
+        ScriptedPeer.Call call = test.endpoint(peer).send(SELF, rpc, request);
         // the rules about time pause, because they do not know about this request yet
-        simulation.runUntil(
+        test.simulation.runUntil(
                 n1.now() + RaftLimits.REPLY_DELAY.value() + OptionalStepsModelTest.MOMENT,
                 () -> call.reply(parser).isPresent());
         R reply = call.reply(parser).orElse(null);

@@ -14,11 +14,11 @@ import io.multiraft.raft.RaftStatus;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
+import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
 import io.multiraft.raft.rpc.LogEntry;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +48,7 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
     final long maxTimeout;
 
     /** The whole log, including compacted entries. */
-    final List<LogEntry> log = new ArrayList<>();
+    LogModel log = LogModel.EMPTY;
 
     /** In the latest term that n1 has led: when each follower last replied, and the highest index that it confirmed. */
     final Map<Address, Long> repliedAt = new HashMap<>();
@@ -97,8 +97,8 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
         raft = booted;
         isLeader = false;
         // n1 may have lost entries of its own that it had not confirmed to anybody
-        while (log.size() > booted.status().lastIndex() && termAt(log.size()) == ledTerm) {
-            log.removeLast();
+        while (log.lastIndex() > booted.status().lastIndex() && log.lastTerm() == ledTerm) {
+            log = log.prefix(log.lastIndex() - 1);
         }
     }
 
@@ -120,19 +120,17 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
 
     // ---- the log ----------------------------------------------------------------------------------------------------
 
-    long termAt(long index) {
-        return index == 0 ? 0 : log.get((int) index - 1).getTerm();
-    }
-
     /** Adds the no-op entries that the leader n1 has appended by itself, up to {@code index}. */
     void addNoOpsUpTo(long index) {
-        while (isLeader && log.size() < Math.min(index, MAX_ENTRIES)) {
-            log.add(LogEntry.newBuilder().setTerm(ledTerm).build());
+        if (isLeader && index > log.lastIndex()) {
+            int count = (int) Math.max(0, Math.min(index, MAX_ENTRIES) - log.lastIndex());
+            log = log.plus(Collections.nCopies(
+                    count, LogEntry.newBuilder().setTerm(ledTerm).build()));
         }
     }
 
     Members membersAt(long index) {
-        for (int i = (int) Math.min(index, log.size()) - 1; i >= 0; i--) {
+        for (long i = Math.min(index, log.lastIndex()); i > 0; i--) {
             if (log.get(i).hasMembers()) {
                 return Members.of(log.get(i).getMembers());
             }
@@ -141,7 +139,7 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
     }
 
     public Members members() {
-        return membersAt(log.size());
+        return membersAt(log.lastIndex());
     }
 
     /** The members before the latest change. */
@@ -209,7 +207,7 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
 
     @Override
     public void onDeliver(Message message) {
-        if (!message.isReply() || !message.to().equals(SELF)) {
+        if (!message.isReply()) {
             return;
         }
         if (message.methodName().equals("AppendEntries")) {
@@ -219,7 +217,8 @@ public final class ScriptedServer implements Observer, OptionalStepsHarness.List
                     message, request.getTerm(), isSuccess ? request.getPrevLogIndex() + request.getEntriesCount() : 0);
         } else if (message.methodName().equals("InstallSnapshot")) {
             InstallSnapshotRequest request = message.request().parse(InstallSnapshotRequest.parser());
-            recordReply(message, request.getTerm(), request.getDone() ? request.getLastIncludedIndex() : 0);
+            boolean isDone = message.parse(InstallSnapshotReply.parser()).getDone();
+            recordReply(message, request.getTerm(), isDone ? request.getLastIncludedIndex() : 0);
         }
     }
 

@@ -4,7 +4,6 @@ package io.multiraft.grader.lab1.spec;
 import com.google.protobuf.ByteString;
 import io.multiraft.raft.Role;
 import io.multiraft.raft.rpc.LogEntry;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,8 +29,7 @@ public record ServerState(
 
     /** The same leader after it has appended {@code command} to its log. */
     ServerState withNewEntry(ByteString command) {
-        LogEntry entry = LogEntry.newBuilder().setTerm(term).setCommand(command).build();
-        return withLog(log.plus(List.of(entry)));
+        return withLog(log.plus(LogEntry.newBuilder().setTerm(term).setCommand(command)));
     }
 
     ServerState withCommitIndex(long index) {

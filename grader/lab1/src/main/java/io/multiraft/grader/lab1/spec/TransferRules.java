@@ -83,7 +83,7 @@ public final class TransferRules implements Observer {
             Attempt first = attempt.orElseThrow();
             attempt = Optional.of(new Attempt(target, n1.ledTerm, first.beganAt(), n1.now(), first.lastIndex()));
         } else {
-            attempt = Optional.of(new Attempt(target, n1.ledTerm, n1.now(), n1.now(), n1.log.size()));
+            attempt = Optional.of(new Attempt(target, n1.ledTerm, n1.now(), n1.now(), n1.log.lastIndex()));
             hasSentTimeoutNow = false;
         }
         waitingSince = NEVER;
@@ -148,10 +148,7 @@ public final class TransferRules implements Observer {
         if (result instanceof Proposal.Accepted accepted) {
             hasAcceptedCommand = true;
             n1.addNoOpsUpTo(accepted.index() - 1);
-            n1.log.add(LogEntry.newBuilder()
-                    .setTerm(n1.ledTerm)
-                    .setCommand(command)
-                    .build());
+            n1.log = n1.log.plus(LogEntry.newBuilder().setTerm(n1.ledTerm).setCommand(command));
             return () -> require(!mustRefuse, () -> Text.of("raft-optional.command-during-transfer", millis));
         }
         return () -> require(
@@ -165,9 +162,7 @@ public final class TransferRules implements Observer {
 
     @Override
     public void onSend(Message message) {
-        if (message.isReply()
-                || !message.from().equals(SELF)
-                || !message.methodName().equals("TimeoutNow")) {
+        if (message.isReply() || !message.methodName().equals("TimeoutNow")) {
             return;
         }
         Address follower = message.to();
@@ -193,7 +188,7 @@ public final class TransferRules implements Observer {
     /** Checks what is due by now. {@code replies} says whether a follower answers all requests. */
     void checkDeadlines(Predicate<Address> replies) {
         Optional<Address> target = attempt.map(Attempt::target).filter(replies);
-        if (!isInProgress() || target.isEmpty() || n1.confirmed.getOrDefault(target.get(), -1L) < n1.log.size()) {
+        if (!isInProgress() || target.isEmpty() || n1.confirmed.getOrDefault(target.get(), -1L) < n1.log.lastIndex()) {
             waitingSince = NEVER;
         } else if (waitingSince == NEVER) {
             waitingSince = n1.now();

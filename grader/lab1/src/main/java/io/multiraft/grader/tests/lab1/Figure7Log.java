@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import io.multiraft.grader.lab1.spec.LogModel;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.text.Text;
 import io.multiraft.raft.rpc.LogEntry;
 import java.util.List;
 
 /** One of the logs in Figure 7 of the Raft paper, given by the terms of its entries. */
-final class Figure7Log {
+record Figure7Log(char letter, LogModel log) {
 
     /** The log of the new leader, which is about to lead term 8. */
     static final Figure7Log LEADER = new Figure7Log('-', 1, 1, 1, 4, 4, 5, 5, 6, 6, 6);
@@ -21,12 +22,8 @@ final class Figure7Log {
             new Figure7Log('e', 1, 1, 1, 4, 4, 4, 4),
             new Figure7Log('f', 1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3));
 
-    private final char letter;
-    private final long[] terms;
-
     private Figure7Log(char letter, long... terms) {
-        this.letter = letter;
-        this.terms = terms;
+        this(letter, LogModel.of(RaftNodeUnderTest.logWithTerms(terms)));
     }
 
     /** The name of the log in the figure. */
@@ -34,18 +31,8 @@ final class Figure7Log {
         return Text.of("raft-tests.figure7-log", letter);
     }
 
-    /** Number of entries. */
-    int length() {
-        return terms.length;
-    }
-
-    /** The term of the entry at {@code index}; 0 if there is none. */
-    long term(int index) {
-        return index >= 1 && index <= terms.length ? terms[index - 1] : 0;
-    }
-
     /** All entries, from index 1 on. */
     LogEntry[] entries() {
-        return RaftNodeUnderTest.logWithTerms(terms);
+        return log.entries().toArray(LogEntry[]::new);
     }
 }

@@ -13,6 +13,7 @@ import static io.multiraft.grader.tests.lab1.FollowerChecks.expectVoteDenied;
 import static io.multiraft.grader.tests.lab1.FollowerChecks.expectVoteGranted;
 
 import io.multiraft.grader.check.Property;
+import io.multiraft.grader.lab1.spec.LogModel;
 import io.multiraft.grader.lab1.spec.Peer;
 import io.multiraft.grader.tests.Graded;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
@@ -180,7 +181,7 @@ final class Lab1PaperReplicationTests {
                     n1,
                     peer(N3).inTerm(8)
                             .entries(missing)
-                            .after(matchIndex, Figure7Log.LEADER.term(matchIndex))
+                            .after(matchIndex, Figure7Log.LEADER.log().term(matchIndex))
                             .leaderCommit(11));
             expectApplied(n1, "1@1", "2@1", "3@1", "4@4", "5@4", "6@5", "7@5", "8@6", "9@6", "10@6", "11@8");
             expectLastEntry(n1, "11@8", "1B.3");
@@ -192,13 +193,10 @@ final class Lab1PaperReplicationTests {
      * the prevLogIndex of this heartbeat.
      */
     private static int backUpToMatch(RaftNodeUnderTest n1, Figure7Log initialLog) {
-        int matchIndex = 0;
-        while (matchIndex < Figure7Log.LEADER.length()
-                && initialLog.term(matchIndex + 1) == Figure7Log.LEADER.term(matchIndex + 1)) {
-            matchIndex++;
-        }
-        for (int index = Figure7Log.LEADER.length(); index >= matchIndex; index--) {
-            long term = Figure7Log.LEADER.term(index);
+        LogModel log = Figure7Log.LEADER.log();
+        int matchIndex = (int) log.commonPrefix(initialLog.log());
+        for (long index = log.lastIndex(); index >= matchIndex; index--) {
+            long term = log.term(index);
             boolean accepted = n1.receive(peer(N3).inTerm(8).heartbeat().after(index, term))
                     .getSuccess();
             n1.require(

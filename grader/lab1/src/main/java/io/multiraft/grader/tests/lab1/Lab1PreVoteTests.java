@@ -124,7 +124,7 @@ final class Lab1PreVoteTests {
 
     @Graded(step = "1E", points = 3, rules = "1E.6 1E.7", runs = 4)
     void aLeaderStepsDownExactlyIfItHearsFromNoMajority(RaftTrial trial) {
-        Script script = Script.withVoters(N1, N2, N3, N4, N5)
+        trial.runScript(Script.withVoters(N1, N2, N3, N4, N5)
                 .receive(peer(N2).commands(2).committed())
                 .elect()
                 .connect(SILENT, N2, N3)
@@ -142,12 +142,12 @@ final class Lab1PreVoteTests {
                 .connect(SILENT, N2, N3, N4)
                 .waitHeartbeats(26)
                 .elect()
-                .connect(SILENT, N2, N3, N4);
-        // a request for a vote is no reply to the leader
-        for (int request = 0; request < 13; request++) {
-            script = script.receive(peer(N2).inSameTerm().voteRequest()).waitHeartbeats(2);
-        }
-        trial.runScript(script);
+                .connect(SILENT, N2, N3, N4)
+                // a request for a vote is no reply to the leader
+                .repeat(
+                        13,
+                        script -> script.receive(peer(N2).inSameTerm().voteRequest())
+                                .waitHeartbeats(2)));
     }
 
     @Graded(step = "1E", points = 3, rules = "1E.1 1E.2 1E.3 1E.4 1E.5 1E.6 1E.7", runs = 512, hasRandomRuns = true)

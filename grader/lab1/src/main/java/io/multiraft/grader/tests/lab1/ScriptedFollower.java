@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.tests.lab1;
 
+import io.multiraft.grader.harness.RaftHarness;
+import io.multiraft.grader.lab1.spec.LogModel;
+import io.multiraft.grader.lab1.spec.ScriptedRaftPeer;
 import io.multiraft.grader.sim.ScriptedPeer.Incoming;
 import io.multiraft.grader.tests.RaftNodeUnderTest;
 import io.multiraft.grader.text.Text;
-import io.multiraft.raft.Replies;
+import io.multiraft.raft.rpc.AppendEntriesReply;
 import io.multiraft.raft.rpc.AppendEntriesRequest;
 import io.multiraft.raft.rpc.InstallSnapshotReply;
 import io.multiraft.raft.rpc.InstallSnapshotRequest;
@@ -24,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A scripted follower with a log of its own. It answers each request of the leader {@code n1} as Figures 2 and 13 demand,
+ * A {@link ScriptedRaftPeer} as a follower. It answers each request of the leader {@code n1} as Figures 2 and 13 demand,
  * whichever entry the request follows. A test never chooses a reply, only the faults: a follower is paused unless it is
  * passed to {@link #respondFor} or {@link #respondUntil}, and the network may lose entries or delay messages.
  */
@@ -33,7 +36,7 @@ public final class ScriptedFollower {
 
     private final RaftNodeUnderTest node;
     private final int number;
-    private final List<LogEntry> log = new ArrayList<>();
+    private final ScriptedRaftPeer peer;
     private final List<InstallSnapshotRequest> chunks = new ArrayList<>();
     private final Deque<Incoming<InstallSnapshotRequest>> delayedChunks = new ArrayDeque<>();
     private final Deque<Runnable> heldReplies = new ArrayDeque<>();
@@ -41,14 +44,6 @@ public final class ScriptedFollower {
     private long lastDeliveredIndex = Long.MAX_VALUE;
     private boolean delaysChunks;
 
-    /** The records that have arrived of the snapshot up to {@link #collectedIndex}. */
-    private final List<SnapshotRecord> collected = new ArrayList<>();
-
-    private long collectedIndex;
-    private List<SnapshotRecord> installed = List.of();
-    private boolean sendsConflictHints;
-    private long lastIncludedIndex;
-    private long lastIncludedTerm;
     /** The rule by which the leader must continue after the last reply that matters. */
     private String ruleOfNextRequest = "1B.9";
 
@@ -63,7 +58,8 @@ public final class ScriptedFollower {
     ScriptedFollower(RaftNodeUnderTest node, int number, LogEntry... log) {
         this.node = node;
         this.number = number;
-        this.log.addAll(List.of(log));
+        this.peer = new ScriptedRaftPeer(RaftHarness.address(number), LogModel.of(log));
+        peer.omitHints(Integer.MAX_VALUE);
     }
 
     /** All followers of a group, beginning with {@code n2}. Each starts with the given log. */
@@ -75,13 +71,12 @@ public final class ScriptedFollower {
 
     /** The follower, whose log is empty, has installed a snapshot that ends with this entry. */
     void startAfterSnapshot(long index, long term) {
-        lastIncludedIndex = index;
-        lastIncludedTerm = term;
+        peer.startWith(new LogModel(index, term, List.of()));
     }
 
     /** From now on, rejections carry a conflict hint (§5.3). */
     void enableConflictHints() {
-        sendsConflictHints = true;
+        peer.omitHints(0);
     }
 
     // ---- faults ---------------------------------------------------------------------------------------------------
@@ -143,7 +138,7 @@ public final class ScriptedFollower {
 
     /** The follower restarts, and so discards the chunks that it has collected. */
     void restart() {
-        collected.clear();
+        peer.loseSnapshotRecords(0);
     }
 
     // ---- what the follower has received -----------------------------------------------------------------------------
@@ -155,12 +150,12 @@ public final class ScriptedFollower {
 
     /** Index of the last log entry. */
     long lastLogIndex() {
-        return lastIncludedIndex + log.size();
+        return peer.log().lastIndex();
     }
 
-    /** Index of the last entry that a snapshot has replaced; 0 if there is no snapshot. */
+    /** The last index of the snapshot that the follower has installed last; 0 if there is none. */
     long lastIncludedIndex() {
-        return lastIncludedIndex;
+        return peer.installedIndex();
     }
 
     /** Whether the log has this entry at {@code index}, or a snapshot has replaced the entry at this index. */
@@ -174,8 +169,8 @@ public final class ScriptedFollower {
     }
 
     private boolean has(long index, Predicate<LogEntry> isExpected) {
-        return index <= lastIncludedIndex
-                || (index <= lastLogIndex() && isExpected.test(log.get((int) (index - lastIncludedIndex - 1))));
+        LogModel log = peer.log();
+        return index <= log.snapshotIndex() || (index <= log.lastIndex() && isExpected.test(log.get(index)));
     }
 
     /** The rules by which this follower must have got the entries that it lacks. */
@@ -213,7 +208,7 @@ public final class ScriptedFollower {
 
     /** The records of the snapshot that the follower has installed last. */
     List<SnapshotRecord> records() {
-        return installed;
+        return peer.installedRecords();
     }
 
     // ---- replies --------------------------------------------------------------------------------------------------
@@ -260,13 +255,12 @@ public final class ScriptedFollower {
         }
     }
 
-    // ---- AppendEntries ----------------------------------------------------------------------------------------------
-
     /** Handles a request, or another copy of it. The follower knows the latest term in which n1 was elected. */
     public void answer(Incoming<AppendEntriesRequest> incoming) {
         AppendEntriesRequest request = incoming.request();
+        peer.observeTerm(node.leaderTerm());
         if (request.getTerm() < node.leaderTerm()) {
-            node.receiveReply(incoming, Replies.appendEntries(node.leaderTerm(), false));
+            node.receiveReply(incoming, peer.appendEntries(request));
             return;
         }
         long prevLogIndex = request.getPrevLogIndex();
@@ -276,70 +270,24 @@ public final class ScriptedFollower {
             requestsWithKnownEntries +=
                     has(prevLogIndex + 1, request.getEntries(0).getTerm()) ? 1 : 0;
         }
-        hasRejectedLastRequest = !matches(prevLogIndex, request.getPrevLogTerm());
+        hasRejectedLastRequest = !peer.log().matches(prevLogIndex, request.getPrevLogTerm());
         if (hasRejectedLastRequest) {
-            reject(incoming);
-        } else if (!hasEntries || RaftNodeUnderTest.lastEntryIndex(request) <= lastDeliveredIndex) {
-            for (int i = 0; i < request.getEntriesCount(); i++) {
-                store(prevLogIndex + 1 + i, request.getEntries(i));
-                ruleOfNextRequest = "1B.9";
-            }
-            reply(request, () -> node.receiveSuccess(incoming));
-        } else {
+            rejections++;
+            ruleOfNextRequest = prevLogIndex > 0 && prevLogIndex == lastIncludedIndex() ? "1D.8" : "1B.13";
+        } else if (hasEntries && RaftNodeUnderTest.lastEntryIndex(request) > lastDeliveredIndex) {
             hasLostMessages = true;
+            return;
+        } else if (hasEntries) {
+            ruleOfNextRequest = "1B.9";
         }
-    }
-
-    private boolean matches(long index, long term) {
-        return index < lastIncludedIndex || (index <= lastLogIndex() && term(index) == term);
-    }
-
-    private void reject(Incoming<AppendEntriesRequest> incoming) {
-        rejections++;
-        long prevLogIndex = incoming.request().getPrevLogIndex();
-        ruleOfNextRequest = prevLogIndex == lastIncludedIndex && !installed.isEmpty() ? "1D.8" : "1B.13";
-        long conflictTerm = sendsConflictHints && prevLogIndex <= lastLogIndex() ? term(prevLogIndex) : 0;
-        long conflictIndex =
-                sendsConflictHints ? Math.min(firstIndexWithSameTerm(prevLogIndex), lastLogIndex() + 1) : 0;
-        reply(incoming.request(), () -> node.receiveRejection(incoming, conflictTerm, conflictIndex));
-    }
-
-    private long firstIndexWithSameTerm(long index) {
-        long first = index;
-        while (index <= lastLogIndex() && first > lastIncludedIndex + 1 && term(first - 1) == term(index)) {
-            first--;
-        }
-        return first;
-    }
-
-    private void reply(AppendEntriesRequest request, Runnable sendReply) {
+        AppendEntriesReply reply = peer.appendEntries(request);
         if (heldRequestFilter.test(request)) {
             hasLostMessages = true; // the leader cannot tell a late reply from a lost one
-            heldReplies.add(sendReply);
+            heldReplies.add(() -> node.receiveReply(incoming, reply));
         } else {
-            sendReply.run();
+            node.receiveReply(incoming, reply);
         }
     }
-
-    private void store(long index, LogEntry entry) {
-        if (index <= lastIncludedIndex) {
-            return;
-        }
-        if (index <= lastLogIndex() && term(index) != entry.getTerm()) {
-            log.subList((int) (index - lastIncludedIndex - 1), log.size()).clear();
-        }
-        if (index > lastLogIndex()) {
-            log.add(entry);
-        }
-    }
-
-    private long term(long index) {
-        return index == lastIncludedIndex
-                ? lastIncludedTerm
-                : log.get((int) (index - lastIncludedIndex - 1)).getTerm();
-    }
-
-    // ---- InstallSnapshot --------------------------------------------------------------------------------------------
 
     /** Handles a chunk, and replies to it. */
     void answerChunk(Incoming<InstallSnapshotRequest> chunk) {
@@ -348,30 +296,10 @@ public final class ScriptedFollower {
 
     /** Handles a chunk; returns the reply without sending it. */
     InstallSnapshotReply receiveChunk(InstallSnapshotRequest chunk) {
-        long term = node.leaderTerm();
-        long index = chunk.getLastIncludedIndex();
-        if (chunk.getTerm() < term || index <= lastIncludedIndex) {
-            return Replies.installSnapshot(term, 0, chunk.getTerm() >= term);
+        peer.observeTerm(node.leaderTerm());
+        if (chunk.getTerm() >= node.leaderTerm() && chunk.getLastIncludedIndex() > lastIncludedIndex()) {
+            ruleOfNextRequest = chunk.getDone() ? "1D.10" : "1D.9";
         }
-        ruleOfNextRequest = chunk.getDone() ? "1D.10" : "1D.9";
-        if (index != collectedIndex) {
-            collectedIndex = index;
-            collected.clear();
-        }
-        if (chunk.getOffset() == collected.size()) {
-            collected.addAll(chunk.getRecordsList());
-            if (chunk.getDone()) {
-                install(index, chunk.getLastIncludedTerm());
-                return Replies.installSnapshot(term, 0, true);
-            }
-        }
-        return Replies.installSnapshot(term, collected.size(), false);
-    }
-
-    private void install(long index, long term) {
-        int replaced = matches(index, term) ? (int) (index - lastIncludedIndex) : log.size();
-        log.subList(0, replaced).clear();
-        startAfterSnapshot(index, term);
-        installed = List.copyOf(collected);
+        return peer.installSnapshot(chunk, LogModel.EMPTY);
     }
 }
