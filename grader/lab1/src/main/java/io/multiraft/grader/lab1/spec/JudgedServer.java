@@ -119,6 +119,11 @@ public final class JudgedServer {
         return simulation.nowMicros();
     }
 
+    /** Whether the server no longer waits for {@code reply}. */
+    boolean ignores(Message reply) {
+        return simulation.isIgnored(reply);
+    }
+
     boolean isRestarting() {
         return isRestarting;
     }

@@ -43,7 +43,6 @@ final class RaftJudge implements Observer {
     private final RaftSnapshotRules snapshotRules;
     private final RaftChunkRules chunkRules;
     private final Consumer<RaftStatus> onStatus;
-    private SimNode node;
 
     /** For each request that the server has not answered yet, the function that will check its reply. */
     private final Map<Message, Consumer<Message>> replyChecks = new HashMap<>();
@@ -92,7 +91,6 @@ final class RaftJudge implements Observer {
 
     @Override
     public void onBoot(SimNode booted) {
-        node = booted;
         electionRules.onBoot();
     }
 
@@ -149,7 +147,7 @@ final class RaftJudge implements Observer {
         observe();
         electionRules.onMessage();
         if (message.isReply()) {
-            if (!node.ignores(message, n1.nowMicros())) {
+            if (!n1.ignores(message)) {
                 receiveReply(message);
             }
             return;

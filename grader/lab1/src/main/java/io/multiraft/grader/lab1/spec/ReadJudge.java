@@ -90,7 +90,6 @@ final class ReadJudge implements Observer {
     /** By term: the highest read index that n1 has returned. */
     private final Map<Long, Long> highestResults = new HashMap<>();
 
-    private SimNode node;
     private int readCount;
 
     ReadJudge(JudgedServer n1) {
@@ -127,11 +126,6 @@ final class ReadJudge implements Observer {
     }
 
     @Override
-    public void onBoot(SimNode booted) {
-        node = booted;
-    }
-
-    @Override
     public void onCrash(SimNode crashed) {
         pending.clear();
     }
@@ -156,7 +150,7 @@ final class ReadJudge implements Observer {
     @Override
     public void onDeliver(Message message) {
         Long position = message.isReply() ? sendOrder.get(message.request()) : null;
-        if (position == null || node.ignores(message, n1.nowMicros())) {
+        if (position == null || n1.ignores(message)) {
             return;
         }
         for (Read read : pending) {

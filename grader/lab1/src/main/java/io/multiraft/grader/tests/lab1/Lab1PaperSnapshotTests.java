@@ -22,8 +22,8 @@ import static io.multiraft.grader.tests.lab1.LeaderChecks.commit;
 import static io.multiraft.grader.tests.lab1.LeaderChecks.propose;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.RECORDS_PER_CHUNK;
 import static io.multiraft.grader.tests.lab1.ScriptedSnapshot.afterEntry;
-import static io.multiraft.grader.tests.lab1.TransferChecks.SEND_SNAPSHOT;
-import static io.multiraft.grader.tests.lab1.TransferChecks.expectSnapshotsClosed;
+import static io.multiraft.grader.tests.lab1.SnapshotTransfer.SEND_SNAPSHOT;
+import static io.multiraft.grader.tests.lab1.SnapshotTransfer.expectSnapshotsClosed;
 
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.lab1.campaign.RaftDimensions;
@@ -61,14 +61,13 @@ final class Lab1PaperSnapshotTests {
     @Graded(step = "1D", points = 1, rules = "1D.8 1D.10 1D.12 1D.13")
     void aFollowerThatLacksDiscardedEntriesGetsASnapshot(RaftTrial trial) {
         SnapshotTransfer transfer = SnapshotTransfer.ofLargeState(trial);
-        TransferChecks checks = new TransferChecks(transfer);
-        checks.expectOneSnapshot();
+        transfer.expectOneSnapshot();
         commit(transfer.n1(), "next", transfer.n3());
 
-        checks.expectSeveralChunksOfCompactedLog();
-        checks.expectCorrectFields();
-        checks.expectStateOfLastIncludedEntry();
-        checks.expectEachRecordSentAboutOnce();
+        transfer.expectSeveralChunksOfCompactedLog();
+        transfer.expectCorrectFields();
+        transfer.expectStateOfLastIncludedEntry();
+        transfer.expectEachRecordSentAboutOnce();
         expectSnapshotsClosed(transfer.n1(), Text.of("raft-tests.snapshot-installed"), transfer.n2(), transfer.n3());
 
         checkConflictInCompactedPart(nodeWithCompaction(trial), /* isLate= */ false);
@@ -130,8 +129,8 @@ final class Lab1PaperSnapshotTests {
 
         n3.delayChunks(false);
         commit(n1, "next", n3);
-        new TransferChecks(transfer).expectStateOfLastIncludedEntry();
-        TransferChecks slow = new TransferChecks(SnapshotTransfer.ofLargeState(trial));
+        transfer.expectStateOfLastIncludedEntry();
+        SnapshotTransfer slow = SnapshotTransfer.ofLargeState(trial);
         slow.checkRepliesToHeartbeatsRepeatNoChunk();
         slow.checkRepliesToCopiesRepeatNoChunk();
         new Lab1TaskRuleTests().aLargeRecordIsSentAgainAfterASilence(trial);

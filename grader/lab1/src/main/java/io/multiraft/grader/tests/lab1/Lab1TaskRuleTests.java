@@ -218,7 +218,7 @@ final class Lab1TaskRuleTests {
     @Order(125)
     @Graded(step = "1D", points = 0, rules = "1D.13")
     void repliesToHeartbeatsRepeatNoChunk(RaftTrial trial) {
-        new TransferChecks(SnapshotTransfer.ofLargeState(trial)).checkRepliesToHeartbeatsRepeatNoChunk();
+        SnapshotTransfer.ofLargeState(trial).checkRepliesToHeartbeatsRepeatNoChunk();
     }
 
     @Order(126)
