@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * A log, whether or not a server has compacted a part of it. Immutable.
  *
- * @param snapshotIndex the {@code entries} follow this index; 0 unless the test knows the earlier ones only as a snapshot
+ * @param snapshotIndex the index before the {@code entries}; 0 unless earlier entries are known only as a snapshot
  */
 public record LogModel(long snapshotIndex, long snapshotTerm, List<LogEntry> entries) {
     public static final LogModel EMPTY = of();

@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A peer of the server under test, in all tests of a single server. It follows {@link RaftSpecification}, but acts only
- * when the test says so. Therefore all its messages are possible in a real group, whatever the order of the steps.
+ * A peer of the server under test, in the model-based tests and behind each {@code ScriptedFollower}. It follows
+ * {@link RaftSpecification}, but acts only when the test says so. Therefore all its messages are possible in a real
+ * group, whatever the order of the steps.
  */
 public final class ScriptedRaftPeer {
     private final Address address;
@@ -132,7 +133,7 @@ public final class ScriptedRaftPeer {
                 .build();
     }
 
-    /** The chunk with the {@code records} from {@code offset} to before {@code end}, of the snapshot up to {@code index}. */
+    /** A chunk of the snapshot up to {@code index}, with the records at {@code offset <= position < end}. */
     InstallSnapshotRequest.Builder chunkRequest(long index, List<SnapshotRecord> records, int offset, int end) {
         return InstallSnapshotRequest.newBuilder()
                 .setTerm(term())
@@ -249,7 +250,7 @@ public final class ScriptedRaftPeer {
         return Replies.appendEntriesConflict(reply.getTerm(), hint.conflictTerm(), hint.conflictIndex());
     }
 
-    /** Handles a chunk, and returns the reply. The peer takes the entries of a snapshot from {@code sendersLog} if it has them. */
+    /** Like {@link #handleRequest}. If {@code sendersLog} is too short, the peer knows only the last index and term. */
     public InstallSnapshotReply installSnapshot(InstallSnapshotRequest chunk, LogModel sendersLog) {
         if (chunk.getTerm() < state.term()) {
             return reply(false);

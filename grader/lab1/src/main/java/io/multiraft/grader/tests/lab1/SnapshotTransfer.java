@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 
 /**
  * A leader whose follower {@code n3} has an empty log, and so needs a snapshot. Both followers answer each
- * AppendEntries, whatever happens to the chunks.
+ * AppendEntries, whatever happens to the chunks. The methods wait for these chunks, and check them.
  *
  * @param n2 a follower that has the leader's log
  */
