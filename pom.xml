@@ -40,8 +40,8 @@
     <module>grader/bench</module>
     <module>grader/mutants</module>
     <module>grader/hunt</module>
-    <module>grader/explore</module>
     <module>grader/submission</module>
+    <module>grader/explore</module>
     <module>grader/instructor</module>
     <module>grader</module>
     <!-- end -->

@@ -15,6 +15,11 @@
   <dependencies>
     <dependency>
       <groupId>io.multiraft</groupId>
+      <artifactId>grader-submission</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.multiraft</groupId>
       <artifactId>grader-mutants</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -68,7 +68,7 @@
     </dependency>
     <dependency>
       <groupId>io.multiraft</groupId>
-      <artifactId>grader-submission</artifactId>
+      <artifactId>grader-explore</artifactId>
       <version>${project.version}</version>
     </dependency>
   </dependencies>

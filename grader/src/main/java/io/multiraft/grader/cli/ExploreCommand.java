@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
-import io.multiraft.grader.explore.RunFile;
-import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.explore.session.RunView;
@@ -14,6 +12,8 @@ import io.multiraft.grader.progress.LastFailure;
 import io.multiraft.grader.progress.ProgressFile;
 import io.multiraft.grader.run.FailurePages;
 import io.multiraft.grader.run.StoredSchedule;
+import io.multiraft.grader.runfile.RunFile;
+import io.multiraft.grader.runfile.SystemKind;
 import io.multiraft.grader.text.Names;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;

@@ -19,7 +19,6 @@ import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.listing.IncompleteException;
 import io.multiraft.grader.load.ImplementationException;
-import io.multiraft.grader.submission.SubmitCommand;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.file.AccessDeniedException;

@@ -129,6 +129,14 @@ class ArchitectureTest {
     }
 
     @Test
+    void submissionsAreReadWithoutTheModulesThatPlayPuzzles() {
+        List<JavaClass> readers =
+                EVERYTHING.stream().filter(type -> isIn("submission", type)).toList();
+        assertThat(readers).isNotEmpty();
+        assertThat(usedBy(readers.stream(), "explore|mutants|lab4(?!-shardkv)")).isEmpty();
+    }
+
+    @Test
     void theCoreNeedsNoExtra() {
         Set<String> commandsOfExtras = Set.of(
                 "Lab",
@@ -172,7 +180,7 @@ class ArchitectureTest {
                         .filter(
                                 type -> type.getPackageName()
                                         .matches(
-                                                "io.multiraft.grader.(classroom.*|submission|run|isolation|load|hunt.search|puzzle)"))
+                                                "io.multiraft.grader.(classroom.*|submission|run|isolation|load|hunt.search|puzzle|grading)"))
                         .flatMap(type -> type.getMethodCallsFromSelf().stream())
                         .filter(call -> call.getTarget().getFullName().matches(usesClock))
                         .map(call -> call.getOriginOwner().getSimpleName() + " " + call.getName()))

@@ -11,6 +11,7 @@ import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.MessageLabels;
 import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.ClientEvent;
+import io.multiraft.grader.runfile.SystemKind;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.RunRecorder;
 import io.multiraft.grader.sim.Scripted;

@@ -18,6 +18,8 @@ import io.multiraft.grader.check.txn.TxnText;
 import io.multiraft.grader.describe.Fact;
 import io.multiraft.grader.describe.RunNames;
 import io.multiraft.grader.harness.ResultText;
+import io.multiraft.grader.runfile.Harm;
+import io.multiraft.grader.runfile.SystemKind;
 import io.multiraft.grader.text.Text;
 import io.multiraft.kv.KvResult;
 import io.multiraft.kv.rpc.KvCommand;
@@ -42,7 +44,7 @@ final class ClientHistory {
     private final SystemKind system;
     private final TxnHistoryChecker transactions = new TxnHistoryChecker();
     private final KvHistoryChecker store = new KvHistoryChecker();
-    private final ConfigHistoryChecker configs = new ConfigHistoryChecker(Nodes.BUCKETS, VersionRules.STORED);
+    private final ConfigHistoryChecker configs = new ConfigHistoryChecker(SystemKind.BUCKETS, VersionRules.STORED);
     private final List<KvCommand> commands = new ArrayList<>();
     /** The changes of the configuration that were sent and not refused. Each may create one version. */
     private long changes;
@@ -72,7 +74,7 @@ final class ClientHistory {
         List<String> parts = new ArrayList<>();
         parts.add(Findings.part("c" + client, "result"));
         for (ByteString key : keys) {
-            int bucket = Key2BucketID.of(key, Nodes.BUCKETS);
+            int bucket = Key2BucketID.of(key, SystemKind.BUCKETS);
             parts.add(Findings.part(Findings.LEADERS, Fact.idOfValue(key)));
             parts.add(Findings.part(Findings.LEADERS, "key:" + bucket + ":" + RunNames.word(key)));
         }

@@ -11,6 +11,7 @@ import io.multiraft.grader.load.ProbedCode;
 import io.multiraft.grader.probe.CallRecorder;
 import io.multiraft.grader.run.CodeRequest;
 import io.multiraft.grader.run.InteractiveRuns;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.LiveCode;
 import java.io.BufferedReader;

@@ -9,6 +9,7 @@ import io.multiraft.grader.describe.Label;
 import io.multiraft.grader.describe.Label.Topic;
 import io.multiraft.grader.describe.MarkKind;
 import io.multiraft.grader.describe.MessageLabels;
+import io.multiraft.grader.runfile.SystemKind;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.SimNode;
 import io.multiraft.grader.text.Text;
@@ -157,7 +158,7 @@ final class Narrator {
         return request.methodName().equals("Status")
                 || (system.isSharded()
                         && request.method().startsWith(ConfigServiceGrpc.SERVICE_NAME)
-                        && !request.from().text().equals(Nodes.ADMIN));
+                        && !request.from().text().equals(SystemKind.ADMIN));
     }
 
     /** A reply and the first request of a recovery are listed when they are sent, because they may never arrive. */

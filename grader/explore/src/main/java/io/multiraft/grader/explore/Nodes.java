@@ -15,6 +15,11 @@ import io.multiraft.grader.lab3.harness.ConfigHarness;
 import io.multiraft.grader.lab4.campaign.SimulatedShardSystem;
 import io.multiraft.grader.lab4.campaign.TxnRun;
 import io.multiraft.grader.load.Implementations;
+import io.multiraft.grader.runfile.InvalidRunException;
+import io.multiraft.grader.runfile.Line;
+import io.multiraft.grader.runfile.RunFile;
+import io.multiraft.grader.runfile.SystemKind;
+import io.multiraft.grader.runfile.Verb;
 import io.multiraft.grader.sim.BudgetExceeded;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.NetworkModel;
@@ -41,8 +46,6 @@ import java.util.stream.IntStream;
 
 /** Creates the servers, clients and oracles of a run, and finds nodes by their names. */
 final class Nodes {
-    static final int BUCKETS = 2;
-    static final String ADMIN = "admin";
 
     private static final List<Address> CLIENTS = List.of(new Address("c1"), new Address("c2"));
     /** The client that is added to a randomized run, whose own clients may be in the middle of a command. */
@@ -75,7 +78,7 @@ final class Nodes {
                 ? ServiceOptions.DEFAULT.withCompactAfterBytes(BYTES_PER_SNAPSHOT)
                 : ServiceOptions.DEFAULT;
         if (kind.isSharded()) {
-            var topology = new SimulatedShardSystem.Topology(List.of(1L, 2L), setup.servers(), BUCKETS);
+            var topology = new SimulatedShardSystem.Topology(List.of(1L, 2L), setup.servers(), SystemKind.BUCKETS);
             var system = new SimulatedShardSystem(
                     simulation,
                     kind == SystemKind.TRANSACTIONS ? TxnRun.withTransactions(code) : code,
@@ -94,7 +97,7 @@ final class Nodes {
             simulation.addObserver(new VersionOracle(configs, simulation::eventCount));
             NodeRuntime.NodeFactory factory = switch (kind) {
                 case KV -> KvHarness.serverFactory(code, servers, options, KvLimits.DEFAULT);
-                case CONFIG -> ConfigHarness.sampledServerFactory(code, servers, options, BUCKETS, false);
+                case CONFIG -> ConfigHarness.sampledServerFactory(code, servers, options, SystemKind.BUCKETS, false);
                 default -> raftServer(servers, setup.hasSnapshots() ? ENTRIES_PER_SNAPSHOT : 0);
             };
             servers.forEach(server -> simulation.addNode(server, factory));
@@ -182,7 +185,7 @@ final class Nodes {
         boolean isClient = clients.contains(node.address());
         if (kind == SystemKind.RAFT) {
             return List.of(Verb.PROPOSE);
-        } else if (node.address().text().equals(ADMIN) || (isClient && kind == SystemKind.CONFIG)) {
+        } else if (node.address().text().equals(SystemKind.ADMIN) || (isClient && kind == SystemKind.CONFIG)) {
             return List.of(Verb.MOVE, Verb.JOIN, Verb.LEAVE, Verb.QUERY);
         }
         if (isClient && kind == SystemKind.TRANSACTIONS) {

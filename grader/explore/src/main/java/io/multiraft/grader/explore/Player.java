@@ -2,6 +2,7 @@
 package io.multiraft.grader.explore;
 
 import io.multiraft.grader.run.CodeRequest;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.timeline.LiveCode;
 
 /** Executes runs. */

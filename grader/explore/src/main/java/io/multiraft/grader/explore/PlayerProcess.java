@@ -6,6 +6,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.run.CodeRequest;
 import io.multiraft.grader.run.InteractiveRuns;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.LiveCode;
 import java.io.IOException;

@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.txn.TxnText;
 import io.multiraft.grader.lab4.harness.ExecutedWrite;
+import io.multiraft.grader.runfile.Harm;
+import io.multiraft.grader.runfile.SystemKind;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.Observer;
 import io.multiraft.grader.sim.SimNode;
@@ -82,7 +84,7 @@ final class ServerHarms implements Observer {
         } else if (effect instanceof NodeEffect.Report report
                 && report.detail() instanceof ExecutedWrite write
                 && writes.add(new InGroup(group, write.command()))) {
-            int bucket = Key2BucketID.of(write.command().getKey(), Nodes.BUCKETS);
+            int bucket = Key2BucketID.of(write.command().getKey(), SystemKind.BUCKETS);
             recorder.state().bucketsOf(node).stream()
                     .filter(state -> state.getBucket() == bucket && state.getStatus() == BucketStatus.SERVING)
                     .forEach(state -> checkWriter(bucket, new Owner(node, state.getVersion())));

@@ -4,6 +4,8 @@ package io.multiraft.grader.explore;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.run.RunInput;
 import io.multiraft.grader.run.TestMethod;
+import io.multiraft.grader.runfile.Harm;
+import io.multiraft.grader.runfile.RunFile;
 
 /**
  * The state before the first action of a run, and the code that runs.

@@ -9,6 +9,7 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.Violation;
 import io.multiraft.grader.describe.MessageLabels;
 import io.multiraft.grader.harness.ProtocolText;
+import io.multiraft.grader.runfile.Line;
 import io.multiraft.grader.sim.ManualControl;
 import io.multiraft.grader.sim.ManualControl.InFlight;
 import io.multiraft.grader.sim.ManualControl.Timer;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explorepage;
 
-import io.multiraft.grader.explore.InvalidRunException;
 import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.explore.session.RunView;
 import io.multiraft.grader.explore.session.SavedRun;
@@ -9,6 +8,7 @@ import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.pageserver.Assets;
 import io.multiraft.grader.pageserver.PageServer;
+import io.multiraft.grader.runfile.InvalidRunException;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;

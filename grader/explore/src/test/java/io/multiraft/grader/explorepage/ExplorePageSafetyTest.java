@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.files.FileAccess;
@@ -13,6 +12,7 @@ import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.testing.Tab;
 import java.io.IOException;

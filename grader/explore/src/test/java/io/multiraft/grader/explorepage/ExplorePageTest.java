@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunReport;
 import io.multiraft.grader.explore.session.RunSession;
@@ -13,6 +12,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.testing.Browser;
 import java.io.IOException;
 import java.io.PrintWriter;

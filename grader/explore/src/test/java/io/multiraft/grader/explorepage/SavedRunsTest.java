@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.session.OpenRun;
 import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
+import io.multiraft.grader.runfile.RunFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -3,9 +3,9 @@ package io.multiraft.grader.classroom;
 
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.files.FileAccess;
+import io.multiraft.grader.grading.SubmissionGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Sandbox;
-import io.multiraft.grader.submission.SubmissionGrading;
 import io.multiraft.grader.text.Language;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.publish;
 
-import io.multiraft.grader.explore.InvalidRunException;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.CompiledPackage;
@@ -10,6 +8,8 @@ import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.puzzle.Puzzles;
+import io.multiraft.grader.runfile.InvalidRunException;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.skeleton.Skeleton;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

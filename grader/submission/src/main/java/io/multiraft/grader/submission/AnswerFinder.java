@@ -2,10 +2,10 @@
 package io.multiraft.grader.submission;
 
 import com.google.common.collect.Maps;
-import io.multiraft.grader.explore.InvalidRunException;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.runfile.InvalidRunException;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.util.Arrays;

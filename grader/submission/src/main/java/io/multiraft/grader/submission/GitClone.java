@@ -3,7 +3,7 @@ package io.multiraft.grader.submission;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.sim.UntrustedText;
 import io.multiraft.grader.text.Text;
 import java.nio.charset.StandardCharsets;

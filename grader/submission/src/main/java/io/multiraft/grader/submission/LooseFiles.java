@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.submission;
 
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.load.JavaTokens;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.submission.PackageFinder.Declaration;
 import io.multiraft.grader.text.Text;
 import java.io.ByteArrayInputStream;

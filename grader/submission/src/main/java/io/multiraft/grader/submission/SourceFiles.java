@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.submission;
 
-import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import com.github.difflib.DiffUtils;
 import com.github.difflib.patch.AbstractDelta;
 import com.google.common.collect.Lists;
 import io.multiraft.grader.explore.Position;
-import io.multiraft.grader.puzzle.Answer;
+import io.multiraft.grader.grading.Answer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore.session;
 
-import io.multiraft.grader.explore.RunFile;
-import io.multiraft.grader.puzzle.Answer;
+import io.multiraft.grader.grading.Answer;
+import io.multiraft.grader.runfile.RunFile;
 import java.util.Optional;
 
 /**

@@ -2,11 +2,11 @@
 package io.multiraft.grader.explore.session;
 
 import com.google.common.io.MoreFiles;
-import io.multiraft.grader.explore.InvalidRunException;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.run.StoredSchedule;
+import io.multiraft.grader.runfile.InvalidRunException;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;

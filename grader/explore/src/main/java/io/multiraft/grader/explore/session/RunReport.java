@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore.session;
 
-import io.multiraft.grader.explore.InvalidRunException;
-import io.multiraft.grader.explore.Line;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.report.Paragraphs;
 import io.multiraft.grader.report.TextReport;
+import io.multiraft.grader.runfile.InvalidRunException;
+import io.multiraft.grader.runfile.Line;
 import io.multiraft.grader.text.Text;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.explore.session;
 
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.session.SavedRun.Content;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.puzzle.Puzzle;
 import io.multiraft.grader.puzzle.Puzzles;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.UncheckedIOException;

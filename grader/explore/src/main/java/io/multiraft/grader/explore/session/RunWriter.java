@@ -2,10 +2,10 @@
 package io.multiraft.grader.explore.session;
 
 import com.google.common.io.MoreFiles;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.runfile.RunFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

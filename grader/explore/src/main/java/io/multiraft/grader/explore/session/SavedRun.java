@@ -2,8 +2,8 @@
 package io.multiraft.grader.explore.session;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.multiraft.grader.explore.InvalidRunException;
-import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.runfile.InvalidRunException;
+import io.multiraft.grader.runfile.RunFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.Optional;

@@ -3,13 +3,13 @@ package io.multiraft.grader.explore.session;
 
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.explore.Player;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TextFile;
-import io.multiraft.grader.puzzle.Answer;
+import io.multiraft.grader.grading.Answer;
+import io.multiraft.grader.grading.PuzzleCode;
+import io.multiraft.grader.grading.PuzzleGrading;
 import io.multiraft.grader.puzzle.Puzzle;
-import io.multiraft.grader.puzzle.PuzzleCode;
-import io.multiraft.grader.puzzle.PuzzleGrading;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

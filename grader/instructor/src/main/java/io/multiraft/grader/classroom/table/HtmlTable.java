@@ -5,7 +5,7 @@ import com.google.common.html.HtmlEscapers;
 import io.multiraft.grader.classroom.SubmissionResult;
 import io.multiraft.grader.classroom.roster.Student;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.puzzle.PuzzleGrading;
+import io.multiraft.grader.grading.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import java.util.List;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.explore;
+package io.multiraft.grader.runfile;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.submission;
+package io.multiraft.grader.cli;
 
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
@@ -7,6 +7,8 @@ import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.TemporaryFolder;
 import io.multiraft.grader.files.ZipArchives;
+import io.multiraft.grader.grading.GradedWork;
+import io.multiraft.grader.grading.PuzzleGrading;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -16,13 +18,16 @@ import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.options.Subcommand;
 import io.multiraft.grader.puzzle.Puzzle;
-import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Step;
 import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.run.GradingProgress;
 import io.multiraft.grader.run.GradingRequest;
 import io.multiraft.grader.run.Selection;
+import io.multiraft.grader.submission.RejectedSubmissionException;
+import io.multiraft.grader.submission.Scope;
+import io.multiraft.grader.submission.StudentCode;
+import io.multiraft.grader.submission.Submission;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.nio.file.Files;

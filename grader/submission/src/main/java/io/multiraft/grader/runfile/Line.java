@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.explore;
+package io.multiraft.grader.runfile;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.base.Ascii;
@@ -28,7 +28,7 @@ public record Line(int number, String text, Verb verb, List<String> arguments) {
      *
      * @throws InvalidRunException if the verb is unknown or has the wrong arguments
      */
-    static Optional<Line> parse(int number, String line) {
+    public static Optional<Line> parse(int number, String line) {
         List<LineWords.Word> words = LineWords.of(line, /* wordsMayHaveHash= */ false);
         if (words.isEmpty()) {
             return Optional.empty();
@@ -104,12 +104,12 @@ public record Line(int number, String text, Verb verb, List<String> arguments) {
         return ActionText.of(this);
     }
 
-    String argument(int position) {
+    public String argument(int position) {
         return arguments.get(position);
     }
 
     /** The argument at this position, if the line is long enough. */
-    Optional<String> optional(int position) {
+    public Optional<String> optional(int position) {
         return arguments.stream().skip(position).findFirst();
     }
 }

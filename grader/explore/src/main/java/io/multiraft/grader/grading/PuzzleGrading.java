@@ -1,19 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.puzzle;
+package io.multiraft.grader.grading;
 
 import com.google.common.collect.Multimaps;
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.explore.InvalidRunException;
-import io.multiraft.grader.explore.Line;
 import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.PlayerProcess;
 import io.multiraft.grader.explore.Position;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.TextFile;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
 import io.multiraft.grader.report.TestKind;
+import io.multiraft.grader.runfile.InvalidRunException;
+import io.multiraft.grader.runfile.Line;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.submission;
+package io.multiraft.grader.grading;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Throwables;

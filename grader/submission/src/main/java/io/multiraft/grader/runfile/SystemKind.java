@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.explore;
+package io.multiraft.grader.runfile;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.course.LabDescription;
@@ -18,6 +18,12 @@ public enum SystemKind {
     CONFIG(Layer.CONFIG, 3),
     SHARDED(Layer.SHARD, 1),
     TRANSACTIONS(Layer.SHARD, 1);
+
+    /** The number of buckets in a system with config servers. */
+    public static final int BUCKETS = 2;
+
+    /** The name of the client that changes the configuration. */
+    public static final String ADMIN = "admin";
 
     private final Layer top;
     private final int defaultServers;
@@ -40,7 +46,7 @@ public enum SystemKind {
         return step.matches("4[E-G]") ? Optional.of(TRANSACTIONS) : find(lab);
     }
 
-    boolean isSharded() {
+    public boolean isSharded() {
         return top == Layer.SHARD;
     }
 
@@ -59,11 +65,11 @@ public enum SystemKind {
 
     /** A short key in each bucket; none unless the system is sharded. */
     public List<String> keyOfEachBucket() {
-        return IntStream.range(0, isSharded() ? Nodes.BUCKETS : 0)
+        return IntStream.range(0, isSharded() ? BUCKETS : 0)
                 .mapToObj(bucket -> "kmxyz"
                         .chars()
                         .mapToObj(Character::toString)
-                        .filter(key -> Key2BucketID.of(ByteString.copyFromUtf8(key), Nodes.BUCKETS) == bucket)
+                        .filter(key -> Key2BucketID.of(ByteString.copyFromUtf8(key), BUCKETS) == bucket)
                         .findFirst()
                         .orElseThrow())
                 .toList();

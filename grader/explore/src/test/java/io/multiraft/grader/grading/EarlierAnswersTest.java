@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.puzzle;
+package io.multiraft.grader.grading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.puzzle.Puzzles;
+import io.multiraft.grader.runfile.RunFile;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

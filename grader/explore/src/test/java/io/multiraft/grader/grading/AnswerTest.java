@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.puzzle;
+package io.multiraft.grader.grading;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,14 +7,16 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.explore.LocalPlayer;
 import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.Position;
-import io.multiraft.grader.explore.RunFile;
 import io.multiraft.grader.explore.Start;
 import io.multiraft.grader.explore.session.Difference;
 import io.multiraft.grader.explore.session.SolvedPuzzles;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.puzzle.Puzzles;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.runfile.RunFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.explore;
+package io.multiraft.grader.runfile;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.google.common.collect.Lists;
@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** The first word of a line in a {@link RunFile}, and the words that may follow it. */
-enum Verb {
+public enum Verb {
     SYSTEM(
             "raft|kv|config|sharded|transactions [1.." + RunFile.MAX_SERVERS + "]",
             "\\S+( [1-" + RunFile.MAX_SERVERS + "])?"),
@@ -53,7 +53,7 @@ enum Verb {
     }
 
     @JsonValue
-    String word() {
+    public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 

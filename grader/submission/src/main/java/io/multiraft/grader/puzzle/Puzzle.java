@@ -3,10 +3,10 @@ package io.multiraft.grader.puzzle;
 
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.course.Rule;
-import io.multiraft.grader.explore.Harm;
-import io.multiraft.grader.explore.RunFile;
-import io.multiraft.grader.explore.SystemKind;
 import io.multiraft.grader.load.Layer;
+import io.multiraft.grader.runfile.Harm;
+import io.multiraft.grader.runfile.RunFile;
+import io.multiraft.grader.runfile.SystemKind;
 import io.multiraft.grader.text.Language;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;

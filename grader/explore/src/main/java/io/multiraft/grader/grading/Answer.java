@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.puzzle;
+package io.multiraft.grader.grading;
 
 import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.explore.Position.Cause;
-import io.multiraft.grader.explore.RunFile;
+import io.multiraft.grader.puzzle.Puzzle;
+import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.text.Text;
 import java.util.Optional;
 

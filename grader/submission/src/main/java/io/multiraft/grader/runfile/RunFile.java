@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.explore;
+package io.multiraft.grader.runfile;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -79,7 +79,7 @@ public final class RunFile {
     /** A run of a new system. Sharded systems need a configuration before they do anything. */
     public static RunFile of(SystemKind system, int servers, boolean snapshots) {
         return new RunFile("system " + system.word() + " " + servers + (snapshots ? "\nsnapshots" : "")
-                + (system.isSharded() ? "\njoin " + Nodes.ADMIN + " 1 2\nrun 1000" : ""));
+                + (system.isSharded() ? "\njoin " + SystemKind.ADMIN + " 1 2\nrun 1000" : ""));
     }
 
     /** A run without actions that begins after this event of a randomized run. */
@@ -139,7 +139,7 @@ public final class RunFile {
         return system;
     }
 
-    int servers() {
+    public int servers() {
         return header(Verb.SYSTEM)
                 .flatMap(line -> line.optional(1))
                 .map(Integer::valueOf)
@@ -147,7 +147,7 @@ public final class RunFile {
     }
 
     /** Whether the servers compact their logs after a few entries. */
-    boolean hasSnapshots() {
+    public boolean hasSnapshots() {
         return header.containsKey(Verb.SNAPSHOTS);
     }
 

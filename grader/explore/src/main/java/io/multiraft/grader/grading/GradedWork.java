@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.multiraft.grader.submission;
+package io.multiraft.grader.grading;
 
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.course.LabDescription;
 import io.multiraft.grader.load.ImplementationException;
 import io.multiraft.grader.puzzle.Puzzle;
-import io.multiraft.grader.puzzle.PuzzleGrading;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.run.Grading;
 import io.multiraft.grader.run.GradingProgress;
