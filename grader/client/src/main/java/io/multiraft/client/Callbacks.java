@@ -2,7 +2,6 @@
 package io.multiraft.client;
 
 import com.google.common.collect.Sets;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -43,10 +42,7 @@ final class Callbacks {
             IDLE_THREAD_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            new ThreadFactoryBuilder()
-                    .setNameFormat("store callbacks %d")
-                    .setDaemon(true)
-                    .build());
+            Thread.ofPlatform().daemon().name("store callbacks ", 0).factory());
 
     private final Deque<Delivery<?>> queue = new ArrayDeque<>();
 

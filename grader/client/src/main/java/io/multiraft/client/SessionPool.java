@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.client;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.host.HostConfig;
 import io.multiraft.host.HostListener;
 import io.multiraft.host.server.ClientHost;
@@ -67,11 +66,7 @@ final class SessionPool {
 
     /** Runs neither a program's code nor a client's, so timeouts hold whatever these do. */
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
-            1,
-            new ThreadFactoryBuilder()
-                    .setNameFormat("store timeouts")
-                    .setDaemon(true)
-                    .build());
+            1, Thread.ofPlatform().daemon().name("store timeouts").factory());
 
     /** A stack, so that a program uses as few sessions as it can: the servers store each one forever. */
     private final Deque<Session> idleSessions = new ArrayDeque<>();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.clusterpage;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.grader.pageserver.PageServer.Response;
 import io.multiraft.grader.text.Text;
 import java.net.HttpURLConnection;
@@ -19,10 +18,8 @@ final class ActionRequests {
     /** An action can wait long for a group without a leader, and has a thread and a client meanwhile. */
     static final int MAX_WAITING_ACTIONS = 8;
 
-    private static final Executor THREADS = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-            .setNameFormat("page-action-%d")
-            .setDaemon(true)
-            .build());
+    private static final Executor THREADS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("page-action-", 0).factory());
 
     private final Semaphore actionPermits = new Semaphore(MAX_WAITING_ACTIONS);
     /** The end of the last command on each key that has one waiting. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -15,10 +14,8 @@ import java.util.concurrent.Executors;
  * @param pause how long a {@link Throttle} pauses a background task between two pieces of its work
  */
 record Background(Executor flushes, Executor preallocations, Duration pause) {
-    private static final Executor POOL = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-            .setNameFormat("storage %d")
-            .setDaemon(true)
-            .build());
+    private static final Executor POOL = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("storage ", 0).factory());
 
     static final Background THREADS = new Background(POOL, POOL, Duration.ofMillis(5));
 

@@ -2,7 +2,6 @@
 package io.multiraft.host.transport;
 
 import com.google.common.net.HostAndPort;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.node.Address;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,10 +17,8 @@ import java.util.concurrent.Executors;
 /** Converts addresses of nodes, which have the form {@code host:port}, to socket addresses. */
 public final class SocketAddresses {
     /** A name server may take many seconds to reply, which an event loop must not wait for. */
-    private static final Executor LOOKUPS = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-            .setNameFormat("name lookup %d")
-            .setDaemon(true)
-            .build());
+    private static final Executor LOOKUPS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("name lookup ", 0).factory());
 
     private SocketAddresses() {}
 

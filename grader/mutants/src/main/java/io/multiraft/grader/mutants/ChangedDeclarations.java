@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import com.github.javaparser.JavaParser;
-import com.github.javaparser.ParserConfiguration;
 import com.github.javaparser.ast.Node;
 import com.github.javaparser.ast.body.BodyDeclaration;
 import com.github.javaparser.ast.body.Parameter;
@@ -52,13 +50,10 @@ final class ChangedDeclarations {
     }
 
     private static Stream<SimpleName> declaredInJava(String source) {
-        ParserConfiguration configuration = new ParserConfiguration()
-                .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_25)
-                .setAttributeComments(false);
-        return new JavaParser(configuration)
-                .parse(source).getResult().stream()
-                        .flatMap(unit -> unit.findAll(SimpleName.class).stream())
-                        .filter(name -> isDeclaration(name.getParentNode().orElseThrow()));
+
+        return JavaSyntax.parse(source).getResult().stream()
+                .flatMap(unit -> unit.findAll(SimpleName.class).stream())
+                .filter(name -> isDeclaration(name.getParentNode().orElseThrow()));
     }
 
     private static boolean isDeclaration(Node node) {

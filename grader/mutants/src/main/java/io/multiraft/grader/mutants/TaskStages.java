@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.mutants;
 
-import com.github.javaparser.JavaParser;
-import com.github.javaparser.ParserConfiguration;
 import com.github.javaparser.ast.body.BodyDeclaration;
 import com.github.javaparser.ast.body.FieldDeclaration;
 import com.github.javaparser.ast.body.MethodDeclaration;
@@ -101,13 +99,10 @@ public final class TaskStages {
     }
 
     private Stream<Member> membersOf(String file, String source) {
-        ParserConfiguration configuration = new ParserConfiguration()
-                .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_25)
-                .setAttributeComments(false);
+
         List<String> lines = source.lines().toList();
-        return new JavaParser(configuration)
-                .parse(source).getResult().orElseThrow().getTypes().stream()
-                        .flatMap(type -> membersOf(file, type, lines));
+        return JavaSyntax.parse(source).getResult().orElseThrow().getTypes().stream()
+                .flatMap(type -> membersOf(file, type, lines));
     }
 
     /** A nested type that the step adds is one member, and so is an enum that has only constants. */

@@ -2,7 +2,6 @@
 package io.multiraft.grader.live;
 
 import com.google.common.base.Throwables;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.multiraft.grader.cluster.GroupAdmin;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.node.Address;
@@ -31,10 +30,8 @@ final class GroupChange implements AutoCloseable {
     private final EventLog eventLog;
     private final ProcessGroup group;
     private final String target;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
-            .setNameFormat("group change")
-            .setDaemon(true)
-            .build());
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("group change").factory());
     private Future<?> result = CompletableFuture.completedFuture(null);
 
     /** Prepares the change; {@code target} becomes the leader, or is replaced. All servers must be running. */

@@ -138,9 +138,7 @@ final class Link implements AutoCloseable {
     }
 
     private void startDaemon(String purpose, Runnable task) {
-        Thread thread = new Thread(task, "link " + name + " " + purpose);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("link " + name + " " + purpose).start(task);
     }
 
     private static void closeQuietly(Closeable socket) {

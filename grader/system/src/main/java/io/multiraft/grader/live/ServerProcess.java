@@ -156,9 +156,7 @@ final class ServerProcess {
 
         Incarnation(Process process) {
             this.process = process;
-            reader = new Thread(this::readOutput, "server " + name);
-            reader.setDaemon(true);
-            reader.start();
+            reader = Thread.ofPlatform().daemon().name("server " + name).start(this::readOutput);
         }
 
         private void readOutput() {

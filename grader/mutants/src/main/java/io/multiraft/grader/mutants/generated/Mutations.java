@@ -3,9 +3,7 @@ package io.multiraft.grader.mutants.generated;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.github.javaparser.JavaParser;
 import com.github.javaparser.ParseResult;
-import com.github.javaparser.ParserConfiguration;
 import com.github.javaparser.ast.CompilationUnit;
 import com.github.javaparser.ast.Node;
 import com.github.javaparser.ast.body.CallableDeclaration;
@@ -20,6 +18,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.hash.Hashing;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.JavaTokens;
+import io.multiraft.grader.mutants.JavaSyntax;
 import io.multiraft.grader.skeleton.Skeleton;
 import io.multiraft.grader.skeleton.Skeleton.ReferenceFile;
 import java.nio.file.Path;
@@ -56,10 +55,7 @@ public final class Mutations {
     }
 
     static List<Mutation> of(ReferenceFile file) {
-        ParseResult<CompilationUnit> parsed = new JavaParser(new ParserConfiguration()
-                        .setLanguageLevel(ParserConfiguration.LanguageLevel.JAVA_25)
-                        .setAttributeComments(false))
-                .parse(file.source());
+        ParseResult<CompilationUnit> parsed = JavaSyntax.parse(file.source());
         if (!parsed.isSuccessful()) {
             throw new IllegalArgumentException(file.path() + " is not valid Java; make the reference compile first");
         }

@@ -148,17 +148,13 @@ final class ServerRunner extends CommandOutput {
 
     /** Ends this process as soon as standard input ends or fails. Returns immediately. */
     private static void exitAtEndOfInput() {
-        Thread reader = new Thread(
-                () -> {
-                    try {
-                        System.in.transferTo(OutputStream.nullOutputStream());
-                    } catch (IOException e) {
-                        // same as the end of input: the parent process has ended
-                    }
-                    System.exit(ExitCode.OK);
-                },
-                "standard-input");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform().daemon().name("standard-input").start(() -> {
+            try {
+                System.in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                // same as the end of input: the parent process has ended
+            }
+            System.exit(ExitCode.OK);
+        });
     }
 }
