@@ -50,8 +50,7 @@ class HostCallsTest extends HostTestBase {
         }
         for (Host host : hosts) {
             // The node sends 20 to the two others. Each replies with 21, and the result is the sum.
-            assertThat(number(host.submit("ask", Keys.ofLong(20)).get(20, SECONDS)))
-                    .isEqualTo(42);
+            assertThat(resultOf(host, "ask", Keys.ofLong(20))).isEqualTo(42);
         }
     }
 
@@ -60,12 +59,11 @@ class HostCallsTest extends HostTestBase {
         Host server = startAdder();
         Host client = open(HostConfig.client(new Address("client")), new VolatileStorage());
         client.start(report -> new Adder(List.of(server.address()))).join();
-        assertThat(number(client.submit("ask", Keys.ofLong(1)).get(20, SECONDS)))
-                .isEqualTo(2);
+        assertThat(resultOf(client, "ask", Keys.ofLong(1))).isEqualTo(2);
     }
 
     @Test
-    void anyGrpcClientCanCallTheNodesServices() {
+    void anyGrpcClientCanCallTheNodesServices() throws Exception {
         RaftServiceGrpc.RaftServiceBlockingStub stub = RaftServiceGrpc.newBlockingStub(channelTo(startAdder()));
         RequestVoteReply reply =
                 stub.requestVote(RequestVoteRequest.newBuilder().setTerm(6).build());
@@ -74,11 +72,8 @@ class HostCallsTest extends HostTestBase {
 
     @Test
     void aCallWithoutAReplyFailsAtItsDeadline() throws Exception {
-        Host silent = start(
-                serverConfig(),
-                new VolatileStorage(),
-                (context, services) ->
-                        services.handleAsync(RaftServiceGrpc.getAppendEntriesMethod(), (request, reply) -> {}));
+        Host silent = start((context, services) ->
+                services.handleAsync(RaftServiceGrpc.getAppendEntriesMethod(), (request, reply) -> {}));
         RaftServiceGrpc.RaftServiceBlockingStub stub =
                 RaftServiceGrpc.newBlockingStub(channelTo(silent)).withDeadlineAfter(Duration.ofMillis(100));
         assertThatThrownBy(() -> stub.appendEntries(AppendEntriesRequest.getDefaultInstance()))
@@ -110,17 +105,15 @@ class HostCallsTest extends HostTestBase {
         int calls = 40;
         List<Long> arrivedTerms = new ArrayList<>();
         CountDownLatch allArrived = new CountDownLatch(calls);
-        Host receiver = start(
-                serverConfig(),
-                new VolatileStorage(),
-                (context, services) -> services.handle(RaftServiceGrpc.getAppendEntriesMethod(), request -> {
+        Host receiver =
+                start((context, services) -> services.handle(RaftServiceGrpc.getAppendEntriesMethod(), request -> {
                     assertThat(request.getEntries(0).getCommand().size()).isEqualTo(700_000);
                     arrivedTerms.add(request.getTerm());
                     allArrived.countDown();
                     return AppendEntriesReply.getDefaultInstance();
                 }));
         Host sender = start(
-                serverConfig().withLimits(withMaxQueuedBytes(100 << 20)),
+                serverConfig().withLimits(TestLimits.withMaxQueuedBytesPerPeer(100 << 20)),
                 new VolatileStorage(),
                 bulkSender(receiver.address(), 700_000));
         sender.submit("send", Keys.ofLong(calls)).get(20, SECONDS);
@@ -135,13 +128,10 @@ class HostCallsTest extends HostTestBase {
         LogEntry large = LogEntry.newBuilder()
                 .setCommand(ByteString.copyFrom(new byte[500_000]))
                 .build();
-        Host server = start(
-                serverConfig(),
-                new VolatileStorage(),
-                (context, services) -> services.handle(
-                        vote.toBuilder(vote.getRequestMarshaller(), ProtoUtils.marshaller(large))
-                                .build(),
-                        request -> large));
+        Host server = start((context, services) -> services.handle(
+                vote.toBuilder(vote.getRequestMarshaller(), ProtoUtils.marshaller(large))
+                        .build(),
+                request -> large));
         BlockingClientCall<Frame, Frame> stream =
                 HostServiceGrpc.newBlockingV2Stub(channelTo(server)).exchange();
         Item item = Item.newBuilder().setMethod(vote.getFullMethodName()).build();

@@ -36,17 +36,14 @@ class HostDurabilityTest extends HostTestBase {
         CountDownLatch connected = new CountDownLatch(1);
         CountDownLatch earlyCallArrived = new CountDownLatch(1);
         CountDownLatch normalCallArrived = new CountDownLatch(1);
-        Host peer = start(
-                serverConfig(),
-                new VolatileStorage(),
-                (context, services) -> services.handle(RaftServiceGrpc.getRequestVoteMethod(), request -> {
-                    if (request.getTerm() > 0) { // the first call, with term 0, only opens the connection
-                        boolean beforeFsync = request.getTerm() == 1;
-                        events.add(beforeFsync ? "call before fsync" : "normal call");
-                        (beforeFsync ? earlyCallArrived : normalCallArrived).countDown();
-                    }
-                    return RequestVoteReply.getDefaultInstance();
-                }));
+        Host peer = start((context, services) -> services.handle(RaftServiceGrpc.getRequestVoteMethod(), request -> {
+            if (request.getTerm() > 0) { // the first call, with term 0, only opens the connection
+                boolean beforeFsync = request.getTerm() == 1;
+                events.add(beforeFsync ? "call before fsync" : "normal call");
+                (beforeFsync ? earlyCallArrived : normalCallArrived).countDown();
+            }
+            return RequestVoteReply.getDefaultInstance();
+        }));
         DurableStorage disk =
                 new CommitObservingStorage(new VolatileStorage(), new CommitObservingStorage.CommitListener() {
                     @Override
@@ -134,11 +131,11 @@ class HostDurabilityTest extends HostTestBase {
         first.stop();
         first.stop(); // has no effect
         Host second = start(serverConfig().withLimits(withoutRelaxedCommits), levelDb(), new Writer());
-        assertThat(number(second.submit("count", NOTHING).get(20, SECONDS))).isEqualTo(2);
+        assertThat(resultOf(second, "count", NOTHING)).isEqualTo(2);
         second.submit("relaxed", Keys.ofLong(3)).get(20, SECONDS);
         second.halt();
         Host third = start(serverConfig().withLimits(withoutRelaxedCommits), levelDb(), new Writer());
-        assertThat(number(third.submit("count", NOTHING).get(20, SECONDS))).isEqualTo(2);
+        assertThat(resultOf(third, "count", NOTHING)).isEqualTo(2);
     }
 
     @Test

@@ -48,7 +48,7 @@ class HostFailureTest extends HostTestBase {
                 .hasCauseInstanceOf(IllegalStateException.class);
         assertThat(other.submit("ask", Keys.ofLong(1)).get(20, SECONDS)).isNotNull();
         Host restarted = start(serverConfig(), levelDb(), new Writer());
-        assertThat(number(restarted.submit("count", NOTHING).get(20, SECONDS))).isEqualTo(1);
+        assertThat(resultOf(restarted, "count", NOTHING)).isEqualTo(1);
     }
 
     @Test
@@ -74,7 +74,9 @@ class HostFailureTest extends HostTestBase {
         Address dead = new Address("127.0.0.1:" + ReservedPorts.choose(1).get(0));
         AtomicInteger dropped = new AtomicInteger();
         Host node = start(
-                serverConfig().withLimits(withMaxQueuedBytes(1 << 20)).withListener(countingDrops(dropped)),
+                serverConfig()
+                        .withLimits(TestLimits.withMaxQueuedBytesPerPeer(1 << 20))
+                        .withListener(countingDrops(dropped)),
                 new VolatileStorage(),
                 bulkSender(dead, 64 << 10));
         node.submit("send", Keys.ofLong(1_000)).get(20, SECONDS);
@@ -87,18 +89,17 @@ class HostFailureTest extends HostTestBase {
         AtomicInteger handled = new AtomicInteger();
         AtomicInteger dropped = new AtomicInteger();
         BlockingQueue<Integer> handledTerms = new LinkedBlockingQueue<>();
-        Host slow = start(
-                serverConfig(),
-                new VolatileStorage(),
-                (context, services) -> services.handle(RaftServiceGrpc.getAppendEntriesMethod(), request -> {
-                    await(resume);
-                    handled.incrementAndGet();
-                    handledTerms.add((int) request.getTerm());
-                    return AppendEntriesReply.getDefaultInstance();
-                }));
+        Host slow = start((context, services) -> services.handle(RaftServiceGrpc.getAppendEntriesMethod(), request -> {
+            await(resume);
+            handled.incrementAndGet();
+            handledTerms.add((int) request.getTerm());
+            return AppendEntriesReply.getDefaultInstance();
+        }));
         int calls = 1_000; // 64 KiB each, much more than all buffers between the nodes can hold
         Host node = start(
-                serverConfig().withLimits(withMaxQueuedBytes(4 << 20)).withListener(countingDrops(dropped)),
+                serverConfig()
+                        .withLimits(TestLimits.withMaxQueuedBytesPerPeer(4 << 20))
+                        .withListener(countingDrops(dropped)),
                 new VolatileStorage(),
                 bulkSender(slow.address(), 64 << 10));
         for (int i = 0; i < calls / 10; i++) {
@@ -130,10 +131,7 @@ class HostFailureTest extends HostTestBase {
             Address peer = new Address("127.0.0.1:" + socket.getLocalPort());
             CountDownLatch heartbeats = new CountDownLatch(100);
             long begin = System.nanoTime();
-            start(
-                    serverConfig(),
-                    new VolatileStorage(),
-                    (context, services) -> sendHeartbeats(context, peer, heartbeats));
+            start((context, services) -> sendHeartbeats(context, peer, heartbeats));
             assertThat(heartbeats.await(20, SECONDS)).isTrue(); // takes about a second
             long millis = NANOSECONDS.toMillis(System.nanoTime() - begin);
             // The backoff is at least 25 ms.
@@ -146,7 +144,7 @@ class HostFailureTest extends HostTestBase {
         Host first = startAdder();
         Host node = open(serverConfig(), new VolatileStorage());
         node.start(report -> new Adder(List.of(first.address()))).join();
-        assertThat(number(node.submit("ask", Keys.ofLong(1)).get(20, SECONDS))).isEqualTo(2);
+        assertThat(resultOf(node, "ask", Keys.ofLong(1))).isEqualTo(2);
         first.stop();
         Host second = start(HostConfig.server(first.address()), new VolatileStorage(), new Adder(List.of()));
         assertThat(second.address()).isEqualTo(first.address());

@@ -86,27 +86,21 @@ class HostRefusalsTest extends HostTestBase {
         MethodDescriptor<RequestVoteRequest, RequestVoteRequest> expected =
                 voteWithReply(RequestVoteRequest.getDefaultInstance());
         Iterator<String> replies = List.of("ff", "41").iterator();
-        Host server = start(
-                serverConfig(),
-                new VolatileStorage(),
-                (context, services) -> services.handle(
-                        sent,
-                        request -> LogEntry.newBuilder()
-                                .setCommand(ByteString.fromHex(replies.next()))
-                                .build()));
-        Host client = start(
-                serverConfig(),
-                new VolatileStorage(),
-                (context, services) -> services.handleTask("ask", (none, result) -> {
-                    for (int i = 0; i < 2; i++) {
-                        context.call(
-                                server.address(),
-                                expected,
-                                RequestVoteRequest.getDefaultInstance(),
-                                LONG_DEADLINE,
-                                reply -> result.send(reply.getCandidateBytes()));
-                    }
-                }));
+        Host server = start((context, services) -> services.handle(
+                sent,
+                request -> LogEntry.newBuilder()
+                        .setCommand(ByteString.fromHex(replies.next()))
+                        .build()));
+        Host client = start((context, services) -> services.handleTask("ask", (none, result) -> {
+            for (int i = 0; i < 2; i++) {
+                context.call(
+                        server.address(),
+                        expected,
+                        RequestVoteRequest.getDefaultInstance(),
+                        LONG_DEADLINE,
+                        reply -> result.send(reply.getCandidateBytes()));
+            }
+        }));
 
         assertThat(client.submit("ask", NOTHING).join().toStringUtf8()).isEqualTo("A");
     }

@@ -21,6 +21,7 @@ import io.multiraft.raft.rpc.RequestVoteRequest;
 import io.multiraft.storage.Keys;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -56,18 +57,12 @@ class HostStartTest extends HostTestBase {
     @Test
     void membersStartAsSoonAsAllAreConnected() throws Exception {
         List<Address> addresses = freeAddresses(3);
-        List<CompletableFuture<Void>> starts = addresses.stream()
-                .map(address -> startMember(address, without(address, addresses)))
-                .toList();
-        CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).get(30, SECONDS);
-    }
-
-    private CompletableFuture<Void> startMember(Address self, Set<Address> peers) {
-        try {
-            return openMember(self, peers, NO_TIMEOUT).start(report -> IDLE);
-        } catch (Exception e) {
-            throw new AssertionError(e);
+        List<CompletableFuture<Void>> starts = new ArrayList<>();
+        for (Address address : addresses) {
+            starts.add(
+                    openMember(address, without(address, addresses), NO_TIMEOUT).start(report -> IDLE));
         }
+        CompletableFuture.allOf(starts.toArray(CompletableFuture[]::new)).get(30, SECONDS);
     }
 
     @Test

@@ -192,16 +192,8 @@ abstract class HostTestBase {
         return HostConfig.server(ANY_PORT, RaftServiceGrpc.getServiceDescriptor());
     }
 
-    static HostLimits withMaxQueuedBytes(int maxQueuedBytesPerPeer) {
-        return TestLimits.withMaxQueuedBytesPerPeer(maxQueuedBytesPerPeer);
-    }
-
-    Host startAdder() {
-        try {
-            return start(serverConfig(), new VolatileStorage(), new Adder(List.of()));
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
+    Host startAdder() throws Exception {
+        return start(new Adder(List.of()));
     }
 
     DurableStorage levelDb() throws Exception {
@@ -212,6 +204,10 @@ abstract class HostTestBase {
         Host host = Host.open(config, storage);
         openResources.push(host);
         return host;
+    }
+
+    Host start(Node node) throws Exception {
+        return start(serverConfig(), new VolatileStorage(), node);
     }
 
     Host start(HostConfig config, DurableStorage storage, Node node) throws Exception {
@@ -234,6 +230,11 @@ abstract class HostTestBase {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Runs a task whose result is a number. */
+    static long resultOf(Host host, String task, ByteString argument) throws Exception {
+        return number(host.submit(task, argument).get(20, SECONDS));
     }
 
     static long number(ByteString bytes) {

@@ -62,15 +62,12 @@ class HostTimersTest extends HostTestBase {
         AtomicInteger rounds = new AtomicInteger();
         CountDownLatch started = new CountDownLatch(1);
         CountDownLatch resume = new CountDownLatch(1);
-        Host node = start(
-                serverConfig(),
-                new VolatileStorage(),
-                (context, services) -> services.handleTask("add", (argument, reply) -> {
-                    started.countDown();
-                    await(resume);
-                    context.setTimer("round", Duration.ZERO, rounds::incrementAndGet);
-                    reply.send(argument);
-                }));
+        Host node = start((context, services) -> services.handleTask("add", (argument, reply) -> {
+            started.countDown();
+            await(resume);
+            context.setTimer("round", Duration.ZERO, rounds::incrementAndGet);
+            reply.send(argument);
+        }));
         List<CompletableFuture<ByteString>> results = new ArrayList<>();
         results.add(node.submit("add", NOTHING));
         await(started);

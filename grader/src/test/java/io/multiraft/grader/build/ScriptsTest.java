@@ -4,7 +4,7 @@ package io.multiraft.grader.build;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
-import java.nio.charset.StandardCharsets;
+import io.multiraft.grader.testing.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,12 +163,6 @@ class ScriptsTest {
     }
 
     private String run(int exitCode, String script) throws Exception {
-        Process shell = new ProcessBuilder("bash", "-ec", script, System.getProperty("lab.home"))
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(shell.waitFor()).as(output).isEqualTo(exitCode);
-        return output;
+        return Programs.run(exitCode, folder, "bash", "-ec", script, System.getProperty("lab.home"));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.JavaCommand;
 import io.multiraft.grader.submission.StudentCode;
+import io.multiraft.grader.testing.Programs;
 import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,13 +31,9 @@ class BrokenMachineTest {
     private String run(int exitCode, String variable, String value, String arguments) throws Exception {
         List<String> command = JavaCommand.of(List.of("-Dlab.home=" + SampleFiles.HOME), Lab.class.getName());
         command.addAll(List.of(arguments.split(" ", -1)));
-        ProcessBuilder lab =
-                new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+        ProcessBuilder lab = new ProcessBuilder(command).directory(folder.toFile());
         lab.environment().put(variable, value);
-        Process process = lab.start();
-        String output = SampleFiles.text(process.getInputStream().readAllBytes());
-        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
-        return output;
+        return Programs.run(exitCode, lab);
     }
 
     @Test

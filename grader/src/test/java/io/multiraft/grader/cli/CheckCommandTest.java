@@ -3,15 +3,12 @@ package io.multiraft.grader.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
+import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -35,25 +32,8 @@ class CheckCommandTest {
     @TempDir
     private Path folder;
 
-    private record Result(int exit, String out, String err) {}
-
-    private Result check(String... options) {
-        PrintStream out = System.out;
-        PrintStream err = System.err;
-        ByteArrayOutputStream outBytes = new ByteArrayOutputStream();
-        ByteArrayOutputStream errBytes = new ByteArrayOutputStream();
-        try {
-            System.setOut(new PrintStream(outBytes, true, StandardCharsets.UTF_8));
-            System.setErr(new PrintStream(errBytes, true, StandardCharsets.UTF_8));
-            List<String> arguments = new ArrayList<>(List.of("check", folder.toString()));
-            arguments.addAll(List.of(options));
-            int exit = Lab.run(arguments.toArray(String[]::new));
-            return new Result(
-                    exit, outBytes.toString(StandardCharsets.UTF_8), errBytes.toString(StandardCharsets.UTF_8));
-        } finally {
-            System.setOut(out);
-            System.setErr(err);
-        }
+    private LabCommand check(String... options) {
+        return RealServers.lab("check", ObjectArrays.concat(folder.toString(), options));
     }
 
     private void writeTable(String... rows) throws IOException {
@@ -67,12 +47,12 @@ class CheckCommandTest {
         Files.writeString(folder.resolve("a.txt"), LINEARIZABLE);
         Files.writeString(folder.resolve("b.txt"), NOT_LINEARIZABLE);
         writeTable("a.txt kv Ok 1 1", "b.txt kv Illegal 1 1");
-        Result result = check("--explain");
-        assertThat(result.exit()).isZero();
+        LabCommand result = check("--explain");
+        assertThat(result.exitCode()).isZero();
         assertThat(result.err()).isEmpty();
         assertThat(result.out())
                 .contains("2 of 2 verdicts are as expected", "a can only have been absent at that point", "at line 1");
-        assertThat(check("--pruned").exit()).isZero();
+        assertThat(check("--pruned").exitCode()).isZero();
     }
 
     @Test
@@ -80,8 +60,8 @@ class CheckCommandTest {
         Files.writeString(folder.resolve("a.txt"), LINEARIZABLE);
         Files.writeString(folder.resolve("b.txt"), NOT_LINEARIZABLE);
         writeTable("a.txt kv Ok 2 1", "b.txt kv Ok 1 1");
-        Result result = check();
-        assertThat(result.exit()).isEqualTo(1);
+        LabCommand result = check();
+        assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.out())
                 .contains("0 of 2 verdicts", "WRONG NUMBER OF OPERATIONS", "DIFFERS", "different: a.txt, b.txt");
     }
@@ -90,9 +70,9 @@ class CheckCommandTest {
     void anUndecidedHistoryCountsAsDifferent() throws IOException {
         Files.writeString(folder.resolve("a.txt"), LINEARIZABLE + LINEARIZABLE + LINEARIZABLE);
         writeTable("a.txt kv Ok 3 3");
-        assertThat(check("--max-steps", "2").exit()).isEqualTo(1);
+        assertThat(check("--max-steps", "2").exitCode()).isEqualTo(1);
         assertThat(check("--max-steps", "2").out()).contains("undecided");
-        assertThat(check("--max-steps", "3").exit()).isZero();
+        assertThat(check("--max-steps", "3").exitCode()).isZero();
     }
 
     @Test
@@ -127,14 +107,14 @@ class CheckCommandTest {
             out.write(LIST_APPEND.replace("[12]", "[]").getBytes(StandardCharsets.UTF_8));
         }
         Path page = folder.resolve("page.html");
-        Result result = check("--explain", "--html", page.toString());
-        assertThat(result.exit()).isEqualTo(1);
+        LabCommand result = check("--explain", "--html", page.toString());
+        assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.out()).contains("strictly serializable: 1 of 2", "Stale read", "T2 begins at line 5");
         assertThat(page).content().contains("Not strictly serializable");
         Files.writeString(
                 folder.resolve("verdicts.tsv"),
                 "file\tstrict_serializable\ngood.edn\tvalid\nsub/stale.edn.gz\tinvalid");
-        assertThat(check().exit()).isZero();
+        assertThat(check().exitCode()).isZero();
         Files.writeString(folder.resolve("good.edn"), LIST_APPEND.replaceFirst(":ok", ":fail"));
         assertThat(check("--explain").out()).contains("Aborted read", "different: good.edn");
         Files.writeString(packed, LIST_APPEND);
@@ -163,8 +143,8 @@ class CheckCommandTest {
     }
 
     private void assertFails(String message, String... options) {
-        Result result = check(options);
-        assertThat(result.exit()).as(message).isEqualTo(2);
+        LabCommand result = check(options);
+        assertThat(result.exitCode()).as(message).isEqualTo(2);
         assertThat(result.out()).isEmpty();
         assertThat(result.err().lines())
                 .singleElement()

@@ -6,13 +6,10 @@ import static io.multiraft.grader.cli.RealServers.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
-import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.testing.Browser;
 import io.multiraft.grader.testing.Polling;
+import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.testing.Tab;
 import io.multiraft.shard.Key2BucketID;
 import java.io.IOException;
@@ -230,15 +227,11 @@ class ClusterPageTest {
     void theLoadNamesAWriteThatTheStoreHasLost() throws Exception {
         requireBrowser();
         Path student = folder.resolve("student");
-        Path sources = SourceTree.ofStudent(student, Layer.KV).folder();
-        SourceTree.of(LabHome.path(), "reference", Layer.KV)
-                .texts()
-                .forEach((file, text) -> FileAccess.write(
-                        sources.resolve(file.getFileName()),
-                        text.replace("multiraft.solutions.", "multiraft.")
-                                .replace(
-                                        "state.put(key, value);",
-                                        "if (state.get(key).isEmpty()) { state.put(key, value); }")));
+        SampleFiles.writeSolved(
+                student,
+                "lab2",
+                text -> text.replace(
+                        "state.put(key, value);", "if (state.get(key).isEmpty()) { state.put(key, value); }"));
         open(servers.start("cluster up --port 0 --groups 0 --replicas 1 --kv " + student, Path.of(data())));
 
         act("[data-action=load]");

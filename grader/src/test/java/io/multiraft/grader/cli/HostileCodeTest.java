@@ -4,12 +4,11 @@ package io.multiraft.grader.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.launcher.ExitCode;
+import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,8 +22,6 @@ import tools.jackson.databind.ObjectMapper;
 /** Misbehaving code fails only the tests that run it, and the failure is explained in one line. */
 @Tag("ci")
 class HostileCodeTest {
-    private static final Path REFERENCE =
-            Path.of(System.getProperty("lab.home"), "solutions/src/main/java/io/multiraft/solutions/lab1");
 
     /** A graded test that deposes a leader, so it runs the code that is inserted into {@code becomeFollower}. */
     private static final String AFFECTED = "aLeaderSendsRegularHeartbeatsUntilItSeesAHigherTerm";
@@ -38,18 +35,8 @@ class HostileCodeTest {
     private Path sources;
 
     @BeforeEach
-    void copyTheReference() throws IOException {
-        sources = Files.createDirectories(folder.resolve("repo/lab1-raft/src/main/java/io/multiraft/lab1"));
-        List<Path> files;
-        try (Stream<Path> content = Files.list(REFERENCE)) {
-            files = content.toList();
-        }
-        for (Path file : files) {
-            String text = Files.readString(file);
-            Files.writeString(
-                    sources.resolve(file.getFileName()),
-                    text.replace("io.multiraft.solutions.lab1", "io.multiraft.lab1"));
-        }
+    void copyTheReference() {
+        sources = SampleFiles.writeSolved(folder.resolve("repo"), "lab1", text -> text);
     }
 
     @AfterEach

@@ -6,10 +6,7 @@ import static io.multiraft.grader.testing.PatchFixture.header;
 import static io.multiraft.grader.testing.PatchFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,15 +29,9 @@ class MutantsTest {
         Path json = folder.resolve("report.json");
         List<String> all = new ArrayList<>(List.of("mutants", "--json", json.toString(), "--schedules", "30"));
         all.addAll(List.of(arguments));
-        PrintStream before = System.out;
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
-        try {
-            assertThat(Lab.run(all.toArray(String[]::new))).isEqualTo(expectedExit);
-        } finally {
-            System.setOut(before);
-        }
-        printed = out.toString(StandardCharsets.UTF_8).strip();
+        LabCommand command = LabCommand.run(all.toArray(String[]::new));
+        assertThat(command.exitCode()).as(command.err()).isEqualTo(expectedExit);
+        printed = command.out().strip();
         return Files.exists(json) ? new ObjectMapper().readTree(json.toFile()) : null;
     }
 

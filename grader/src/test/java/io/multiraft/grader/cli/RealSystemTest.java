@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cli;
 
+import static io.multiraft.grader.cluster.LocalCluster.freeAddresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.multiraft.grader.cluster.BlockingKvClient;
-import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.launcher.ExitCode;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
@@ -56,7 +56,7 @@ class RealSystemTest {
 
     @Test
     void acknowledgedWritesSurviveKillingAnyServer() throws Exception {
-        List<Address> servers = localAddresses(3);
+        List<Address> servers = freeAddresses(3);
         List<LabProcess> running = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             running.add(startServer(id, servers));
@@ -181,7 +181,7 @@ class RealSystemTest {
 
     @Test
     void aServerThatCannotStartPrintsTheReasonInOneLine() throws Exception {
-        List<Address> servers = localAddresses(2);
+        List<Address> servers = freeAddresses(2);
         Path data = folder.resolve("kv-1");
         LabProcess first = startServer(1, servers).awaitReady();
         assertThat(startError(1, servers, data))
@@ -207,7 +207,7 @@ class RealSystemTest {
 
     @Test
     void invalidOptionsAreReportedInOneLine() throws IOException {
-        List<Address> servers = localAddresses(3);
+        List<Address> servers = freeAddresses(3);
         Path data = folder.resolve("data");
         assertThat(startError(4, servers, data))
                 .isEqualTo("lab: --id must be between 1 and 3, the number of servers in --peers, not 4");
@@ -232,7 +232,7 @@ class RealSystemTest {
                         "--id",
                         "1",
                         "--peers",
-                        addresses(localAddresses(3)),
+                        addresses(freeAddresses(3)),
                         "--data",
                         data.toString(),
                         "--impl",
@@ -243,7 +243,7 @@ class RealSystemTest {
     @Test
     @Tag("release")
     void aClientThatHasNoResultYetPrintsWhatItIsWaitingFor() throws Exception {
-        String servers = addresses(localAddresses(3));
+        String servers = addresses(freeAddresses(3));
         LabProcess kv = lab("kv", "get", "a", "--timeout", "15", "--servers", servers, "--impl", "reference");
         LabProcess config = lab("config", "query", "--timeout", "15", "--servers", servers);
         assertThat(kv.awaitExitCode()).isEqualTo(ExitCode.FAILURE);
@@ -254,7 +254,7 @@ class RealSystemTest {
 
     @Test
     void oversizedKeysAndValuesAreRejected() throws Exception {
-        List<Address> servers = localAddresses(1);
+        List<Address> servers = freeAddresses(1);
         startServer(1, servers).awaitReady();
         ByteString tooLong = ByteString.copyFrom(new byte[KvLimits.DEFAULT.maxValueBytes() + 1]);
         assertThat(session(servers).execute(Operation.PUT, bytes("k"), tooLong))
@@ -337,12 +337,6 @@ class RealSystemTest {
 
     private static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
-    }
-
-    private static List<Address> localAddresses(int number) {
-        return LocalCluster.freePorts(number).stream()
-                .map(port -> new Address("127.0.0.1:" + port))
-                .toList();
     }
 
     private static String addresses(List<Address> servers) {

@@ -7,7 +7,7 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.run.RunFixture;
+import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +48,7 @@ class ScaleTest {
         assertThat(FileAccess.filesIn(sources))
                 .filteredOn(file -> FileAccess.read(file).contains(correct))
                 .hasSize(1);
-        RunFixture.copyReference(layer, folder, text -> text.replace(correct, wrong));
+        SampleFiles.writeSolved(folder, layer.lab(), text -> text.replace(correct, wrong));
         return "--" + layer.label() + "=" + folder;
     }
 

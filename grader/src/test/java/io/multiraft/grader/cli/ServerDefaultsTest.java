@@ -8,9 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.cluster.LocalCluster;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.ExitCode;
-import io.multiraft.grader.launcher.LabHome;
-import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.testing.Polling;
+import io.multiraft.grader.testing.SampleFiles;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,18 +56,10 @@ class ServerDefaultsTest {
     }
 
     /** A repository whose labs 2 and 4 are copies of the reference. */
-    private Path repository(String name) throws IOException {
+    private Path repository(String name) {
         Path repository = folder.resolve(name);
-        for (Layer layer : List.of(Layer.KV, Layer.SHARD)) {
-            Path target = Files.createDirectories(
-                    repository.resolve(layer.module() + "/src/main/java/io/multiraft/" + layer.lab()));
-            for (Path file : FileAccess.list(
-                    LabHome.path().resolve("solutions/src/main/java/io/multiraft/solutions/" + layer.lab()))) {
-                Files.writeString(
-                        target.resolve(file.getFileName()),
-                        Files.readString(file).replace("io.multiraft.solutions.", "io.multiraft."));
-            }
-        }
+        SampleFiles.writeSolved(repository, "lab2", text -> text);
+        SampleFiles.writeSolved(repository, "lab4", text -> text);
         return repository;
     }
 

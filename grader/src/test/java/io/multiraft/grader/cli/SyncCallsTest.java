@@ -58,7 +58,7 @@ class SyncCallsTest {
     @Test
     void aMajorityOfServersSyncsForEachAcknowledgedWrite() throws Exception {
         assumeTrue(canTrace(), "skipped: strace is not installed or not allowed to trace processes");
-        List<Address> servers = freeAddresses();
+        List<Address> servers = LocalCluster.freeAddresses(SERVERS);
         for (int id = 1; id <= SERVERS; id++) {
             processes.add(start(id, servers));
         }
@@ -116,12 +116,5 @@ class SyncCallsTest {
         return Files.readAllLines(trace).stream()
                 .filter(line -> line.contains("msync(") || line.contains("fdatasync(") || line.contains("fsync("))
                 .count();
-    }
-
-    /** Local addresses with ports that are currently free. */
-    private static List<Address> freeAddresses() {
-        return LocalCluster.freePorts(SERVERS).stream()
-                .map(port -> new Address("127.0.0.1:" + port))
-                .toList();
     }
 }

@@ -41,7 +41,7 @@ final class RealTestbed implements Testbed {
 
     private final Program program;
     private final TemporaryCluster cluster;
-    private final List<Address> configServers = freeAddresses(1);
+    private final List<Address> configServers = LocalCluster.freeAddresses(1);
     private final List<List<Address>> groups = new ArrayList<>();
     private final List<ClientHost<KvClient>> clientHosts = new ArrayList<>();
     private final CompletableFuture<Throwable> clientFailure = new CompletableFuture<>();
@@ -71,15 +71,9 @@ final class RealTestbed implements Testbed {
         }
     }
 
-    /** Ports stay free only until the next call, unless their servers are listening by then. */
-    private static List<Address> freeAddresses(int count) {
-        return LocalCluster.freePorts(count).stream()
-                .map(port -> new Address("127.0.0.1:" + port))
-                .toList();
-    }
-
     private void startGroup(long diskBytesPerSecond) {
-        List<Address> members = freeAddresses(Layout.SERVERS_PER_GROUP);
+        // ports stay free only until the next call, unless their servers are listening by then
+        List<Address> members = LocalCluster.freeAddresses(Layout.SERVERS_PER_GROUP);
         groups.add(members);
         for (int id = 1; id <= members.size(); id++) {
             start(

@@ -10,10 +10,9 @@ import io.multiraft.grader.explore.session.RunSession;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.testing.Browser;
+import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.testing.Tab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -204,11 +203,7 @@ class ExplorePageSafetyTest {
 
     @Test
     void whileTheCodeDoesNotCompileAnUndoChangesNothing() throws Exception {
-        Path sources = SourceTree.ofStudent(folder, Layer.RAFT).folder();
-        SourceTree.of(LabHome.path(), "reference", Layer.RAFT)
-                .texts()
-                .forEach((file, text) -> FileAccess.write(
-                        sources.resolve(file.getFileName()), text.replace("multiraft.solutions.", "multiraft.")));
+        Path sources = SampleFiles.writeSolved(folder, "lab1", text -> text);
         open(folder, "mine", "timeout n1;timeout n2", 1280);
         click(SAVE);
 

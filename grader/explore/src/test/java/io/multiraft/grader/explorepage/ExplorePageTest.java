@@ -153,9 +153,7 @@ class ExplorePageTest {
 
     private static String textOf(String selector) throws IOException, InterruptedException {
         browser.evaluate(IDLE);
-        return browser.evaluate(
-                        "[...document.querySelectorAll('" + selector + "')].map((each) => each.textContent).join('|')")
-                .asString();
+        return String.join("|", browser.texts(selector));
     }
 
     @Test

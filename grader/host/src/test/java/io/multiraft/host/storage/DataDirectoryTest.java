@@ -8,8 +8,8 @@ import com.google.protobuf.ByteString;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.WriteBatch;
+import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,7 +125,7 @@ class DataDirectoryTest {
     @Test
     void aTornRecordAtTheEndOfTheWriteAheadLogIsSkippedWithAWarning() throws Exception {
         createCrashedDirectory(RECORDS, WriteAheadLog.SEGMENT_BYTES);
-        Path segment = lastSegment();
+        Path segment = segments().getLast();
         byte[] bytes = Files.readAllBytes(segment);
         int end = usedBytes(bytes);
         Arrays.fill(bytes, (end - 1) / SECTOR_BYTES * SECTOR_BYTES, end, (byte) 0);
@@ -178,7 +177,7 @@ class DataDirectoryTest {
     @Test
     void aFlippedBitInTheWriteAheadLogIsRefused() throws Exception {
         createCrashedDirectory(RECORDS, WriteAheadLog.SEGMENT_BYTES);
-        Path segment = lastSegment();
+        Path segment = segments().getLast();
         int used = usedBytes(Files.readAllBytes(segment));
         for (int at : new int[] {0, 6, 10, used / 2, used - 10}) {
             flipBit(segment, at);
@@ -191,7 +190,7 @@ class DataDirectoryTest {
     @Test
     void aTruncatedSegmentIsRefused() throws Exception {
         createCrashedDirectory(RECORDS, WriteAheadLog.SEGMENT_BYTES);
-        Path segment = lastSegment();
+        Path segment = segments().getLast();
         byte[] whole = Files.readAllBytes(segment);
         int third = LogFile.read(segment).lastRecordEnd() / 3;
         int end = LogFile.read(Arrays.copyOf(whole, third)).lastRecordEnd(); // between two commits
@@ -306,8 +305,7 @@ class DataDirectoryTest {
     @Test
     void aFlippedBitInTheManifestIsRefused() throws Exception {
         fillAndClose(open(), RECORDS);
-        Path manifest = folder.resolve("db")
-                .resolve(Files.readString(folder.resolve("db/CURRENT")).strip());
+        Path manifest = TestEngine.manifestFile(folder);
         flipBit(manifest, 10);
         assertRefused("is corrupt: db/" + manifest.getFileName() + " has an invalid checksum");
     }
@@ -357,21 +355,8 @@ class DataDirectoryTest {
             storage.write(Durability.DURABLE, WriteBatch.put("data", Keys.ofLong(i), value));
             storage.commit();
         }
-        copy(original, folder);
+        TestFiles.copy(original, folder);
         storage.close();
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Path copy = to.resolve(from.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(copy);
-                } else {
-                    Files.copy(file, copy);
-                }
-            }
-        }
     }
 
     private void assertRecordCount(long expected) throws Exception {
@@ -389,7 +374,7 @@ class DataDirectoryTest {
     }
 
     private void assertRefused(String problem) throws IOException {
-        Map<Path, String> before = contentHashes();
+        Map<File, Integer> before = contentHashes();
         assertThatThrownBy(this::open)
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageStartingWith("data directory " + folder + " ")
@@ -398,41 +383,22 @@ class DataDirectoryTest {
     }
 
     /** Hashes of all files except the lock file, which changes because it contains the id of the last process. */
-    private Map<Path, String> contentHashes() throws IOException {
-        Map<Path, String> content = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.filter(Files::isRegularFile)
-                    .filter(file -> !file.getFileName().toString().equals("LOCK"))
-                    .forEach(file -> {
-                        try {
-                            content.put(file, Arrays.hashCode(Files.readAllBytes(file)) + "");
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
+    private Map<File, Integer> contentHashes() throws IOException {
+        Map<File, Integer> content = new TreeMap<>();
+        for (File file : TestFiles.filesIn(folder)) {
+            if (!file.getName().equals("LOCK")) {
+                content.put(file, Arrays.hashCode(Files.readAllBytes(file.toPath())));
+            }
         }
         return content;
     }
 
-    private Path lastDatabaseFile(String ending) throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("db"))) {
-            return files.filter(file -> file.toString().endsWith(ending))
-                    .max(Path::compareTo)
-                    .orElseThrow();
-        }
+    private Path lastDatabaseFile(String suffix) throws IOException {
+        return TestEngine.filesOf(folder, suffix).getLast();
     }
 
     private List<Path> segments() throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("log"))) {
-            return files.filter(file -> file.toString().endsWith(".log"))
-                    .sorted()
-                    .toList();
-        }
-    }
-
-    private Path lastSegment() throws IOException {
-        List<Path> segments = segments();
-        return segments.getLast();
+        return TestFiles.filesIn(folder.resolve("log"), ".log");
     }
 
     private static int usedBytes(byte[] log) {

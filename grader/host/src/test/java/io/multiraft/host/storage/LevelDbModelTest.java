@@ -3,6 +3,9 @@ package io.multiraft.host.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Durability;
@@ -13,15 +16,11 @@ import io.multiraft.storage.StorageView;
 import io.multiraft.storage.StoredRecord;
 import io.multiraft.storage.WriteBatch;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,7 @@ class LevelDbModelTest {
                 engines.compare();
             }
         } finally {
-            delete(folder);
+            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
         }
     }
 
@@ -99,15 +98,11 @@ class LevelDbModelTest {
         /** Restarts as if the process had crashed before it wrote the last {@code lostBatches} batches of a flush. */
         void restartDuringFlush(int lostBatches) throws IOException, DataDirectoryException {
             Map<Path, byte[]> segments = new HashMap<>();
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.resolve("log"), "*.log")) {
-                for (Path file : files) {
-                    segments.put(file, Files.readAllBytes(file));
-                }
+            for (Path file : TestFiles.filesIn(folder.resolve("log"), ".log")) {
+                segments.put(file, Files.readAllBytes(file));
             }
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.resolve("db"), "*" + ValueFile.SUFFIX)) {
-                for (Path file : files) {
-                    segments.put(file, Files.readAllBytes(file)); // removed only after the last batch, like a segment
-                }
+            for (Path file : TestEngine.filesOf(folder, ValueFile.SUFFIX)) {
+                segments.put(file, Files.readAllBytes(file)); // removed only after the last batch, like a segment
             }
             int earlierBatches = batchCount();
             finishFlush();
@@ -200,19 +195,13 @@ class LevelDbModelTest {
     }
 
     private static Path newestLog(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder.resolve("db"))) {
-            return files.filter(file -> file.toString().endsWith(".log"))
-                    .max(Comparator.comparing(Path::toString))
-                    .orElseThrow();
-        }
+        return TestEngine.filesOf(folder, ".log").getLast();
     }
 
     private static List<StoredRecord> records(Cursor cursor) {
-        List<StoredRecord> records = new ArrayList<>();
         try (cursor) {
-            cursor.forEachRemaining(records::add);
+            return Streams.stream(cursor).toList();
         }
-        return records;
     }
 
     @Provide
@@ -276,17 +265,5 @@ class LevelDbModelTest {
                                 each -> new WriteBatch.Put(name, Keys.ofLong(each % 200), Keys.ofLong(each)))
                         .toList());
         return Arbitraries.oneOf(shortBatch, shortBatch, consecutivePuts).map(WriteBatch::new);
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.sorted(Comparator.reverseOrder()).forEach(file -> {
-                try {
-                    Files.delete(file);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
-        }
     }
 }

@@ -64,18 +64,15 @@ class LevelDbStorageTest {
     void aValueThatEndsALogEntryIsLoggedOnceAndOutlivesTheEntry() throws Exception {
         ByteString filler = Keys.ofText("x".repeat(5_000));
         try (LevelDbStorage storage = open()) {
-            storage.write(
-                    Durability.DURABLE, WriteBatch.put("raft", A, B.concat(A).concat(filler)));
-            storage.commit();
+            commit(storage, WriteBatch.put("raft", A, B.concat(A).concat(filler)));
             storage.write(Durability.RELAXED, WriteBatch.put("data", A, A.concat(filler)));
             assertThat(storage.uncommitted().bytes()).isLessThan(100);
-            storage.write(
-                    Durability.DURABLE,
+            commit(
+                    storage,
                     WriteBatch.builder()
                             .put("data", B, B.concat(filler))
                             .clear("raft")
                             .build());
-            storage.commit();
         }
         try (LevelDbStorage storage = open()) {
             assertThat(storage.get("data", A)).contains(A.concat(filler));
@@ -86,14 +83,12 @@ class LevelDbStorageTest {
     @Test
     void aViewIsASnapshotThatIncludesUncommittedWrites() throws Exception {
         try (LevelDbStorage storage = open()) {
-            storage.write(Durability.DURABLE, WriteBatch.put("data", A, A));
-            storage.commit();
+            commit(storage, WriteBatch.put("data", A, A));
             storage.write(Durability.DURABLE, WriteBatch.put("data", B, A));
             try (StorageView view = storage.view()) {
-                storage.write(
-                        Durability.DURABLE,
+                commit(
+                        storage,
                         WriteBatch.builder().put("data", A, B).clear("data").build());
-                storage.commit();
                 assertThat(view.get("data", A)).contains(A);
                 assertThat(keys(view, "data")).containsExactly(A, B);
             }
@@ -142,8 +137,7 @@ class LevelDbStorageTest {
             for (long end = 1_000; end <= 20_000; end += 1_000) {
                 fill(storage, end - 1_000, end);
                 storage.commit();
-                storage.write(Durability.DURABLE, deleteEntries(0, end - 1));
-                storage.commit();
+                commit(storage, deleteEntries(0, end - 1));
             }
             assertThat(keys(storage, "raft")).hasSize(1);
         }
@@ -196,12 +190,9 @@ class LevelDbStorageTest {
     void aCommitLargerThanASegmentGetsASegmentOfItsOwn() throws Exception {
         ByteString big = ByteString.copyFrom(new byte[3 * WriteAheadLog.SEGMENT_BYTES]);
         try (LevelDbStorage storage = open()) {
-            storage.write(Durability.DURABLE, WriteBatch.put("data", A, A));
-            storage.commit();
-            storage.write(Durability.DURABLE, WriteBatch.put("data", B, big));
-            storage.commit();
-            storage.write(Durability.DURABLE, WriteBatch.put("data", A, B));
-            storage.commit();
+            commit(storage, WriteBatch.put("data", A, A));
+            commit(storage, WriteBatch.put("data", B, big));
+            commit(storage, WriteBatch.put("data", A, B));
         }
         try (LevelDbStorage storage = open()) {
             assertThat(storage.get("data", A)).contains(B);
@@ -216,13 +207,11 @@ class LevelDbStorageTest {
             storage.commit();
         }
         try (LevelDbStorage storage = open()) { // LevelDB contains entry 1
-            storage.write(Durability.DURABLE, deleteEntries(1, 2));
-            storage.commit();
+            commit(storage, deleteEntries(1, 2));
         }
         LevelDbStorage storage = open(); // LevelDB contains no entries
         fill(storage, 2, 3);
-        storage.write(Durability.DURABLE, deleteEntries(1, 3));
-        storage.commit();
+        commit(storage, deleteEntries(1, 3));
         storage.close();
         LevelDbModelTest.loseLastBatch(folder.resolve("deep/down"));
         try (LevelDbStorage after = open()) {
@@ -240,9 +229,7 @@ class LevelDbStorageTest {
         try (LevelDbStorage storage = open()) {
             WriteBatch.Builder batch = WriteBatch.builder();
             batch.deleteRange("raft", ByteString.EMPTY, Keys.ofLong(5));
-            storage.write(Durability.DURABLE, batch.clear("raft").build());
-
-            storage.commit();
+            commit(storage, batch.clear("raft").build());
         }
         try (LevelDbStorage storage = open()) {
             storage.write(Durability.DURABLE, WriteBatch.put("next", A, A));
@@ -255,17 +242,12 @@ class LevelDbStorageTest {
         try (LevelDbStorage storage = open()) {
             storage.write(Durability.DURABLE, WriteBatch.put("first", A, A));
             storage.write(Durability.DURABLE, WriteBatch.put("second", A, A));
-            storage.write(Durability.DURABLE, WriteBatch.put("third", A, A));
-            storage.commit();
+            commit(storage, WriteBatch.put("third", A, A));
         }
         assertThat(keysInLevelDb()).containsExactly("2/a", "3/", "3/\0", "4/a", "5/", "5/\0", "6/a", "7/", "7/\0");
         try (LevelDbStorage storage = open()) {
             WriteBatch.Builder batch = WriteBatch.builder();
-            storage.write(
-                    Durability.DURABLE,
-                    batch.clear("third").replace("first", "second").build());
-
-            storage.commit();
+            commit(storage, batch.clear("third").replace("first", "second").build());
             assertThat(keys(storage, "first")).containsExactly(A);
         }
         assertThat(keysInLevelDb()).containsExactly("4/a", "5/", "5/\0");
@@ -381,6 +363,11 @@ class LevelDbStorageTest {
                 LevelDb.chooseFactory(warning -> {}),
                 limits,
                 new Background(flushExecutor, Runnable::run, Duration.ZERO));
+    }
+
+    private static void commit(LevelDbStorage storage, WriteBatch batch) {
+        storage.write(Durability.DURABLE, batch);
+        storage.commit();
     }
 
     private static void fill(LevelDbStorage storage, long from, long to) {

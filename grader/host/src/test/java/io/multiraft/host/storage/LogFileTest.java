@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
+import static com.google.common.primitives.Bytes.concat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.host.storage.LogFile.Tail;
@@ -252,11 +253,5 @@ class LogFileTest {
         fragment.putShort((short) bytes.length).put((byte) type).put(bytes);
         fragment.putInt(0, Checksum.masked(fragment, 6, bytes.length + 1));
         out.writeBytes(fragment.array());
-    }
-
-    private static byte[] concat(byte[] one, byte[] other) {
-        byte[] both = Arrays.copyOf(one, one.length + other.length);
-        System.arraycopy(other, 0, both, one.length, other.length);
-        return both;
     }
 }

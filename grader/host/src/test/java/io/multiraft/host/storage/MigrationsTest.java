@@ -8,19 +8,15 @@ import com.google.protobuf.ByteString;
 import io.multiraft.host.rpc.Identity;
 import io.multiraft.storage.Cursor;
 import io.multiraft.storage.Keys;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +41,7 @@ class MigrationsTest {
         folder = parent.resolve("data");
         Path archive = Path.of(MigrationsTest.class.getResource("/format-3.zip").toURI());
         try (FileSystem zip = FileSystems.newFileSystem(archive)) {
-            copy(zip.getPath("/"), folder);
+            TestFiles.copy(zip.getPath("/"), folder);
         }
     }
 
@@ -179,18 +175,6 @@ class MigrationsTest {
 
     /** Keeps the files as a kill at this moment would leave them. */
     private void kill() {
-        Path copy = parent.resolve("killed-" + killed.size());
-        copy(folder, copy);
-        killed.add(copy);
-    }
-
-    private static void copy(Path from, Path to) {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file).toString()), StandardCopyOption.REPLACE_EXISTING);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        killed.add(TestFiles.copy(folder, parent.resolve("killed-" + killed.size())));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.testing.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -144,12 +145,7 @@ class PowerFailureTest {
         try (InputStream content = PowerFailureTest.class.getResourceAsStream("/report-syncs.c")) {
             Files.copy(content, source);
         }
-        Process compiler = new ProcessBuilder(
-                        "gcc", "-shared", "-fPIC", "-pthread", "-o", library.toString(), source.toString())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(compiler.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(compiler.waitFor()).as("%s", output).isZero();
+        Programs.run(0, folder, "gcc", "-shared", "-fPIC", "-pthread", "-o", library.toString(), source.toString());
         return library;
     }
 }

@@ -4,10 +4,10 @@ package io.multiraft.host.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.multiraft.grader.testing.Programs;
 import io.multiraft.storage.Durability;
 import io.multiraft.storage.Keys;
 import io.multiraft.storage.WriteBatch;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,10 +68,7 @@ class SmallHeapTest {
     }
 
     private void assertOpensWhole() throws Exception {
-        Process process =
-                TestProcess.of(SmallHeapTest.class, HEAP_MEBIBYTES, folder).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s", output).isZero();
+        Programs.run(0, TestProcess.of(SmallHeapTest.class, HEAP_MEBIBYTES, folder));
         try (LevelDbStorage storage = TestEngine.NATIVE.open(folder, LIMITS)) {
             for (int key = 0; key < KEYS; key++) {
                 assertThat(storage.get("data", Keys.ofLong(key))).contains(value(key));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.host.storage;
 
-import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,9 +45,6 @@ enum TestEngine {
 
     /** The files of {@code db} with a suffix, in the order of their numbers. */
     static List<Path> filesOf(Path folder, String suffix) throws IOException {
-        return MoreFiles.listFiles(folder.resolve("db")).stream()
-                .filter(file -> file.toString().endsWith(suffix))
-                .sorted()
-                .toList();
+        return TestFiles.filesIn(folder.resolve("db"), suffix);
     }
 }

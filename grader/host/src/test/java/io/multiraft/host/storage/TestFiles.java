@@ -2,6 +2,7 @@
 package io.multiraft.host.storage;
 
 import com.google.common.collect.Streams;
+import com.google.common.io.MoreFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +19,14 @@ final class TestFiles {
     static List<File> filesIn(Path folder) {
         return Streams.stream(com.google.common.io.Files.fileTraverser().breadthFirst(folder.toFile()))
                 .filter(File::isFile)
+                .toList();
+    }
+
+    /** The files directly in {@code folder} that have this suffix, in the order of their names. */
+    static List<Path> filesIn(Path folder, String suffix) throws IOException {
+        return MoreFiles.listFiles(folder).stream()
+                .filter(file -> file.toString().endsWith(suffix))
+                .sorted()
                 .toList();
     }
 
@@ -42,10 +51,16 @@ final class TestFiles {
         }
     }
 
+    /** Also copies from another file system, such as that of an archive. */
     static Path copy(Path from, Path to) {
-        try {
-            for (File file : filesIn(from)) {
-                Files.copy(file.toPath(), counterpart(file, from, to));
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
+                Path copy = to.resolve(from.relativize(path).toString());
+                if (Files.isDirectory(path)) {
+                    Files.createDirectories(copy);
+                } else {
+                    Files.copy(path, copy);
+                }
             }
             return to;
         } catch (IOException e) {
@@ -55,13 +70,9 @@ final class TestFiles {
 
     static void link(Path from, Path to) throws IOException {
         for (File file : filesIn(from)) {
-            Files.createLink(counterpart(file, from, to), file.toPath());
+            Path link = to.resolve(from.relativize(file.toPath()));
+            Files.createDirectories(link.getParent());
+            Files.createLink(link, file.toPath());
         }
-    }
-
-    private static Path counterpart(File file, Path from, Path to) throws IOException {
-        Path target = to.resolve(from.relativize(file.toPath()));
-        Files.createDirectories(target.getParent());
-        return target;
     }
 }

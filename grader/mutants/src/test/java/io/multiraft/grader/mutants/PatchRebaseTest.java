@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.testing.PatchFixture;
+import io.multiraft.grader.testing.Programs;
 import io.multiraft.grader.testing.SampleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,26 +34,10 @@ class PatchRebaseTest {
         FileAccess.writeAll(
                 repository.resolve(sources),
                 SampleFiles.filesIn(PatchFixture.home().resolve(sources)));
-        commitAll(repository);
+        Programs.commitAll(repository);
         Path patches = Files.createDirectories(folder.resolve("patches"));
         String patch = header("VOTE_ONCE") + diff("Quorum.java", "members / 2 + 1", "members / 2");
         entry = new PatchRepository.Entry("lab1", "a", PatchFixture.write(patches, "a", patch));
-    }
-
-    static void commitAll(Path repository) throws Exception {
-        git(repository, "init", "-q");
-        git(repository, "add", ".");
-        git(repository, "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "-q", "-m", "old");
-    }
-
-    private static void git(Path repository, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("git"));
-        command.addAll(List.of(arguments));
-        Process git = new ProcessBuilder(command)
-                .directory(repository.toFile())
-                .inheritIO()
-                .start();
-        assertThat(git.waitFor()).isZero();
     }
 
     private void changeQuorum(String from, String to) throws IOException {

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
 /** The lanes of groups, in a browser. */
 @Tag("ci")
@@ -81,37 +80,30 @@ class GroupLanesTest {
         open("4B", marked, "g1-1", "g1-2", "g1-3", "g2-1", "g2-2", "g2-3");
     }
 
-    private static List<String> textsOf(String selector) throws IOException, InterruptedException {
-        return browser.evaluate("[...document.querySelectorAll('" + selector + "')].map(each => each.textContent)")
-                .valueStream()
-                .map(JsonNode::asString)
-                .toList();
-    }
-
     @Test
     void aGroupIsOneLaneAndACommandOneRowUntilAClickOpensIt() throws IOException, InterruptedException {
         openTwoGroups(0);
-        assertThat(textsOf(".lane")).as("the other group takes no part").containsExactly("g1");
-        assertThat(textsOf("#marked button")).containsExactly("1");
-        assertThat(String.join(" ", textsOf(".key .outcome"))).isEqualTo(COMMAND);
+        assertThat(browser.texts(".lane")).as("the other group takes no part").containsExactly("g1");
+        assertThat(browser.texts("#marked button")).containsExactly("1");
+        assertThat(String.join(" ", browser.texts(".key .outcome"))).isEqualTo(COMMAND);
 
         browser.press("3");
-        assertThat(textsOf(".lane")).containsExactly("g1", "g2");
-        assertThat(textsOf(".event.apply")).hasSize(1);
+        assertThat(browser.texts(".lane")).containsExactly("g1", "g2");
+        assertThat(browser.texts(".event.apply")).hasSize(1);
 
         browser.click("[data-group=g1]");
-        assertThat(textsOf(".lane")).containsExactly("g1-1", "g1-2", "g1-3", "g2");
-        assertThat(textsOf(".event.apply")).hasSize(3);
+        assertThat(browser.texts(".lane")).containsExactly("g1-1", "g1-2", "g1-3", "g2");
+        assertThat(browser.texts(".event.apply")).hasSize(3);
 
         browser.press("Enter");
-        assertThat(textsOf(".lane")).containsExactly("g1", "g2");
+        assertThat(browser.texts(".lane")).containsExactly("g1", "g2");
     }
 
     @Test
     void aGroupIsOpenIfTheStoryIsAboutOneReplica() throws IOException, InterruptedException {
         openTwoGroups(2);
 
-        assertThat(textsOf(".lane")).containsExactly("g1-1", "g1-2", "g1-3");
+        assertThat(browser.texts(".lane")).containsExactly("g1-1", "g1-2", "g1-3");
     }
 
     @Test
@@ -120,13 +112,13 @@ class GroupLanesTest {
         events.get(1).appliedBefore = false;
         openTwoGroups(1);
 
-        assertThat(textsOf(".lane")).containsExactly("g1-1", "g1-2", "g1-3");
+        assertThat(browser.texts(".lane")).containsExactly("g1-1", "g1-2", "g1-3");
     }
 
     @Test
     void theConfigServersOfLab3AreAGroup() throws IOException, InterruptedException {
         open("3C", 0, "n1", "n2", "n3");
 
-        assertThat(textsOf(".lane")).containsExactly("cfg");
+        assertThat(browser.texts(".lane")).containsExactly("cfg");
     }
 }

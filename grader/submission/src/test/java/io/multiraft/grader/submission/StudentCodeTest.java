@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.submission;
 
+import static io.multiraft.grader.files.FileAccess.write;
+import static io.multiraft.grader.testing.Programs.git;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.multiraft.grader.course.Course;
 import io.multiraft.grader.submission.RejectedSubmissionException.Reason;
+import io.multiraft.grader.testing.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -47,11 +50,6 @@ class StudentCodeTest {
     void createHomeWithGivenCode() throws IOException {
         submissions = Files.createDirectory(folder.resolve("submissions"));
         write(folder.resolve("home").resolve(GIVEN_FILE), "interface Raft {\n}\n");
-    }
-
-    private static void write(Path file, String text) throws IOException {
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, text);
     }
 
     private StudentCode read() throws RejectedSubmissionException {
@@ -282,19 +280,15 @@ class StudentCodeTest {
     void aBareGitRepositoryIsReadFromItsLastCommit() throws Exception {
         Path work = folder.resolve("work");
         write(work.resolve(USUAL_FOLDER + "MyRaft.java"), SOURCE);
-        git(work, "init", "-q");
-        git(work, "add", ".");
-        git(work, "-c", "user.name=a", "-c", "user.email=a@example.com", "commit", "-q", "-m", "lab 1");
+        Programs.commitAll(work);
         git(work, "clone", "-q", "--bare", ".", submissions.resolve("team 7").toString());
         assertThat(read().files()).containsOnlyKeys(USUAL_FOLDER + "MyRaft.java");
     }
 
-    private Path createRepository(String name) throws IOException, InterruptedException {
+    private Path createRepository(String name) throws IOException {
         Path work = folder.resolve("work of " + name);
         write(work.resolve("MyRaft.java"), SOURCE);
-        git(work, "init", "-q");
-        git(work, "add", ".");
-        git(work, "-c", "user.name=a", "-c", "user.email=a@example.com", "commit", "-q", "-m", "lab 1");
+        Programs.commitAll(work);
         return Files.move(
                 work.resolve(".git"),
                 Files.createDirectories(submissions.resolve(name)).resolve(".git"));
@@ -331,10 +325,7 @@ class StudentCodeTest {
     void aGitRepositoryWithANamedPipeIsRejected() throws Exception {
         Path configuration = createRepository("eve").resolve("config");
         Files.delete(configuration);
-        assertThat(new ProcessBuilder("mkfifo", configuration.toString())
-                        .start()
-                        .waitFor())
-                .isZero();
+        Programs.run(0, folder, "mkfifo", configuration.toString());
         assertRejected(Reason.UNREADABLE, "contains special files");
     }
 
@@ -346,11 +337,7 @@ class StudentCodeTest {
                 for depth in $(seq 12); do tree=$(printf "040000 tree $tree\\t%s\\n" $(seq 10) | git mktree); done
                 git update-ref HEAD $(git -c user.name=a -c user.email=a@example.com commit-tree -m folders $tree)
                 """;
-        assertThat(new ProcessBuilder("sh", "-ec", script)
-                        .directory(repository.toFile())
-                        .start()
-                        .waitFor())
-                .isZero();
+        Programs.run(0, repository, "sh", "-ec", script);
         assertThatThrownBy(() -> GitRepository.readLastCommit(repository, new SourceFiles(), Duration.ofMillis(200)))
                 .isInstanceOf(RejectedSubmissionException.class);
     }
@@ -359,11 +346,7 @@ class StudentCodeTest {
     void aGitRepositoryWhoseHeadIsNotACommitIsRejected() throws Exception {
         Path repository = createRepository("eve");
         String script = "tree=$(git rev-parse 'HEAD^{tree}'); echo $tree > HEAD";
-        assertThat(new ProcessBuilder("sh", "-ec", script)
-                        .directory(repository.toFile())
-                        .start()
-                        .waitFor())
-                .isZero();
+        Programs.run(0, repository, "sh", "-ec", script);
         assertRejected(Reason.UNREADABLE, "the last commit of the Git repository cannot be read");
     }
 
@@ -377,13 +360,6 @@ class StudentCodeTest {
             }
         }
         assertThatThrownBy(this::read).isInstanceOf(RejectedSubmissionException.class);
-    }
-
-    private static void git(Path folder, String... arguments) throws IOException, InterruptedException {
-        ProcessBuilder git =
-                new ProcessBuilder("git").directory(folder.toFile()).inheritIO();
-        git.command().addAll(List.of(arguments));
-        assertThat(git.start().waitFor()).isZero();
     }
 
     @Test
@@ -449,7 +425,7 @@ class StudentCodeTest {
         Files.delete(work.resolve("B.java")); // so that Git does not convert it now
         String gitDir = "--git-dir=" + repository;
         git(work, gitDir, "add", ".gitattributes");
-        git(work, gitDir, "-c", "user.name=a", "-c", "user.email=a@example.com", "commit", "-q", "-m", "encoding");
+        git(work, gitDir, "commit", "-q", "-m", "encoding");
         assertThat(read().files()).containsEntry(USUAL_FOLDER + "B.java", source.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -507,10 +483,7 @@ class StudentCodeTest {
 
     @Test
     void aNamedPipeIsNotAcceptedAsAnArchive() throws Exception {
-        assertThat(new ProcessBuilder("mkfifo", submissions.resolve("eve.zip").toString())
-                        .start()
-                        .waitFor())
-                .isZero();
+        Programs.run(0, folder, "mkfifo", submissions.resolve("eve.zip").toString());
         assertRejected(Reason.UNREADABLE, "special file");
     }
 

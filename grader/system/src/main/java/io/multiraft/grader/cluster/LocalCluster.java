@@ -184,6 +184,13 @@ public record LocalCluster(
         return FileAccess.unchecked(() -> ReservedPorts.choose(count));
     }
 
+    /** Addresses on this machine with {@link #freePorts}. */
+    public static List<Address> freeAddresses(int count) {
+        return freePorts(count).stream()
+                .map(port -> new Address(HOST + ":" + port))
+                .toList();
+    }
+
     /** A copy whose servers have other timeouts than the {@linkplain ServerTimeouts#SHORT short} ones. */
     public LocalCluster withTimeouts(ServerTimeouts other) {
         return new LocalCluster(folder, configServers, groups, buckets, other);

@@ -11,8 +11,6 @@ import io.multiraft.client.KeyValueStore;
 import io.multiraft.client.UnknownOutcomeException;
 import io.multiraft.config.Config;
 import io.multiraft.config.ConfigCommands;
-import io.multiraft.config.ConfigResult;
-import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.testing.Polling;
 import io.multiraft.shard.Key2BucketID;
@@ -61,10 +59,10 @@ class LibraryTest {
         Path data = folder.resolve("data");
         config = new ReferenceGroup(data, 1, ReferenceGroup::config);
         ReferenceGroup.start(List.of(config));
-        one = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(1, position, config.addresses));
-        two = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(2, position, config.addresses));
+        one = config.newShardGroup(1, 1);
+        two = config.newShardGroup(2, 1);
         ReferenceGroup.start(List.of(one, two));
-        change(ConfigCommands.join(Map.of(1L, one.addresses, 2L, two.addresses)));
+        config.change(ConfigCommands.join(Map.of(1L, one.addresses, 2L, two.addresses)));
         store = connect(LONG);
     }
 
@@ -76,12 +74,6 @@ class LibraryTest {
 
     private KeyValueStore connect(Duration timeout) {
         return KeyValueStore.connect(config.addresses.get(0).text(), timeout);
-    }
-
-    private void change(ConfigCommand command) {
-        try (BlockingConfigClient admin = BlockingConfigClient.open(Destination.sharded(config.addresses), LONG)) {
-            assertThat(admin.execute(command)).isInstanceOf(ConfigResult.Changed.class);
-        }
     }
 
     private String newKeyIn(int bucket) {
@@ -104,7 +96,7 @@ class LibraryTest {
         store.put(key, "saved");
         Map<String, byte[]> backup = new HashMap<>();
         restartAfter(data -> backup.putAll(FileAccess.readAll(data)));
-        change(ConfigCommands.move(0, 2));
+        config.change(ConfigCommands.move(0, 2));
         ReferenceGroup.await(
                 () -> ShardedStatusQuery.queryGroup(1, one.addresses).configVersion(), version -> version == 2);
         assertThat(store.compareAndSet(key, store.get(key), "lost")).isTrue();
@@ -124,7 +116,7 @@ class LibraryTest {
     void aStoppedGroupHoldsUpOnlyTheCallsThatNeedIt() throws Exception {
         store.put(newKeyIn(5), "");
         two.close();
-        change(ConfigCommands.move(5, 1));
+        config.change(ConfigCommands.move(5, 1));
         List<CompletableFuture<?>> stuck = new ArrayList<>();
         for (int i = 0; i < 70; i++) {
             stuck.add(store.getAsync(newKeyIn(5)));
@@ -160,7 +152,7 @@ class LibraryTest {
             }
         }
         two.close();
-        change(ConfigCommands.move(0, 2));
+        config.change(ConfigCommands.move(0, 2));
         try (RawClient client = new RawClient(one.addresses.get(0))) {
             PullReply whole = ReferenceGroup.await(
                     () -> client.call(

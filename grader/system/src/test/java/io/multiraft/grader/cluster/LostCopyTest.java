@@ -50,8 +50,8 @@ class LostCopyTest {
     @BeforeEach
     void start() throws Exception {
         config = new ReferenceGroup(data, 1, ReferenceGroup::config);
-        one = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(1, position, config.addresses));
-        two = new ReferenceGroup(data, 1, position -> ReferenceGroup.shard(2, position, config.addresses));
+        one = config.newShardGroup(1, 1);
+        two = config.newShardGroup(2, 1);
         ReferenceGroup.start(List.of(config, one, two));
         admin = BlockingConfigClient.open(Destination.sharded(config.addresses), LONG);
         toOne = new RawClient(one.addresses.get(0));

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.base.Throwables;
 import io.multiraft.config.Config;
+import io.multiraft.config.ConfigResult;
+import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.testing.Polling;
 import io.multiraft.host.HostListener;
@@ -26,6 +30,7 @@ import io.multiraft.solutions.lab4.TransactionFactory;
 import io.multiraft.txn.TxnFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -51,9 +56,7 @@ public final class ReferenceGroup implements AutoCloseable {
     public ReferenceGroup(Path folder, int size, Function<GroupPosition, ServerDefinition> definitions) {
         this.folder = folder;
         this.definitions = definitions;
-        this.addresses = LocalCluster.freePorts(size).stream()
-                .map(port -> new Address("127.0.0.1:" + port))
-                .toList();
+        this.addresses = LocalCluster.freeAddresses(size);
     }
 
     /** The reference, with other transactions. */
@@ -119,6 +122,19 @@ public final class ReferenceGroup implements AutoCloseable {
                     Routes.DIRECT,
                     listener,
                     warning -> {}));
+        }
+    }
+
+    /** A group of a sharded store that has this group as its config servers. */
+    ReferenceGroup newShardGroup(long gid, int size) {
+        return new ReferenceGroup(folder, size, position -> shard(gid, position, addresses));
+    }
+
+    /** Lets this group of config servers execute a change, which must succeed. */
+    void change(ConfigCommand command) {
+        try (BlockingConfigClient admin =
+                BlockingConfigClient.open(Destination.sharded(addresses), Duration.ofMinutes(5))) {
+            assertThat(admin.execute(command)).isInstanceOf(ConfigResult.Changed.class);
         }
     }
 

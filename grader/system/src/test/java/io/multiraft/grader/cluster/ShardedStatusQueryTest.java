@@ -19,12 +19,9 @@ class ShardedStatusQueryTest {
     @Test
     void aGroupThatIsNotHealthyCountsItsKeysOnlyForTheFinalStatus(@TempDir Path data) throws Exception {
         try (ReferenceGroup config = new ReferenceGroup(data, 1, ReferenceGroup::config);
-                ReferenceGroup group =
-                        new ReferenceGroup(data, 3, position -> ReferenceGroup.shard(1, position, config.addresses))) {
+                ReferenceGroup group = config.newShardGroup(1, 3)) {
             ReferenceGroup.start(List.of(config, group));
-            try (BlockingConfigClient admin = BlockingConfigClient.open(Destination.sharded(config.addresses), LONG)) {
-                admin.execute(ConfigCommands.join(Map.of(1L, group.addresses)));
-            }
+            config.change(ConfigCommands.join(Map.of(1L, group.addresses)));
             assertThat(ShardedStatusQuery.awaitSettled(config.addresses, LONG).isSettled())
                     .isTrue();
 

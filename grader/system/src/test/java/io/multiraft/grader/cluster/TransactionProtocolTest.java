@@ -61,9 +61,7 @@ class TransactionProtocolTest {
         one = new ReferenceGroup(folder, 1, position -> shard(1, position));
         two = new ReferenceGroup(folder, 1, position -> shard(2, position));
         ReferenceGroup.start(List.of(config, one, two));
-        try (BlockingConfigClient admin = BlockingConfigClient.open(Destination.sharded(config.addresses), LONG)) {
-            admin.execute(ConfigCommands.join(Map.of(1L, one.addresses, 2L, two.addresses)));
-        }
+        config.change(ConfigCommands.join(Map.of(1L, one.addresses, 2L, two.addresses)));
     }
 
     @AfterAll

@@ -76,9 +76,10 @@ public final class Browser extends Tab {
 
     /** Reads and ignores the rest of the output. Otherwise, the browser would block when the pipe is full. */
     private static void discard(BufferedReader output) {
-        Thread reader = new Thread(() -> output.lines().forEach(line -> {}), "browser output");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform()
+                .daemon()
+                .name("browser output")
+                .start(() -> output.lines().forEach(line -> {}));
     }
 
     /** Opens another tab, in front of the others. The caller closes it. */

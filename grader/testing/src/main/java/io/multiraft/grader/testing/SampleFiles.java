@@ -9,8 +9,10 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -23,6 +25,8 @@ public final class SampleFiles {
     /** The folder of the package of lab 1 in a repository. */
     public static final String LAB1 = "lab1-raft/src/main/java/io/multiraft/lab1/";
 
+    private static final List<String> MODULES = List.of("lab1-raft", "lab2-kv", "lab3-configserver", "lab4-shardkv");
+
     private SampleFiles() {}
 
     /** The reference of {@code lab} as a student's package, by file name. */
@@ -31,6 +35,24 @@ public final class SampleFiles {
         files.replaceAll(
                 (name, content) -> bytes(text(content).replace("io.multiraft.solutions.lab", "io.multiraft.lab")));
         return files;
+    }
+
+    /** Writes {@link #solved} into a student's {@code repository}, with an {@code edit} of each file. Returns the folder. */
+    public static Path writeSolved(Path repository, String lab, UnaryOperator<String> edit) {
+        String module = MODULES.stream()
+                .filter(name -> name.startsWith(lab))
+                .findFirst()
+                .orElseThrow();
+        Path folder = repository.resolve(module + "/src/main/java/io/multiraft/" + lab);
+        try {
+            Files.createDirectories(folder);
+            for (Map.Entry<String, byte[]> file : solved(lab).entrySet()) {
+                Files.writeString(folder.resolve(file.getKey()), edit.apply(text(file.getValue())));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return folder;
     }
 
     /** The skeleton of lab 1, by file name. */

@@ -3,10 +3,7 @@ package io.multiraft.grader.testing;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -305,13 +302,6 @@ public class Tab implements AutoCloseable {
 
     private static String find(String selector) {
         return "document.querySelector(" + new StringNode(selector) + ")";
-    }
-
-    /** Writes a picture of the window to a PNG file. */
-    public final void screenshot(Path file) throws IOException, InterruptedException {
-        activate();
-        String picture = call("Page.captureScreenshot", Map.of()).path("data").asString();
-        Files.write(file, Base64.getDecoder().decode(picture));
     }
 
     /** Everything that pages have written to the console, including failed requests. */

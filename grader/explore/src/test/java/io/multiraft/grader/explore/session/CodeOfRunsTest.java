@@ -10,8 +10,8 @@ import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.runfile.RunFile;
+import io.multiraft.grader.testing.SampleFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -58,11 +58,7 @@ class CodeOfRunsTest {
 
     @Test
     void theCodeIsThatOfTheLastViewEvenIfItWasEditedSince(@TempDir Path home) {
-        Path folder = SourceTree.ofStudent(home, Layer.RAFT).folder();
-        SourceTree.of(LabHome.path(), "reference", Layer.RAFT)
-                .texts()
-                .forEach((file, text) -> FileAccess.write(
-                        folder.resolve(file.getFileName()), text.replace("multiraft.solutions.", "multiraft.")));
+        Path folder = SampleFiles.writeSolved(home, "lab1", text -> text);
         OpenRun run = new OpenRun(home.resolve("unused.run"), new RunFile("timeout n1"), Optional.empty());
         RunSession session = new RunSession(home, ImplementationChoice.all("mine"), PLAYER, run);
         long events = session.view().position().events();

@@ -10,7 +10,6 @@ import io.multiraft.grader.explore.Player;
 import io.multiraft.grader.explore.PlayerProcess;
 import io.multiraft.grader.explore.Position;
 import io.multiraft.grader.files.FileAccess;
-import io.multiraft.grader.files.TextFile;
 import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
@@ -24,6 +23,7 @@ import io.multiraft.grader.runfile.RunFile;
 import io.multiraft.grader.runfile.SystemKind;
 import io.multiraft.grader.sim.ManualControl;
 import io.multiraft.grader.sim.RunRecorder;
+import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.tests.RunMetrics;
 import io.multiraft.grader.tests.Trial;
 import java.lang.reflect.Method;
@@ -110,17 +110,12 @@ class RunSessionTest {
 
     @Test
     void codeThatThrowsOrLoopsEndsOnlyItsAction() {
-        FileAccess.readAll(HOME.resolve("solutions/src/main/java/io/multiraft/solutions/lab1"))
-                .forEach(
-                        (name, content) -> FileAccess.write(
-                                folder.resolve("lab1-raft/src/main/java/io/multiraft/lab1")
-                                        .resolve(name),
-                                TextFile.decode(content)
-                                        .text()
-                                        .replace("solutions.lab1", "lab1")
-                                        .replace(
-                                                "Proposal propose(ByteString command) {",
-                                                "Proposal propose(ByteString command) { while (command.size() == 4) {} System.out.println(6 / (command.size() - 1));")));
+        SampleFiles.writeSolved(
+                folder,
+                "lab1",
+                text -> text.replace(
+                        "Proposal propose(ByteString command) {",
+                        "Proposal propose(ByteString command) { while (command.size() == 4) {} System.out.println(6 / (command.size() - 1));"));
         try (PlayerProcess player = new PlayerProcess(List.of("-Dlab.timeouts=700,5000,60000"))) {
             RunSession session =
                     new RunSession(HOME, ImplementationChoice.all(folder.toString()), player, open("timeout n1"));

@@ -65,9 +65,7 @@ class ExportAndImportTest {
     private static final Implementations CODE = new Implementations(
             new LayerCompiler(LabHome.path()).compile(ImplementationChoice.all("reference"), List.of(Layer.values())));
 
-    private final List<Address> addresses = LocalCluster.freePorts(5).stream()
-            .map(port -> new Address("127.0.0.1:" + port))
-            .toList();
+    private final List<Address> addresses = LocalCluster.freeAddresses(5);
     private final String first = addresses.get(0).text();
     private final Map<String, Server> servers = new HashMap<>();
     private final List<String> lines = new ArrayList<>(IntStream.range(0, 2_500)
