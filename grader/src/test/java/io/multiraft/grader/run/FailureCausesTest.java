@@ -11,6 +11,7 @@ import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.testing.PatchFixture;
+import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +37,7 @@ class FailureCausesTest {
 
     /** The reference, with a student's copy of {@code layer} in which each key of {@code mistakes} is replaced. */
     private Implementations studentsCode(Layer layer, Map<String, String> mistakes) {
-        RunFixture.copyReference(layer, home, text -> {
+        SampleFiles.writeSolved(home, layer.lab(), text -> {
             String changed = text;
             for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
                 changed = changed.replace(mistake.getKey(), mistake.getValue());

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.multiraft.grader.check.Property;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.ImplementationChoice;
-import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -20,20 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FailureReporterTest {
     /** Every run fails, and has a trace of 150 MB. */
-    private static final class WorkersWithLargeTraces implements Workers {
-        @Override
-        public RunOutcome execute(RunRequest request) {
-            RunRequest.TracedRun run = (RunRequest.TracedRun) request;
-            try (RandomAccessFile trace = new RandomAccessFile(run.traceFile(), "rw")) {
-                trace.setLength(150 << 20); // a sparse file needs no space on the disk
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            return failureWithSeed(run.input().seed());
+    private static RunOutcome failWithLargeTrace(RunRequest request) {
+        RunRequest.TracedRun run = (RunRequest.TracedRun) request;
+        try (RandomAccessFile trace = new RandomAccessFile(run.traceFile(), "rw")) {
+            trace.setLength(150 << 20); // a sparse file needs no space on the disk
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-
-        @Override
-        public void close() {}
+        return failureWithSeed(run.input().seed());
     }
 
     private static RunOutcome failureWithSeed(long seed) {
@@ -48,12 +41,8 @@ class FailureReporterTest {
     @Test
     void noMoreTracesAreWrittenAfter200Megabytes(@TempDir Path home) {
         ImplementationChoice mine = ImplementationChoice.all("mine");
-        Workers workers = new WorkersWithLargeTraces();
-        FailureReporter reporter = new FailureReporter(
-                GradingRequest.of(home, Purpose.PRACTICE, mine, Selection.of(List.of())),
-                Map.of(),
-                new FaultyLayerFinder(null, workers, RunSeeds.from(1)),
-                workers);
+        FailureReporter reporter =
+                RunFixture.reporter(home, RunFixture.workers(FailureReporterTest::failWithLargeTrace));
         TestCase test = new TestCatalogue().select(List.of("1A")).get(0);
         PlannedTest planned = new PlannedTest(test, mine, new CompiledLayers(Map.of()), Optional.empty());
 

@@ -30,17 +30,10 @@ class FaultyLayerFinderTest {
 
     /** The layer of {@link #FAILURE}, if the test has these outcomes with the student's Raft or service alone. */
     private static String layerFor(RunOutcome withRaft, RunOutcome withService) {
-        Workers workers = new Workers() {
-            @Override
-            public RunOutcome execute(RunRequest request) {
-                return request.classes().layers().get(Layer.RAFT).packageName().equals("io.multiraft.lab1")
+        Workers workers = RunFixture.workers(request ->
+                request.classes().layers().get(Layer.RAFT).packageName().equals("io.multiraft.lab1")
                         ? withRaft
-                        : withService;
-            }
-
-            @Override
-            public void close() {}
-        };
+                        : withService);
         PlannedTest planned = new PlannedTest(
                 RunFixture.test("aLeaderWithoutAMajorityAcknowledgesNoWritesAndReturnsNoStaleReads"),
                 ImplementationChoice.all("mine"),

@@ -9,12 +9,9 @@ import io.multiraft.grader.check.Property;
 import io.multiraft.grader.check.RunAnalysis;
 import io.multiraft.grader.files.Json;
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.report.GradeReport;
-import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** The report and the page begin with the first wrong action, and correct code has none. */
+/**
+ * The report and the page begin with the first wrong action, and correct code has none. {@link PlantedBugsTest} has the
+ * simple cases.
+ */
 @Tag("ci")
 class FirstMistakeTest {
     private static final String CHUNKS = "aBucketIsTransferredCompletelyInSeveralChunks";
@@ -38,12 +38,12 @@ class FirstMistakeTest {
     private Path home;
 
     private static String reportOf(PlantedBug bug) {
-        return bug.analyse(ReportBudget.sharedBy(4)).report().replaceAll("\\s+", " ");
+        return bug.analyse(ReportBudget.sharedBy(4)).reportInOneLine();
     }
 
     /** The page opens with {@code method} unfolded, and scrolls to a line that contains {@code code}. */
     private static void assertOpensAt(PlantedBug bug, String method, String code) {
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains(method);
+        assertThat(bug.openMethods()).contains(method);
         assertThat(bug.mainLine()).contains(code);
         assertThat(bug.timeline.at("/story/mistake/sentences/0").asString().split(" "))
                 .hasSizeBetween(10, 30);
@@ -81,19 +81,6 @@ class FirstMistakeTest {
     }
 
     @Test
-    void aNewOwnerThatHasNotInstalledAChunkIsRightToAskForItAgain() {
-        PlantedBug bug = new PlantedBug(
-                home,
-                "aNewOwnerServesItsBucketAfterTheLastChunk",
-                "BucketPuller",
-                "service.proposeInternal\\([^;]*;",
-                "");
-
-        assertThat(reportOf(bug)).contains("The reply was “data of bucket 1").doesNotContain(" mistake ");
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("BucketPuller.handleReply");
-    }
-
-    @Test
     void aPusherThatKeepsItsCopyIsNotAskedAboutADeleteRequest() {
         PlantedBug bug = new PlantedBug(home, DELETIONS, Design.named("push").with("Sender", "discardCopy();", ""));
 
@@ -108,15 +95,6 @@ class FirstMistakeTest {
                 Design.named("push").with("GroupMachine", "return slot.phase == Slot.Phase.RECEIVING", "return true"));
 
         assertThat(bug.analyseBriefly().failure.mistake().kind()).isEqualTo("diagnosis.resets-key");
-    }
-
-    @Test
-    void aRequestWithoutAReplyIsShownWhereItArrives() {
-        PlantedBug bug = new PlantedBug(
-                home, "aGroupWithoutBucketsRejectsCommands", "ShardKv", "service.submit\\(forwarded[^;]*;", "");
-
-        assertThat(reportOf(bug)).contains("has not replied");
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("ShardKv.doCommand");
     }
 
     @Test
@@ -157,33 +135,6 @@ class FirstMistakeTest {
     }
 
     @Test
-    void aVoteThatIsNotSavedComesBeforeTheSecondVote() {
-        PlantedBug bug = new PlantedBug(
-                home,
-                "aCandidateThatRestartsRemembersTheVoteForItself",
-                "PersistentState",
-                "votedFor.ifPresentOrElse[^;]*;",
-                "");
-
-        assertThat(reportOf(bug))
-                .contains("mistake n1 votes for n1 in term 1, but after a restart it would also vote for n2");
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("RaftNode.startElection");
-    }
-
-    @Test
-    void aFollowerThatRemovesConfirmedEntriesIsShownBeforeItRejectsThem() {
-        PlantedBug bug = new PlantedBug(
-                home,
-                "aFollowerCommitsOnlyEntriesKnownToMatchTheLeadersLog",
-                "RaftLog",
-                "return matching;",
-                "return 0;");
-
-        assertThat(reportOf(bug)).containsPattern("1B.3.* mistake The log of n1 shrinks .* later n1 rejects");
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("RaftLog.countMatching");
-    }
-
-    @Test
     void aDeleteWithAWrongVersionComesBeforeTheCopyThatStays() {
         PlantedBug bug = new PlantedBug(
                 home, DELETIONS, "DeletionRequester", "setVersion\\(handover", "setVersion(group.curConfig()");
@@ -193,16 +144,6 @@ class FirstMistakeTest {
                 .doesNotContain(" stuck ");
         assertThat(bug.failure.mistake().kind()).isEqualTo("diagnosis.wrong-version");
         assertOpensAt(bug, "DeletionRequester.sendDelete", "context.call(");
-    }
-
-    @Test
-    void aGroupThatStopsAskingIsShownWhereItHasHandledTheLastReply() {
-        PlantedBug bug = new PlantedBug(
-                home, DELETIONS, "DeletionRequester", "reply.getError\\(\\) == TransferError.OK", "true");
-
-        assertThat(reportOf(bug))
-                .containsPattern("stuck The deletion of .* The last request for it was “Delete .* The reply was “not ");
-        assertThat(bug.openCalls(bug.eventsInPanel()).keySet()).contains("DeletionRequester.handleReply");
     }
 
     @Test
@@ -216,7 +157,7 @@ class FirstMistakeTest {
 
         assertThat(bug.outcome.property()).isEqualTo(Property.HANDOVER);
         assertThat(reportOf(bug)).containsPattern("mistake \\S+ deletes key .* before the handover is complete");
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet()).contains("GroupMachine.discard");
+        assertThat(bug.openMethods()).contains("GroupMachine.discard");
         assertThat(bug.openCalls(bug.markedEvents()).keySet()).contains("Transfer.discardCopy");
     }
 
@@ -233,8 +174,7 @@ class FirstMistakeTest {
 
     @Test
     void aCorrectRaftHasNoWrongAction() {
-        CompiledLayers classes = new LayerCompiler(PatchFixture.home())
-                .compile(ImplementationChoice.all("reference"), Layer.usedBy("lab1"));
+        CompiledLayers classes = RunFixture.reference(Layer.usedBy("lab1"));
         TestRunner runner = new TestRunner(new Implementations(classes));
         Text anyServer = Text.of("raft.vote-not-saved", "n1", "n2", 1, "n3", 1);
         for (TestCase test : RunFixture.CATALOGUE.select(List.of("1C", "1D"))) {
@@ -259,7 +199,7 @@ class FirstMistakeTest {
     @ValueSource(strings = {"reference", "push", "outbox"})
     void correctCodeHasNoWrongAction(String design) {
         CompiledLayers classes = design.equals("reference")
-                ? new LayerCompiler(PatchFixture.home()).compile(ImplementationChoice.all(design), Layer.usedBy("lab4"))
+                ? RunFixture.reference(Layer.usedBy("lab4"))
                 : Design.named(design).compileIn(home).classes();
         TestRunner runner = new TestRunner(new Implementations(classes));
         List<String> accusations = new ArrayList<>();

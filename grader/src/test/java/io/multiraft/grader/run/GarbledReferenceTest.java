@@ -13,12 +13,9 @@ import io.multiraft.config.rpc.ConfigCommand;
 import io.multiraft.config.rpc.ConfigReply;
 import io.multiraft.grader.course.LabStep;
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.sim.SimRandom;
-import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.kv.KvClientFactory;
 import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.kv.rpc.KvCommand;
@@ -45,8 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("ci")
 class GarbledReferenceTest {
     private static final int GARBLINGS_PER_SEED = 4;
-    private static final CompiledLayers CLASSES = new LayerCompiler(PatchFixture.home())
-            .compile(ImplementationChoice.all("reference"), List.of(Layer.values()));
+    private static final CompiledLayers CLASSES = RunFixture.reference(List.of(Layer.values()));
     private static final Implementations REFERENCE = new Implementations(CLASSES);
 
     private static final Multimap<String, Class<?>> FACTORIES = ImmutableMultimap.<String, Class<?>>builder()

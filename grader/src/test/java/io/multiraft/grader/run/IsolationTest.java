@@ -13,9 +13,7 @@ import io.multiraft.grader.isolation.RepeatedIncarnation;
 import io.multiraft.grader.isolation.ReplayedSubmission;
 import io.multiraft.grader.lab2.harness.StoreWrapper;
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
-import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.sim.SimRandom;
 import io.multiraft.kv.KvStoreFactory;
 import io.multiraft.node.NodeContext;
@@ -31,7 +29,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,8 +54,7 @@ class IsolationTest {
     /** The first run of the test with this name, on the reference. */
     private static RunRequest request(String name) {
         TestCase test = RunFixture.test(name);
-        CompiledLayers classes = new LayerCompiler(Path.of(System.getProperty("lab.home")))
-                .compile(ImplementationChoice.all("reference"), test.layers());
+        CompiledLayers classes = RunFixture.reference(test.layers());
         return new RunRequest.Runs(test.method(), classes, RunSeeds.from(1).of(test.method(), 0, 1));
     }
 

@@ -6,11 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.multiraft.grader.course.LabStep;
-import io.multiraft.grader.launcher.LabHome;
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
-import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.run.PageClaims.Observation;
 import io.multiraft.grader.timeline.TimelineRecorder;
 import java.util.ArrayList;
@@ -82,8 +79,7 @@ class PageSentencesTest {
     }
 
     private static JsonNode record(TestCase test, int number) {
-        CompiledLayers classes =
-                new LayerCompiler(LabHome.path()).compile(ImplementationChoice.all("reference"), test.layers());
+        CompiledLayers classes = RunFixture.reference(test.layers());
         TestRunner runner = RUNNERS.computeIfAbsent(test.lab(), lab -> new TestRunner(new Implementations(classes)));
         RunRequest.SingleRun run = new RunRequest.SingleRun(
                 test.method(), classes, new RunInput.Seed(RunSeeds.from(1).of(test.name(), number)));

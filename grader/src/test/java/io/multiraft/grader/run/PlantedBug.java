@@ -24,7 +24,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -65,24 +64,11 @@ final class PlantedBug {
         this.test = test;
         writeCode.run();
         Layer layer = Layer.firstOf(test.lab());
-        ImplementationChoice mine = ImplementationChoice.all("mine");
+
         ImplementationChoice reference = ImplementationChoice.all("reference");
         classes = RunFixture.onReference(home, layer, test.layers());
         runner = new TestRunner(new Implementations(classes));
-        Workers workers = new Workers() {
-            @Override
-            public RunOutcome execute(RunRequest request) {
-                return runner.execute(request);
-            }
-
-            @Override
-            public void close() {}
-        };
-        reporter = new FailureReporter(
-                GradingRequest.of(home, Purpose.PRACTICE, mine, Selection.of(List.of())),
-                Map.of(),
-                new FaultyLayerFinder(null, workers, RunSeeds.from(1)),
-                workers);
+        reporter = RunFixture.reporter(home, RunFixture.workers(runner::execute));
         planned = new PlannedTest(test, reference.with(layer, "mine"), classes, Optional.empty());
         outcome = (RunOutcome.FailedInRun) runner.execute(
                 new RunRequest.Runs(test.method(), classes, RunSeeds.from(1).of(test.method(), 0, test.runs())));
@@ -165,6 +151,11 @@ final class PlantedBug {
         return open;
     }
 
+    /** The methods that are unfolded in the event at which the page opens. */
+    Set<String> openMethods() {
+        return openCalls(List.of(focus())).keySet();
+    }
+
     /** What {@code replay --event} prints about the code. */
     String replay(long event) {
         Path trace = home.resolve("replay.trace.txt");
@@ -186,5 +177,10 @@ final class PlantedBug {
         StringWriter printed = new StringWriter();
         new TextReport(new PrintWriter(printed), home, false).print(report, 1);
         return printed.toString();
+    }
+
+    /** The report, with one blank in place of each line break or gap. */
+    String reportInOneLine() {
+        return report().replaceAll("\\s+", " ");
     }
 }

@@ -9,7 +9,6 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.text.Text;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +34,7 @@ class PointersTest {
                 "setVersion\\(handover.version\\(\\)\\)",
                 "setVersion(group.curConfig().version())");
 
-        assertThat(bug.report().replaceAll("\\s+", " "))
+        assertThat(bug.reportInOneLine())
                 .containsPattern(
                         "mistake g1-\\d sends a Delete request for bucket \\d+ and version \\d+ to g\\d-\\d\\.")
                 .contains("4D.8 (cost): ")
@@ -51,9 +50,7 @@ class PointersTest {
                 "var groups = new TreeMap<>(config.groups()); groups.keySet().retainAll(buckets);"
                         + "return newVersion(config, buckets, groups);");
 
-        assertThat(bug.report().replaceAll("\\s+", " "))
-                .contains("Move(")
-                .doesNotContain("should this command remove", "real time");
+        assertThat(bug.reportInOneLine()).contains("Move(").doesNotContain("should this command remove", "real time");
     }
 
     @Test
@@ -61,8 +58,7 @@ class PointersTest {
         PlantedBug bug = plant(
                 JOIN_AND_MOVE, "ConfigApplication", "ExecutionResult.recorded\\(", "ExecutionResult.notRecorded(");
 
-        assertThat(bug.openCalls(List.of(bug.focus())).keySet())
-                .contains("ConfigApplication.execute", "ConfigApplication.executeChange");
+        assertThat(bug.openMethods()).contains("ConfigApplication.execute", "ConfigApplication.executeChange");
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.multiraft.grader.run;
 
+import static io.multiraft.grader.run.RunFixture.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.multiraft.grader.check.Property;
@@ -24,6 +25,7 @@ import io.multiraft.grader.progress.HintText;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.testing.PatchFixture;
+import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Text;
 import io.multiraft.grader.timeline.TimelinePage;
 import java.nio.charset.StandardCharsets;
@@ -54,16 +56,12 @@ class RecordedRunsTest {
     @TempDir
     private Path home;
 
-    private static CompiledLayers reference(List<Layer> layers) {
-        return new LayerCompiler(PatchFixture.home()).compile(REFERENCE, layers);
-    }
-
     private static Map<Path, String> referenceSources(Layer layer) {
         return SourceTree.of(PatchFixture.home(), "reference", layer).texts();
     }
 
     private CompiledPackage studentsCode(Layer layer, UnaryOperator<String> edit) {
-        RunFixture.copyReference(layer, home, edit);
+        SampleFiles.writeSolved(home, layer.lab(), edit);
         return new LayerCompiler(home).compile(MINE, layer);
     }
 
@@ -178,11 +176,7 @@ class RecordedRunsTest {
     private GradeReport.Failure failureOf(UnaryOperator<String> edit, List<String> jvmOptions) {
         CompiledLayers classes = new CompiledLayers(Map.of(Layer.RAFT, studentsCode(Layer.RAFT, edit)));
         try (Workers workers = new WorkerPool(1, jvmOptions)) {
-            return new FailureReporter(
-                            GradingRequest.of(home, Purpose.PRACTICE, MINE, Selection.of(List.of())),
-                            Map.of(),
-                            new FaultyLayerFinder(null, workers, RunSeeds.from(1)),
-                            workers)
+            return RunFixture.reporter(home, workers)
                     .analyse(
                             new PlannedTest(VOTE_TEST, MINE, classes, Optional.empty()),
                             workers.execute(RunFixture.request(VOTE_TEST.method(), classes)));
@@ -224,17 +218,9 @@ class RecordedRunsTest {
         CompiledLayers classes = reference(List.of(Layer.RAFT));
         TestRunner runner = new TestRunner(new Implementations(classes));
         RunRequest.TracedRun withProbes = traced(VOTE_TEST, classes, ShownSource.REFERENCE);
-        Workers workers = new Workers() {
-            @Override
-            public RunOutcome execute(RunRequest request) {
-                return request.equals(withProbes)
-                        ? new RunOutcome.FailedOutsideRun(Property.CRASH, Text.of("run.out-of-memory"))
-                        : runner.execute(request);
-            }
-
-            @Override
-            public void close() {}
-        };
+        Workers workers = RunFixture.workers(request -> request.equals(withProbes)
+                ? new RunOutcome.FailedOutsideRun(Property.CRASH, Text.of("run.out-of-memory"))
+                : runner.execute(request));
 
         assertThat(RecordedRuns.replay(workers, withProbes).hasPassed()).isTrue();
         assertThat(listing().problem()).contains("repeated without recording");

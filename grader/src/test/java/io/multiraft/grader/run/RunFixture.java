@@ -4,24 +4,23 @@ package io.multiraft.grader.run;
 import io.multiraft.config.ConfigFactory;
 import io.multiraft.config.Rebalancer;
 import io.multiraft.config.rpc.ConfigCommand;
-import io.multiraft.grader.files.FileAccess;
 import io.multiraft.grader.load.CompiledLayers;
 import io.multiraft.grader.load.CompiledPackage;
 import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
-import io.multiraft.grader.load.SourceTree;
 import io.multiraft.grader.report.GradeReport;
 import io.multiraft.grader.report.GradeReport.Status;
+import io.multiraft.grader.report.Purpose;
 import io.multiraft.grader.testing.PatchFixture;
 import io.multiraft.service.Application;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Tests, requests, code and results for the tests of the runner. */
 public final class RunFixture {
@@ -38,13 +37,29 @@ public final class RunFixture {
         return new RunRequest.Runs(test, classes, List.of(1L));
     }
 
-    /** Writes the reference of {@code layer} into the student's repository {@code home}, with an {@code edit} of each file. */
-    public static void copyReference(Layer layer, Path home, UnaryOperator<String> edit) {
-        Path folder = SourceTree.ofStudent(home, layer).folder();
-        SourceTree.of(PatchFixture.home(), "reference", layer).texts().forEach((file, text) -> {
-            String own = text.replace("multiraft.solutions.", "multiraft.");
-            FileAccess.write(folder.resolve(file.getFileName()), edit.apply(own));
-        });
+    /** These layers of the reference. */
+    static CompiledLayers reference(List<Layer> layers) {
+        return new LayerCompiler(PatchFixture.home()).compile(ImplementationChoice.all("reference"), layers);
+    }
+
+    /** Workers that get their outcomes from {@code outcomes}, in this process. */
+    static Workers workers(Function<RunRequest, RunOutcome> outcomes) {
+        return new Workers() {
+            @Override
+            public RunOutcome execute(RunRequest request) {
+                return outcomes.apply(request);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** Explains the failures of the student whose repository is {@code home}. */
+    static FailureReporter reporter(Path home, Workers workers) {
+        GradingRequest request =
+                GradingRequest.of(home, Purpose.PRACTICE, ImplementationChoice.all("mine"), Selection.of(List.of()));
+        return new FailureReporter(request, Map.of(), new FaultyLayerFinder(null, workers, RunSeeds.from(1)), workers);
     }
 
     /** Runs a test with seed 1, and writes its {@code trace} and its timeline. */
@@ -57,9 +72,7 @@ public final class RunFixture {
     /** The lab of {@code own} from the student's repository {@code home}, and the other layers from the reference. */
     static CompiledLayers onReference(Path home, Layer own, List<Layer> layers) {
         CompiledPackage written = new LayerCompiler(home).compile(ImplementationChoice.all("mine"), own);
-        Map<Layer, CompiledPackage> all = new HashMap<>(new LayerCompiler(PatchFixture.home())
-                .compile(ImplementationChoice.all("reference"), layers)
-                .layers());
+        Map<Layer, CompiledPackage> all = new HashMap<>(reference(layers).layers());
         all.replaceAll((layer, reference) -> layer.belongsTo(own.lab()) ? written : reference);
         return new CompiledLayers(all);
     }

@@ -22,10 +22,8 @@ import io.multiraft.grader.lab4.campaign.ShardProfile;
 import io.multiraft.grader.lab4.campaign.ShardRun;
 import io.multiraft.grader.lab4.campaign.ShardSchedules;
 import io.multiraft.grader.load.CompiledLayers;
-import io.multiraft.grader.load.ImplementationChoice;
 import io.multiraft.grader.load.Implementations;
 import io.multiraft.grader.load.Layer;
-import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.sim.DiskModel;
 import io.multiraft.grader.sim.Message;
 import io.multiraft.grader.sim.NetworkModel;
@@ -39,7 +37,6 @@ import io.multiraft.node.Address;
 import io.multiraft.node.CallOptions;
 import io.multiraft.raft.rpc.RaftServiceGrpc;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,12 +65,11 @@ class SecretsOfTestsTest {
 
     @Test
     void noMessageOfARandomRunContainsItsSeed() {
-        Path home = Path.of(System.getProperty("lab.home"));
+
         long seed = SimRandom.FIRST_SECRET_SEED + 123_456_789;
         ByteString field = KvRequest.newBuilder().setClientId(seed).build().toByteString();
         String encodedSeed = field.substring(1).toString(StandardCharsets.ISO_8859_1);
-        Implementations reference = new Implementations(
-                new LayerCompiler(home).compile(ImplementationChoice.all("reference"), List.of(Layer.values())));
+        Implementations reference = new Implementations(RunFixture.reference(List.of(Layer.values())));
         for (ScheduledRun run : List.of(
                 new RaftRun(new RaftSchedules(RaftProfile.COMPACTION).scheduleFor(seed), reference.raft()),
                 new KvRun(new KvSchedules(KvProfile.READS).scheduleFor(seed), reference),

@@ -13,6 +13,7 @@ import io.multiraft.grader.load.Layer;
 import io.multiraft.grader.load.LayerCompiler;
 import io.multiraft.grader.load.ReferenceJar;
 import io.multiraft.grader.testing.PatchFixture;
+import io.multiraft.grader.testing.SampleFiles;
 import io.multiraft.grader.text.Text;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,7 +44,7 @@ class ShownFailuresTest {
 
     /** Compiles the reference of lab 2 as a student's code, with one change. */
     private CompiledLayers studentsCode(String correct, String wrong) {
-        RunFixture.copyReference(Layer.KV, home, text -> text.replace(correct, wrong));
+        SampleFiles.writeSolved(home, "lab2", text -> text.replace(correct, wrong));
         return new LayerCompiler(home).compile(ImplementationChoice.all("mine"), List.of(Layer.KV));
     }
 
@@ -69,10 +70,7 @@ class ShownFailuresTest {
 
     @Test
     void recordsAreNotGuessedAndThoseOfTheTestAreLabelled() {
-        JsonNode timeline = timelineOf(
-                SERVICE_TEST,
-                new Implementations(new LayerCompiler(PatchFixture.home())
-                        .compile(ImplementationChoice.all("reference"), List.of(Layer.KV))));
+        JsonNode timeline = timelineOf(SERVICE_TEST, new Implementations(RunFixture.reference(List.of(Layer.KV))));
         assertThat(timeline.findValues("writes").toString())
                 .contains("written by the test")
                 .doesNotContain("term=");
